@@ -389,3 +389,17 @@ test('the operator reaches the same final state if it is killed after any write'
     wasKilled = writes >= last
   }
 })
+
+test('a user gets no allow rule until Kafka accepts the network of its deny rule', async () => {
+  const [allow] = may('Read').authorization.acls
+  const denying = (host: string) =>
+    bench.apply('ann', {
+      authorization: { type: 'simple', acls: [allow, { ...allow, type: 'deny', host }] },
+    })
+  await bench.start()
+  await denying('10.0.0.0/33')
+  expect(bench.said('ann')).toMatch(/NotReady.*Invalid CIDR notation/)
+  expect(await inKafka()).toEqual([])
+  await denying('10.0.0.0/24')
+  expect((await admin.describeAcls()).map(({ host }) => host).sort()).toEqual(['*', '10.0.0.0/24'])
+})

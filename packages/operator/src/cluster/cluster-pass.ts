@@ -16,6 +16,7 @@ export type ClusterAdmin = AdminOf<
   | 'describeLogDirs'
   | 'electPreferredLeaders'
   | 'unregisterBroker'
+  | 'unregisterController'
   | 'describeConfigs'
   | 'alterConfigs'
   | 'describeClientQuotas'

@@ -10,6 +10,7 @@ import { recordLive } from './live-record.ts'
 import { applyLiveSettings } from './live-settings.ts'
 import { changeVoters } from './quorum/change-voters.ts'
 import { makeQuorumDynamic } from './quorum/dynamic-quorum.ts'
+import { unregisterControllers } from './quorum/unregister-controllers.ts'
 import { finishRoll, advanceRoll, type RollWait } from './rolling/roll.ts'
 
 /** Updates the running Kafka nodes to match their StrimziPodSets and the spec. Returns undefined once they match. */
@@ -25,6 +26,7 @@ export async function reconcileNodes(
   // Draining brokers and changing KRaft voters do not wait for pods to be ready, because the node being removed may
   // be the one that is down.
   const drainWait = await step('moves', () => drain(pass, plans, sets, queryCluster))
+  await step('unregistering', () => unregisterControllers(pass, plans, sets, queryCluster))
   const votersWait = await step('voters', () => changeVoters(pass, plans, queryCluster))
   if (votersWait?.hasActed === true) return votersWait
   const wait: RollWait | undefined =

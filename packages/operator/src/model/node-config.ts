@@ -11,6 +11,7 @@ import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
 import { rackProperties } from './rack.ts'
 import { userConfigOf } from './user-config.ts'
+import { chooseFormatVersion } from './versions.ts'
 import { logDirectoriesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
 
 /**
@@ -44,7 +45,7 @@ export function nodeConfigMapsOf(
     data: {
       [configFiles.server]: serverConfigOf(plan, node, facts, givingUp.has(node.id)),
       [configFiles.clusterId]: facts.clusterId,
-      [configFiles.metadataVersion]: plan.metadataVersion,
+      [configFiles.metadataVersion]: chooseFormatVersion(plan.metadataVersion),
     },
   }))
 }

@@ -5,9 +5,11 @@ import type { Warn } from './plan.ts'
 
 /** The oldest `metadata.version` that supports everything a `Kafka` can specify: SCRAM and JBOD. */
 const OLDEST = '3.7-IV2'
-export const NEWEST = '4.3-IV0'
+/** The newest `metadata.version` that every Samsa image supports. */
+const BASELINE = '4.3-IV0'
+export const NEWEST = '4.4-IV2'
 const LEVELS: readonly string[] =
-  `${OLDEST} 3.7-IV3 3.7-IV4 3.8-IV0 3.9-IV0 4.0-IV0 4.0-IV1 4.0-IV2 4.0-IV3 4.1-IV0 4.1-IV1 4.2-IV0 4.2-IV1 ${NEWEST}`.split(
+  `${OLDEST} 3.7-IV3 3.7-IV4 3.8-IV0 3.9-IV0 4.0-IV0 4.0-IV1 4.0-IV2 4.0-IV3 4.1-IV0 4.1-IV1 4.2-IV0 4.2-IV1 ${BASELINE} 4.4-IV0 4.4-IV1 ${NEWEST}`.split(
     ' ',
   )
 
@@ -30,7 +32,7 @@ export function isImplementedVersion(version: string): boolean {
 
 /** Returns the target `metadata.version`, and validates `spec.kafka.version`. */
 export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string {
-  const { version = KAFKA_VERSION, metadataVersion = NEWEST } = spec
+  const { version = KAFKA_VERSION, metadataVersion } = spec
   if (!isImplementedVersion(version)) {
     throw new InvalidResourceError(
       `spec.kafka.version is ${version}, but this Samsa release implements Kafka ${KAFKA_VERSION}. Use ` +
@@ -45,18 +47,31 @@ export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string 
       isNote: true,
     })
   }
+  // Raising the level cannot be undone, so it follows `version`, as in Strimzi. The default is never below the
+  // baseline, which earlier operators gave to clusters of any `version`.
+  const byDefault = compare(version, BASELINE) < 0 ? BASELINE : levelOf(version)
+  if (metadataVersion === undefined) return byDefault
   const level = levelOf(metadataVersion)
-  if (level !== NEWEST) {
+  if (featureLevelOf(level) < featureLevelOf(byDefault)) {
     warn({
       reason: 'KafkaMetadataVersion',
       message:
         `spec.kafka.metadataVersion is ${metadataVersion}, which keeps the cluster at metadata.version ` +
-        `${level}. To upgrade, set it to ${NEWEST} or remove the field.`,
+        `${level}. To upgrade, set it to ${byDefault} or remove the field.`,
       // A version that is too old is raised, which the user did not ask for.
       ...(compare(metadataVersion, OLDEST) >= 0 && { isNote: true }),
     })
   }
   return level
+}
+
+/**
+ * Returns the `metadata.version` with which nodes format their volumes. A node does not start with one that it does
+ * not know, and `spec.kafka.image` or an unfinished upgrade may keep it on an older image. The operator raises the
+ * level to the target once the nodes run.
+ */
+export function chooseFormatVersion(target: string): string {
+  return featureLevelOf(target) < featureLevelOf(BASELINE) ? target : BASELINE
 }
 
 function levelOf(given: string): string {

@@ -76,6 +76,8 @@ export const annotation = {
   drains: 'samsa/drains',
   /** Annotation on a StrimziPodSet, as JSON: the highest level that each feature of the cluster has had. */
   featureLevels: 'samsa/feature-levels',
+  /** Annotation on a StrimziPodSet, as JSON: the controllers that left the spec and are not unregistered yet. */
+  removedControllers: 'samsa/removed-controllers',
   /** Annotation that the user sets on a resource such as a `Kafka`, to let the operator take it over from Strimzi. */
   takeOver: 'samsa/take-over',
   /** Annotation that the user sets on a `Kafka`, to run its Topic Operator in bidirectional mode. */

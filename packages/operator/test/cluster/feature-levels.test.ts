@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { configMapKind } from '../../src/kube/kinds.ts'
 import { kafkaKind } from '../../src/resources/kinds.ts'
 import { cluster, kafka, pool, readyStory, Story } from './fixture.ts'
 
@@ -54,4 +55,22 @@ test('a rejected level gives a warning and is retried', async () => {
   refusedKeys.clear()
   await story.pass(RESYNC_MS)
   expect([featureOf(story).level, warningsOf(story)]).toEqual([2, []])
+})
+
+test('version 4.3.1 keeps metadata.version at 4.3 through an image upgrade, until version is raised', async () => {
+  const story = new Story()
+  await story.apply(pool('dual'), kafka({ kafka: { version: '4.3.1' } }))
+  await story.change(kafkaKind, 'my', { spec: { kafka: { image: 'samsa:newer' } } })
+  expect(story.kafka.memoryOf(cluster).featureLevel).toBe(30)
+  await story.change(kafkaKind, 'my', { spec: { kafka: { version: '4.4.0' } } })
+  expect(story.kafka.memoryOf(cluster).featureLevel).toBe(33)
+})
+
+test('a new cluster is ready at the newest level, with a ConfigMap that older images can read', async () => {
+  const story = await readyStory()
+  expect(story.status()?.kafkaMetadataVersion).toBe('4.4-IV2')
+  const versions = story.api
+    .all(configMapKind)
+    .flatMap(({ data }) => data?.['metadata.version'] ?? [])
+  expect(new Set(versions)).toEqual(new Set(['4.3-IV0']))
 })

@@ -169,7 +169,7 @@ test.for<[string, (story: Story) => unknown]>([
       api.patch(kafkaKind, cluster, { spec: { kafka: { tieredStorage: { type: 'custom' } } } }),
   ],
   ['only controller has ephemeral storage', (story) => useEphemeralStorage(story, 1)],
-  ['newer than 4.3-IV0', (story) => (story.kafka.memoryOf(cluster).featureLevel = 31)],
+  ['newer than 4.4-IV2', (story) => (story.kafka.memoryOf(cluster).featureLevel = 34)],
   [
     'cannot reach the brokers',
     ({ api }) => Promise.all(PODS.map((name) => api.delete(podKind, named(name)))),

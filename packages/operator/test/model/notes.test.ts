@@ -20,7 +20,7 @@ const inline = (key: string, level: string) => ({
 
 test.for<[object, string]>([
   [{ version: '3.9.0' }, 'note'],
-  [{ version: '4.3.2' }, 'note'],
+  [{ version: '4.4.1' }, 'note'],
   [{ metadataVersion: '3.7' }, 'note'],
   [{ metadataVersion: '3.6-IV2' }, 'warning'],
   [{ metricsConfig: { type: 'jmxPrometheusExporter' } }, 'note'],
@@ -71,7 +71,7 @@ test.for<[string, object, object, string]>([
 
 test.for<[object, string]>([
   [{ version: '3.9.0' }, 'note'],
-  [{ version: '4.3.2' }, 'note'],
+  [{ version: '4.4.1' }, 'note'],
   [{ version: '9.0.0' }, 'warning'],
   [{ image: 'quay.io/strimzi/kafka:0.45.0-kafka-3.9.0' }, 'note'],
   [{ image: 'example.com/debezium:1' }, 'warning'],

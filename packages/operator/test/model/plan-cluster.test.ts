@@ -174,12 +174,22 @@ describe('storage', () => {
 })
 
 test.for([
-  [undefined, '4.3-IV0'],
+  [undefined, '4.4-IV2'],
+  ['4.4-IV0', '4.4-IV0'],
   ['4.2', '4.2-IV1'],
   ['3.9-IV0', '3.9-IV0'],
   ['3.6-IV2', '3.7-IV2'],
 ] as const)('the metadataVersion %s is %s', ([metadataVersion, level]) => {
   expect(planOf(withKafka(metadataVersion ? { metadataVersion } : {})).metadataVersion).toBe(level)
+})
+
+test.for([
+  ['3.9.2', '4.3-IV0'],
+  ['4.3', '4.3-IV0'],
+  ['4.3.1', '4.3-IV0'],
+  ['4.4.7', '4.4-IV2'],
+] as const)('with version %s, the default metadataVersion is %s', ([version, level]) => {
+  expect(planOf(withKafka({ version })).metadataVersion).toBe(level)
 })
 
 test('limits of a single listener may be set', () => {
@@ -188,7 +198,7 @@ test('limits of a single listener may be set', () => {
 })
 
 test('a plain cluster has no warning', () => {
-  expect(planOf(withKafka({ version: '4.3.1', metadataVersion: '4.3-IV0' })).warnings).toEqual([])
+  expect(planOf(withKafka({ version: '4.4.0', metadataVersion: '4.4-IV2' })).warnings).toEqual([])
 })
 
 test.for<[string, string, Partial<ClusterInput>]>([
@@ -236,8 +246,8 @@ test.for<[string, Partial<ClusterInput>]>([
   ['has no broker', { pools: [controllers] }],
   ['has no controller', withPool({ replicas: 0 })],
   ['Add another pool', withPool({ replicas: 1e9 })],
-  ['spec.kafka.version is 4.4.0', withKafka({ version: '4.4.0' })],
-  ['metadataVersion is 4.4-IV0', withKafka({ metadataVersion: '4.4-IV0' })],
+  ['spec.kafka.version is 4.5.0', withKafka({ version: '4.5.0' })],
+  ['metadataVersion is 4.5-IV0', withKafka({ metadataVersion: '4.5-IV0' })],
   ['at most 42 characters', { kafka: kafkaOf({}, { name: 'x'.repeat(43) }) }],
   ['Rename pool', { pools: [poolOf('x'.repeat(51))] }],
   ['Remove strimzi.io/name', { kafka: kafkaOf({}, { labels: { 'strimzi.io/name': 'x' } }) }],

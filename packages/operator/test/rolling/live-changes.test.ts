@@ -85,11 +85,11 @@ test('metadata.version is updated after the rolling restart, and the status repo
   expect(story.status()?.kafkaMetadataVersion).toBe('4.1-IV1')
   story.kubelet.release('my-dual-0')
   await story.settle()
-  expect(story.kafka.memoryOf(cluster).featureLevel).toBe(30)
+  expect(story.kafka.memoryOf(cluster).featureLevel).toBe(33)
   expect(await changeSpec(story, { metadataVersion: '4.1' })).toEqual([])
   expect(warningOf(story, 'MetadataUpdateFailed')).toContain('It would lose metadata')
   expect([story.status()?.kafkaMetadataVersion, story.condition()?.type]).toEqual([
-    '4.3-IV0',
+    '4.4-IV2',
     'Ready',
   ])
 })

@@ -84,6 +84,29 @@ test("a controller pool is replaced by another, which takes over the operator's 
   expect(story.kafka.memoryOf(cluster).configs.get('message.max.bytes')).not.toBe('5000')
 })
 
+test.for([
+  ['4.4.0', 2],
+  ['4.3.1', 0],
+] as const)(
+  'controllers removed at version %s are unregistered once, when they have stopped and the level allows it',
+  async ([version, countAtOnce]) => {
+    const { story, memory, scale } = watched()
+    const unregistered = () => memory.changes.filter((change) => change.includes('controller'))
+    await story.apply(pool('a', { replicas: 3 }), kafka({ kafka: { version } }))
+    await scale(1)
+    await until(story, () => story.names(podKind).length === 1)
+    expect(unregistered()).toHaveLength(countAtOnce)
+    await story.stopOperator()
+    story.startOperator()
+    await changeSpec(story, { version: '4.4.1' })
+    await story.pass(120_000)
+    expect(unregistered().toSorted()).toEqual([
+      'unregister controller 1',
+      'unregister controller 2',
+    ])
+  },
+)
+
 test('a voter with a new volume is added back, and one with partitions remains a voter', async () => {
   const { story, memory, votes, scale } = watched()
   await story.apply(pool('a', { replicas: 3 }), kafka())

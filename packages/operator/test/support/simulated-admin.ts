@@ -34,6 +34,12 @@ export function adminOf(reach: () => Promise<View>, close: () => void): ClusterA
     ...quorumAdminOf(reach),
     close,
     unregisterBroker: async (id) => void (await change(`unregister ${id}`)).registered.delete(id),
+    async unregisterController(id) {
+      const isRunning = (await reach()).nodes.some(
+        (node) => node.id === id && node.isController && node.isUp,
+      )
+      await change(`unregister ${isRunning ? 'running ' : ''}controller ${id}`)
+    },
     async electPreferredLeaders(partitions) {
       const memory = await change('elect')
       for (const { topic, partition } of partitions) {
@@ -157,7 +163,7 @@ function questionsOf(reach: () => Promise<View>): Pick<ClusterAdmin, Question> {
       const { featureLevel, features, voters } = (await reach()).memory
       return [
         { name: KRAFT_VERSION, level: Number(voters !== undefined), levelMin: 0, levelMax: 1 },
-        { name: 'metadata.version', level: featureLevel!, levelMin: 7, levelMax: 30 },
+        { name: 'metadata.version', level: featureLevel!, levelMin: 7, levelMax: 33 },
         ...[...features].map(([name, feature]) => ({ name, levelMin: 0, ...feature })),
       ]
     },
