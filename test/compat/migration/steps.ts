@@ -1,3 +1,4 @@
+import { installKafka } from '../../peers/kafka.ts'
 import { eventually } from '../../support/eventually.ts'
 import { waitForMetadata, waitForEqualReplicas, waitForInSync } from './cluster-admin.ts'
 import { MigrationLoad } from './load.ts'
@@ -9,11 +10,10 @@ export type ScenarioStep = (what: string, work: () => Promise<string | void>) =>
 /** A migration scenario. It receives a running Apache Kafka cluster. */
 export type Scenario = (cluster: MixedCluster, step: ScenarioStep) => Promise<void>
 
-/** Apache Kafka's default levels of the features that Samsa supports only at level 0. */
-const defaultLevels = ['share.version=1', 'streams.version=1']
+/** The features that Apache Kafka enables by default, and that Samsa supports only at level 0. */
+const names = ['share.version', 'streams.version']
 
 export function lowerFeatures(cluster: MixedCluster, step: ScenarioStep): Promise<void> {
-  const names = defaultLevels.map((level) => level.split('=')[0]!)
   return step('kafka-features disable', async () => {
     await cluster.tool('kafka-features', `disable --feature ${names.join(' --feature ')}`)
     await waitForMetadata(cluster)
@@ -23,6 +23,11 @@ export function lowerFeatures(cluster: MixedCluster, step: ScenarioStep): Promis
 
 export function raiseFeatures(cluster: MixedCluster, step: ScenarioStep): Promise<void> {
   return step('kafka-features upgrade', async () => {
+    const { version } = await installKafka()
+    const defaultLevels = [
+      `share.version=${version.startsWith('4.3.') ? 1 : 2}`,
+      'streams.version=1',
+    ]
     // Retry, because the feature upgrade is rejected until the last restarted controller has registered again.
     const upgrade = `upgrade --feature ${defaultLevels.join(' --feature ')}`
     await eventually('the feature upgrade succeeds', () =>

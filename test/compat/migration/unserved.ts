@@ -85,7 +85,7 @@ async function useEverything(context: ScenarioContext): Promise<void> {
     for (const kind of kinds) expectMatch(groups, new RegExp(kind))
     expectMatch(
       await cluster.tool('kafka-features', 'describe'),
-      /share\.version.*FinalizedVersionLevel: 1/,
+      /share\.version.*FinalizedVersionLevel: [12]/,
     )
   })
 }

@@ -11,9 +11,9 @@ export interface Difference {
 
 export const differences: readonly Difference[] = [
   {
-    command: /upgrade --release-version 4\.3/,
+    command: /upgrade --release-version 4\.4/,
     reason: 'Samsa does not support share.version and streams.version',
-    apache: /share.version can be upgraded to 1/,
+    apache: /share.version can be upgraded to 2/,
     samsa:
       /for feature (share|streams)\.version\. Local controller \d does not support this feature/,
     isRejectedBySamsa: true,

@@ -2,7 +2,7 @@ import { succeeds, fails, prints, type OperationStep } from './steps.ts'
 
 const ELIGIBLE = 'eligible.leader.replicas.version'
 /** The metadata.version levels that add record types or fields, from the table in docs/operations/releases.md. */
-const levelsWithRecords = [8, 11, 13, 14, 15, 17, 23, 30]
+const levelsWithRecords = [8, 11, 13, 14, 15, 17, 23, 30, 32, 33]
 
 const features = (args: string): string => `kafka-features BOOT ${args}`
 const finalized = (feature: string, level: string): OperationStep =>
@@ -24,7 +24,7 @@ function upgradeStepwise(from: number, to: number): readonly OperationStep[] {
   })
 }
 
-/** Upgrades from a static quorum at release 3.3 to a dynamic quorum at 4.3. */
+/** Upgrades from a static quorum at release 3.3 to a dynamic quorum at 4.4. */
 export const releases: readonly OperationStep[] = [
   (harness) => harness.create('3.3'),
   finalized('metadata.version', '3.3-IV3'),
@@ -51,14 +51,16 @@ export const releases: readonly OperationStep[] = [
   prints(features('upgrade --release-version 3.9 --dry-run'), /kraft.version can be upgraded/),
   succeeds(features('upgrade --release-version 4.0 --dry-run')),
   succeeds(features('upgrade --release-version 4.1 --dry-run')),
-  succeeds(features('upgrade --release-version 4.3 --dry-run')),
+  succeeds(features('upgrade --release-version 4.4 --dry-run')),
   succeeds(features('upgrade --feature group.version=1')),
   finalized('group.version', '1'),
   succeeds(features('disable --feature group.version')),
   succeeds(features(`upgrade --feature metadata.version=23 --feature ${ELIGIBLE}=1 --dry-run`)),
   fails(features(`upgrade --feature metadata.version=22 --feature ${ELIGIBLE}=1`)),
   finalized('metadata.version', '3.7-IV3'),
-  ...upgradeStepwise(18, 30),
+  ...upgradeStepwise(18, 32),
+  fails('kafka-cluster unregister-controller BOOT --id 9'),
+  ...upgradeStepwise(32, 33),
   succeeds(features(`upgrade --feature ${ELIGIBLE}=1`)),
   finalized(ELIGIBLE, '1'),
   prints('kafka-configs BOOT --describe --entity-type brokers --entity-default', /min.insync/),

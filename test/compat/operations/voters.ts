@@ -48,4 +48,7 @@ export const voters: readonly OperationStep[] = [
   prints('kafka-cluster list-endpoints BOOT --include-fenced-brokers', /^(?![^]*\n3 )/),
   fails('kafka-cluster unregister BOOT --id 3'),
   fails('kafka-cluster unregister QUORUM --id 9'),
+  succeeds('kafka-cluster unregister-controller BOOT --id 3'),
+  prints('kafka-cluster list-endpoints QUORUM', /^(?![^]*\n3 )/),
+  fails('kafka-cluster unregister-controller QUORUM --id 3'),
 ]

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { valueOf } from '@samsa/client'
+import { METADATA_VERSION, METADATA_VERSION_MAX } from '@samsa/metadata'
 import { RecordedConsumer, recordOffsets } from '../../chaos/cluster/kafkajs-clients.ts'
 import { RecordedLoad } from '../../chaos/cluster/recorded-load.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -82,7 +83,7 @@ type Step = (what: string, work: () => Promise<void>) => Promise<void>
 
 /**
  * Runs upgrade steps while a producer and a consumer group are active. Before and after each step, waits for the
- * producer to make progress.
+ * producer to make progress. Finally raises `metadata.version`, which must not have changed by itself.
  */
 async function underLoad(
   nodes: MixedReleases,
@@ -108,11 +109,20 @@ async function underLoad(
     await recordOffsets(load.kafka, witness, GROUP, TOPIC, PARTITIONS)
   }
   await settle()
-  await runSteps(async (what, work) => {
+  const step: Step = async (what, work) => {
     await work()
     await settle()
     print(what)
-  })
+  }
+  const readLevel = async (): Promise<number | undefined> =>
+    (await admin.describeFeatures()).find(({ name }) => name === METADATA_VERSION)?.level
+  const levelBefore = await readLevel()
+  await runSteps(step)
+  if ((await readLevel()) !== levelBefore)
+    throw new Error('metadata.version changed without a request')
+  await step(`metadata.version is raised from ${levelBefore} to ${METADATA_VERSION_MAX}`, () =>
+    admin.updateFeatures([{ name: METADATA_VERSION, level: METADATA_VERSION_MAX }]),
+  )
   await Promise.all([load.stop(), consumer.stop()])
   print(await load.verify())
   print(`${await nodes.waitForEqualReplicas()} partitions are byte-identical on all nodes`)
