@@ -119,6 +119,13 @@ export const longSuites: readonly LongSuite[] = [
     requires: [apacheKafka],
   },
   { name: 'apache-migration', kind: 'real', script: ['compat:migration'], requires: [apacheKafka] },
+  {
+    name: 'apache-migration-4.3',
+    kind: 'real',
+    script: ['compat:migration', 'roll'],
+    environment: { KAFKA_VERSION: '4.3.1' },
+    requires: [apacheKafka],
+  },
   { name: 'bridge', kind: 'real', script: ['bridge:test'] },
   { name: 'exporter', kind: 'real', script: ['exporter:test'] },
   { name: 'connect', kind: 'real', script: ['connect:test'] },

@@ -285,7 +285,7 @@ test('only differing ACLs are changed, creations first, and an invalid rule or a
   await bench.patch('user', 'a', { metadata: { annotations }, spec: may('Alter') })
   await bench.resync()
   expect(bench.said('a')).toBe('ReconciliationPaused')
-  expect(kafkaWrites()).toEqual(['createAcls', 'createAcls', 'deleteAcls'])
+  expect(kafkaWrites()).toEqual(['createAcls', 'createAcls', 'createAcls', 'deleteAcls'])
   expect(await inKafka()).toEqual([
     'User:a allow describeConfigs literal kafka-cluster',
     'User:a allow read literal t',

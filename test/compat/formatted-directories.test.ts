@@ -1,0 +1,69 @@
+/** A directory formatted by one implementation gets its first start from the other. Also passes with Kafka 4.3.1. */
+import { execFile } from 'node:child_process'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { createNodeDoors } from '@samsa/base/node'
+import { Admin } from '@samsa/client'
+import { expect, onTestFinished, test } from 'vitest'
+import { installKafka } from '../peers/kafka.ts'
+import { freePortPair } from '../support/free-ports.ts'
+import { programs, SamsaServer } from '../support/samsa-server.ts'
+import { ApacheServer, combinedNode } from './support/apache-server.ts'
+
+const run = promisify(execFile)
+
+test.for([
+  ['Samsa', 'dynamic'],
+  ['Apache Kafka', 'dynamic'],
+  ['Apache Kafka', 'static'],
+] as const)(
+  'the levels and SCRAM users that %s formats for a %s quorum are kept',
+  { timeout: 180_000 },
+  async ([formatter, quorum]) => {
+    const kafka = await installKafka()
+    const folder = await mkdtemp(join(tmpdir(), 'samsa-formatted-'))
+    onTestFinished(() => rm(folder, { recursive: true }))
+    const port = await freePortPair()
+    const properties = [...combinedNode(port, join(folder, 'data')), 'samsa.http.address='].map(
+      (line) => (quorum === 'static' ? line.replace('bootstrap.servers=', 'voters=1@') : line),
+    )
+    const file = join(folder, 'server.properties')
+    await writeFile(file, properties.join('\n'))
+    const format = [
+      ...[
+        'format',
+        '--config',
+        file,
+        '--cluster-id=cvg9ezd6_9bYPfH-GOwyRQ',
+        `--release-version=${kafka.version}`,
+      ],
+      ...['share.version=0', 'streams.version=0', 'transaction.version=1'].map(
+        (level) => `--feature=${level}`,
+      ),
+      '--add-scram=SCRAM-SHA-256=[name=alice,password=secret]',
+      ...(quorum === 'dynamic' ? ['--standalone'] : []),
+    ]
+    if (formatter === 'Samsa') await run(process.execPath, [programs.bundle, 'storage', ...format])
+    else await run(...kafka.tool('kafka-storage', format))
+    const server = await (formatter === 'Samsa'
+      ? ApacheServer.start(folder, properties)
+      : SamsaServer.start({ folder, program: 'bundle', properties, words: [] }))
+    onTestFinished(() => server.kill())
+
+    const admin = new Admin({
+      ...createNodeDoors(),
+      bootstrap: [{ host: '127.0.0.1', port }],
+      clientId: 'formatted',
+    })
+    onTestFinished(() => admin.close())
+    const features = await admin.describeFeatures()
+    expect(Object.fromEntries(features.map(({ name, level }) => [name, level]))).toMatchObject({
+      'metadata.version': kafka.version.startsWith('4.3.') ? 30 : 33,
+      'kraft.version': quorum === 'dynamic' ? 1 : 0,
+      'transaction.version': 1,
+    })
+    expect(await admin.describeScramCredentials()).toMatchObject([{ user: 'alice' }])
+  },
+)
