@@ -257,7 +257,7 @@ describe('Apache Kafka and Samsa respond identically', () => {
     const linesOf = ({ output }: ToolOutcome): string[] =>
       maskOutput(describing, output.replace(/Epoch: \d+/g, 'Epoch: OWN')).split('\n')
     expect(linesOf(theirs)).toEqual(expect.arrayContaining(linesOf(ours)))
-    expect(ours.output).toMatch(/metadata\.version .* FinalizedVersionLevel: 4\.3-IV0/)
+    expect(ours.output).toMatch(/metadata\.version .* FinalizedVersionLevel: 4\.4-IV2/)
   })
 
   test('through kafka-replica-verification', async () => {

@@ -5,9 +5,9 @@ import {
   type NewVoter,
   type QuorumDescription,
   type QuorumReplica,
+  RejectedError,
 } from '@samsa/client'
 import { describeVoters } from '@samsa/client/health'
-import { ErrorCode } from '@samsa/protocol'
 import { findReplicaFetchedSince } from '../admin/quorum-fetch-times.ts'
 import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/poll-until.ts'
 import { parseNodeId } from '../admin/node-id.ts'
@@ -111,7 +111,8 @@ async function unregister(admin: Admin, id: number): Promise<boolean> {
     return true
   } catch (error) {
     if (!(error instanceof ClientError)) throw error
-    if (error.errorCode === ErrorCode.CONTROLLER_ID_NOT_REGISTERED) return false
+    if (error instanceof RejectedError && error.errorName === 'CONTROLLER_ID_NOT_REGISTERED')
+      return false
     // The error of an older cluster depends on which of its nodes lack the API, so check its level instead.
     const feature = (await admin.describeFeatures()).find(({ name }) => name === 'metadata.version')
     if ((feature?.level ?? 0) >= UNREGISTRATION_LEVEL) throw error
