@@ -58,7 +58,7 @@ class Replayed {
 test('every metadata record type has a replay function', () => {
   for (const { type, name } of metadataSchemas)
     expect([name, recordReplays.has(type!)]).toEqual([name, true])
-  expect(recordReplays.size).toBe(26)
+  expect(recordReplays.size).toBe(27)
 })
 
 describe('a transaction', () => {
