@@ -35,7 +35,7 @@ const registration = (name: string, sent: string, expected: string, fields: Json
   send: (to) => register(to, fields),
 })
 
-/** Test cases with invalid requests from a broker to the controller. */
+/** Test cases with invalid requests about the registration of nodes. */
 export const lifecycleInputs: readonly Input[] = [
   registration(
     'BrokerRegistration rejects a broker of another cluster',
@@ -81,4 +81,16 @@ export const lifecycleInputs: readonly Input[] = [
     expected: 'STALE_BROKER_EPOCH',
     send: (to) => to.outcome('AllocateProducerIds', 0, { brokerId: BROKER_ID }),
   },
+  ...(
+    [
+      ['the active controller', 1, 'INVALID_REQUEST'],
+      ['an unknown controller', 70, 'CONTROLLER_ID_NOT_REGISTERED'],
+      ['a negative ID', -1, 'CONTROLLER_ID_NOT_REGISTERED'],
+    ] as const
+  ).map(([what, controllerId, expected]): Input => ({
+    name: `UnregisterController rejects ${what}`,
+    sent: `UnregisterController, controllerId ${controllerId}`,
+    expected,
+    send: (to) => to.outcome('UnregisterController', 0, { controllerId }),
+  })),
 ]

@@ -58,6 +58,9 @@ const creations: JsonObject[] = [
   { principal: 'alice' },
   { principal: 'Group:' },
   { host: '' },
+  ...['10.0.0.7/24', '2001:db8::/32', '10.0.0.0/33', '2001:db8::/129', '10.0.0.0/'].map((host) => ({
+    host,
+  })),
 ]
 
 /**

@@ -332,7 +332,8 @@ export const rows: readonly Row[] = [
   { api: 'AddRaftVoter', fields: otherCluster },
   { api: 'RemoveRaftVoter', fields: otherCluster },
   { api: 'UpdateRaftVoter', fields: otherCluster },
-  // This request comes last, because a controller registration cannot be undone.
+  { api: 'UnregisterController', fields: () => ({ controllerId: 98 }) },
+  // This request comes last, because the controller stays registered.
   {
     api: 'ControllerRegistration',
     fields: () => ({ controllerId: 99, listeners: [], features: [] }),
