@@ -87,6 +87,9 @@ export async function aclRequests(server: SecuredServer): Promise<string[]> {
   return lines
 }
 
+/** Matches the reason why a network is invalid, which Samsa words differently (docs/differences.md). */
+const NETWORK_PROBLEM = /(?<=Invalid CIDR notation '[^']*'): .*/
+
 function lineOf(api: string, fields: JsonObject, response: ResponseOrClosed): string {
   const head = `${api} ${JSON.stringify(fields)}:`
   if (response === CLOSED) return `${head} ${CLOSED}`
@@ -96,5 +99,7 @@ function lineOf(api: string, fields: JsonObject, response: ResponseOrClosed): st
   // Skip the message for UNKNOWN_SERVER_ERROR: Samsa sets one and Apache Kafka does not.
   const messages =
     codes[0] === ErrorCode.UNKNOWN_SERVER_ERROR ? [] : valuesOf(response, /^errorMessage$/)
-  return [head, codes.length, errorName(codes[0]!), ...(messages as string[]).slice(0, 1)].join(' ')
+  return [head, codes.length, errorName(codes[0]!), ...(messages as string[]).slice(0, 1)]
+    .join(' ')
+    .replace(NETWORK_PROBLEM, '')
 }

@@ -186,6 +186,7 @@ export const rows: readonly Row[] = [
   { api: 'EndTxn', fields: noProducer },
   { api: 'WriteTxnMarkers', targets: ['absent'] },
   { api: 'TxnOffsetCommit', targets: both, fields: noProducer },
+  { api: 'TxnOffsetCommit', label: 'by name', targets: both, fields: noProducer, versionMax: 5 },
   { api: 'DescribeAcls', fields: () => aclFilter },
   {
     api: 'CreateAcls',
