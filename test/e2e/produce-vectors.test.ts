@@ -145,13 +145,13 @@ describe('a running node responds to Produce like Apache Kafka and stores the sa
     },
   )
 
-  test('all 76 invalid and 20 append vectors are run', () => {
-    expect(vectors.filter(({ kind }) => kind === 'invalid')).toHaveLength(76)
+  test('all 86 invalid and 20 append vectors are run', () => {
+    expect(vectors.filter(({ kind }) => kind === 'invalid')).toHaveLength(86)
     expect(vectors.filter(({ kind }) => kind === 'append')).toHaveLength(20)
     const expected = vectors.flatMap(({ steps }) => steps.map(({ produce }) => produce))
     const accepted = expected.filter(({ errorCode }) => errorCode === 0)
-    expect(expected).toHaveLength(119)
-    expect(accepted).toHaveLength(46)
+    expect(expected).toHaveLength(129)
+    expect(accepted).toHaveLength(52)
     expect(accepted.filter(({ stored }) => stored === undefined)).toHaveLength(3)
   })
 })
