@@ -1,3 +1,4 @@
+export { apiRows } from '@samsa/protocol'
 export { ClientConnection, type ClientConnectionOptions } from './connection/client-connection.ts'
 export { Traffic } from './connection/traffic.ts'
 export { ClientError, type ClientFailure } from './errors.ts'

@@ -1,6 +1,5 @@
 import { BrokerError } from '@samsa/base'
-import type { Admin, BrokerDescription, NodeVersions } from '@samsa/client'
-import { apiRows } from '@samsa/protocol'
+import { type Admin, apiRows, type BrokerDescription, type NodeVersions } from '@samsa/client'
 import { describeException } from '../java-exception.ts'
 
 /** Requests a node's API versions, and formats them, or the error, as Apache Kafka's tools do. */
