@@ -15,7 +15,6 @@ import {
 } from '../api/index.ts'
 import { cacheBySchema, isMap, replaceNullKeys } from '../converters/values.ts'
 import {
-  copyFields,
   defineForBothParts,
   deriveStruct,
   PACKAGE,
@@ -26,8 +25,17 @@ import {
   requireStructSchema,
 } from './record-part.ts'
 
+const fieldSyntaxKeys = {
+  'field.syntax.version': {
+    type: 'string',
+    default: 'V1',
+    oneOf: ['V1', 'V2'],
+    about: 'With V2, a field is a path with dots, and backticks enclose a name that has a dot.',
+  },
+} as const
+
 /** Splits a path of KIP-821: dots separate names, and backticks enclose a name that contains dots. */
-function splitPath(path: string): string[] {
+function splitPath(key: string, path: string): string[] {
   const steps: string[] = []
   for (let start = 0; start <= path.length;) {
     if (path[start] !== '`') {
@@ -39,47 +47,60 @@ function splitPath(path: string): string[] {
     }
     const length = path.slice(start + 1).search(/(?<!\\)`(\.|$)/)
     if (length < 0)
-      throw new ConfigError('field', `The backtick at position ${start} of ${path} is not closed.`)
+      throw new ConfigError(key, `The backtick at position ${start} of ${path} is not closed.`)
     steps.push(path.slice(start + 1, start + 1 + length).replaceAll('\\`.', '`.'))
     start += length + 3
   }
   return steps
 }
 
+/** Returns the schema's field for each step of a path. `purpose` is the transform's name, for errors. */
+function resolvePath(schema: Schema, steps: readonly string[], purpose: string): readonly Field[] {
+  let parent = schema
+  return steps.map((step) => {
+    const field = requireField(requireStructSchema(parent, purpose), step, purpose)
+    parent = field.schema
+    return field
+  })
+}
+
+/** Follows a path of fields, or of names if the value has no schema. Returns null if a struct on the path is null. */
+function readPath(
+  value: Value,
+  path: readonly (Field | string)[],
+  replacesNull: boolean,
+  purpose: string,
+): Value {
+  let current = value
+  for (const step of path) {
+    if (current === null) break
+    const struct = requireStruct(current, purpose)
+    current =
+      typeof step === 'string'
+        ? (getField(struct, step) ?? null)
+        : readField(struct, step, replacesNull)
+  }
+  return current
+}
+
 const extractField = defineForBothParts(
   'ExtractField',
   {
     field: { type: 'string', about: 'The field that replaces the key or value.' },
-    'field.syntax.version': {
-      type: 'string',
-      default: 'V1',
-      oneOf: ['V1', 'V2'],
-      about: 'With V2, `field` is a path with dots, and backticks enclose a name that has a dot.',
-    },
+    ...fieldSyntaxKeys,
     ...replaceNullKeys,
   },
   (config) => {
-    const steps = config['field.syntax.version'] === 'V1' ? [config.field] : splitPath(config.field)
-    const fieldsOf = cacheBySchema((schema: Schema) => {
-      let parent = schema
-      return steps.map((step) => {
-        const struct = requireStructSchema(parent, 'ExtractField')
-        const field = requireField(struct, step, 'ExtractField')
-        parent = field.schema
-        return field
-      })
-    })
+    const steps =
+      config['field.syntax.version'] === 'V1' ? [config.field] : splitPath('field', config.field)
+    const fieldsOf = cacheBySchema((schema: Schema) => resolvePath(schema, steps, 'ExtractField'))
+    const replacesNull = config['replace.null.with.default']
     return (value, schema) => {
       const fields = schema && fieldsOf(schema)
-      let current = value
-      for (let index = 0; index < steps.length && current !== null; index++) {
-        const struct = requireStruct(current, 'ExtractField')
-        current =
-          fields === undefined
-            ? (getField(struct, steps[index]!) ?? null)
-            : readField(struct, fields[index]!, config['replace.null.with.default'])
+      return {
+        value: readPath(value, fields ?? steps, replacesNull, 'ExtractField'),
+        schema: fields?.at(-1)!.schema,
       }
-      return { value: current, schema: fields?.at(-1)!.schema }
     }
   },
 )
@@ -168,23 +189,33 @@ const valueToKey = defineTransform({
   name: `${PACKAGE}.ValueToKey`,
   config: {
     fields: { type: 'list', about: 'The fields of the value that form the new key.' },
+    ...fieldSyntaxKeys,
     ...replaceNullKeys,
   },
   create({ config }) {
     const names = [...new Set(requireEntries('fields', config.fields))]
-    const schemaOf = cacheBySchema((schema: Schema): StructSchema => {
-      const struct = requireStructSchema(schema, 'ValueToKey')
-      const fields = names.map((name) => requireField(struct, name, 'ValueToKey'))
-      return { type: 'struct', isOptional: false, fields }
+    const paths = names.map((name) =>
+      config['field.syntax.version'] === 'V1' ? [name] : splitPath('fields', name),
+    )
+    const planOf = cacheBySchema((schema: Schema) => {
+      const resolved = paths.map((steps) => resolvePath(schema, steps, 'ValueToKey'))
+      const fields = resolved.map((path, index) => ({
+        name: names[index]!,
+        schema: path.at(-1)!.schema,
+      }))
+      const keySchema: StructSchema = { type: 'struct', isOptional: false, fields }
+      return { paths: resolved, keySchema }
     })
+    const replacesNull = config['replace.null.with.default']
     return (record) => {
-      const keySchema = record.valueSchema && schemaOf(record.valueSchema)
+      const plan = record.valueSchema && planOf(record.valueSchema)
       const struct = requireStruct(record.value, 'ValueToKey')
-      const key =
-        keySchema === undefined
-          ? Object.fromEntries(names.map((name) => [name, getField(struct, name) ?? null]))
-          : copyFields(struct, keySchema.fields, config['replace.null.with.default'])
-      return { ...record, key, keySchema }
+      const key: Record<string, Value> = {}
+      for (let index = 0; index < names.length; index++) {
+        const path = (plan?.paths ?? paths)[index]!
+        setField(key, names[index]!, readPath(struct, path, replacesNull, 'ValueToKey'))
+      }
+      return { ...record, key, keySchema: plan?.keySchema }
     }
   },
 })
