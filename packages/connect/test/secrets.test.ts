@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { Worker } from '../src/herder/worker.ts'
 import { createRedactor } from '../src/host/trace.ts'
 import { showConfig } from '../src/rest/connector-views.ts'
+import { validate } from '../src/rest/plugin-endpoints.ts'
 import { MASK, maskSecrets } from '../src/rest/secrets.ts'
 
 test.for([
@@ -48,3 +49,21 @@ test('a key that a transform declares as a password is masked', async () => {
     await showConfig(worker, { 'transforms.h.type': 'Hash', 'transforms.h.salt': 'pepper' }),
   ).toEqual({ 'transforms.h.type': 'Hash', 'transforms.h.salt': MASK })
 })
+
+test.for([
+  ['hunter2', 'Invalid value hunter2: not a number', 'Invalid value ${env:A}: not a number'],
+  ['hunter2\n', 'Invalid value hunter2: not a number', 'Invalid value ${env:A}: not a number'],
+  ['hunter2', 'connection refused', 'connection refused'],
+  ['id:int8,hunter2', 'Invalid entry HUNTER2', 'The reason is hidden'],
+] as const)(
+  'if a placeholder resolves to %j, the error "%s" shows no part of it',
+  async ([value, message, shown]) => {
+    const worker = {
+      resolveConfig: () => Promise.resolve({ spec: value }),
+      host: { validate: () => Promise.resolve({ problems: [{ key: 'spec', message }] }) },
+    } as unknown as Worker
+    const { problems } = await validate(worker, { spec: '${env:A}' })
+    expect(problems[0]!.message).toContain(shown)
+    expect(problems[0]!.message).not.toMatch(/hunter2/i)
+  },
+)

@@ -6,7 +6,7 @@ import type { Worker } from '../herder/worker.ts'
 import type { PluginInfo, Validation } from '../host/plugin-host.ts'
 import { propertiesOf } from '../storage/config-state.ts'
 import { type Call, type Endpoint, json } from './endpoint.ts'
-import { MASK, maskSecrets } from './secrets.ts'
+import { hideResolvedValue, MASK, maskSecrets } from './secrets.ts'
 
 const GROUP = 'Common'
 
@@ -30,14 +30,10 @@ export async function validate(
     return { plugin: undefined, keys: {}, problems: [{ key: error.key, message: error.message }] }
   }
   const validation = await host.validate(resolved)
-  const problems = validation.problems.map(({ key, message }) => {
-    const value = resolved[key]
-    return {
-      key,
-      message:
-        value && value !== config[key] ? message.replaceAll(value, () => config[key]!) : message,
-    }
-  })
+  const problems = validation.problems.map(({ key, message }) => ({
+    key,
+    message: hideResolvedValue(message, key, config, resolved),
+  }))
   return { ...validation, problems }
 }
 

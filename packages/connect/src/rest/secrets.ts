@@ -16,6 +16,23 @@ export function maskSecrets(config: Properties, keys: ConfigKeys = {}): Properti
   )
 }
 
+/** Rewrites the validation error of a key, so that it shows nothing that a config provider returned for the key. */
+export function hideResolvedValue(
+  message: string,
+  key: string,
+  config: Properties,
+  resolved: Properties,
+): string {
+  const [written = '', value = ''] = [config[key], resolved[key]]
+  if (value === written || value.trim() === '') return message
+  const parts = message.split(value.trim())
+  // A plug-in may quote only a part of the value, such as one entry of a list.
+  const rest = parts.join(' ').toLowerCase()
+  const words = value.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
+  if (!words.some((word) => rest.includes(word))) return parts.join(written)
+  return `Invalid value for configuration '${key}': check what its config provider returns. The reason is hidden, because it may show a secret.`
+}
+
 /** Puts the stored secrets back into a config that a client has read, edited and sent again. */
 export function unmaskSecrets(config: Properties, stored: Properties | undefined): Properties {
   return Object.fromEntries(
