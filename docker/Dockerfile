@@ -15,7 +15,7 @@ RUN mkdir -p /samsa/node_modules \
   && cp packages/cli/dist/*.cjs packages/cli/dist/THIRD-PARTY-NOTICES LICENSE /samsa \
   && cp packages/cli/dist/container.mjs packages/cli/bin/healthcheck.mjs /samsa \
   && cp -R docker/image docker/server.properties /samsa && chmod 755 /samsa/image/* \
-  && grep -o "kafka-[a-z-]*'," packages/cli/src/tools.table.ts | tr -d "'," >/samsa/tool-names \
+  && grep -oE "(kafka|connect)-[a-z-]*'," packages/cli/src/tools.table.ts | tr -d "'," >/samsa/tool-names \
   && find packages/cli/node_modules -type l ! -path '*/@samsa/*' | while read -r link; do \
        package=$(readlink -f "$link"); \
        cp -RL "${package%/node_modules/*}/node_modules/." /samsa/node_modules || exit 1; \

@@ -18,20 +18,23 @@ describe.each(toolNames)('%s', (tool) => {
     const calls = (await loadCases(tool)).steps.filter((step) => typeof step !== 'function')
     const read = async (broker: 'apache' | 'samsa'): Promise<string> =>
       (await readFile(recordingOf(tool, broker), 'utf8'))
-        .split(/^(?=\$ kafka-)/m)
+        .split(/^(?=\$ (?:kafka|connect)-)/m)
         .filter((_, index) => calls[index]?.dependsOnBroker === undefined)
         .join('')
     expect(await read('samsa')).toBe(await read('apache'))
   })
 })
 
-test("a link with a tool's name runs that tool", async () => {
+test.each([
+  ['kafka-topics.sh', '--list', '--bootstrap-server must be specified'],
+  ['connect-internal-topics', 'create', '--worker-config must be specified'],
+])('a link named %s runs that tool', async (name, argument, message) => {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-link-'))
   onTestFinished(() => rm(folder, { recursive: true }))
-  const link = join(folder, 'kafka-topics.sh')
+  const link = join(folder, name)
   await symlink(programs.bundle, link)
-  await expect(promisify(execFile)(process.execPath, [link, '--list'])).rejects.toMatchObject({
+  await expect(promisify(execFile)(process.execPath, [link, argument])).rejects.toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('--bootstrap-server must be specified') as string,
+    stderr: expect.stringContaining(message) as string,
   })
 })

@@ -1,6 +1,7 @@
-/** The main class of each script in Apache Kafka 4.3.1's `bin/` that a test, a benchmark or the manual runs. */
+/** The main class of each script in Apache Kafka's `bin/` that a test, a benchmark or the manual runs. */
 export const mainClasses: Readonly<Record<string, string>> = {
   'connect-distributed': 'org.apache.kafka.connect.cli.ConnectDistributed',
+  'connect-internal-topics': 'org.apache.kafka.tools.ConnectInternalTopics',
   'connect-mirror-maker': 'org.apache.kafka.connect.mirror.MirrorMaker',
   'connect-standalone': 'org.apache.kafka.connect.cli.ConnectStandalone',
   'kafka-acls': 'org.apache.kafka.tools.AclCommand',

@@ -38,7 +38,8 @@ function exitIfNodeTooOld(needs) {
 
 /** Treats a call through a link named `kafka-topics` or `kafka-topics.sh` as `samsa kafka-topics`. */
 function insertToolName() {
-  const [, tool] = /^(kafka-[a-z-]+)(\.sh)?$/.exec(basename(process.argv[1] ?? '')) ?? []
+  const [, tool] =
+    /^(kafka-[a-z-]+|connect-internal-topics)(\.sh)?$/.exec(basename(process.argv[1] ?? '')) ?? []
   if (tool !== undefined) process.argv.splice(2, 0, tool)
 }
 

@@ -30,7 +30,7 @@ export async function loadCommand({ module, words }: CommandEntry): Promise<Comm
 }
 
 export async function loadTool({ module, name }: ToolEntry): Promise<Tool> {
-  return (await importModule(module))[toCamelCase(`${name.slice('kafka-'.length)}-tool`)] as Tool
+  return (await importModule(module))[toCamelCase(`${name.replace(/^kafka-/, '')}-tool`)] as Tool
 }
 
 function toCamelCase(name: string): string {

@@ -8,6 +8,7 @@ export interface ToolEntry {
 
 /** Apache Kafka's tools that Samsa provides, sorted by name. */
 export const tools: readonly ToolEntry[] = [
+  { name: 'connect-internal-topics', module: './kafka-tools/tools/connect-internal-topics.ts' },
   { name: 'kafka-acls', module: './kafka-tools/tools/acls.ts' },
   { name: 'kafka-broker-api-versions', module: './kafka-tools/tools/broker-api-versions.ts' },
   { name: 'kafka-cluster', module: './kafka-tools/tools/cluster.ts' },

@@ -51,3 +51,18 @@ test.each([
   const { stderr } = await runAsBob(line, 'secret')
   expect(stderr).toContain(`AuthorizationException: Not authorized to access ${resource}\n`)
 })
+
+test("connect-internal-topics logs in with the worker's properties, and fails if it may not create a topic", async () => {
+  const path = join(node.folder, 'worker.properties')
+  const lines = [
+    `bootstrap.servers=${addressText(node.addresses.get('SASL_PLAINTEXT')!)}`,
+    'security.protocol=SASL_PLAINTEXT',
+    'sasl.mechanism=PLAIN',
+    `sasl.jaas.config=${LOGIN_MODULE} username="bob" password="secret";`,
+    ...['offset', 'config', 'status'].map((kind) => `${kind}.storage.topic=${kind}`),
+  ]
+  await writeFile(path, lines.join('\n'))
+  const { code, stderr } = await run(['connect-internal-topics', 'create', '--worker-config', path])
+  expect(stderr).toMatch(/Cannot create topic offset: \S+TopicAuthorizationException/)
+  expect(code).toBe(3)
+})

@@ -1,5 +1,5 @@
 import { sleep } from '@samsa/base'
-import { allOf, Consumer, Producer } from '@samsa/client'
+import { Admin, allOf, Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { type ClientWorld, inClientWorld } from '../support/client-world.ts'
 import { ConnectWorld } from '../support/connect-world.ts'
@@ -231,6 +231,29 @@ test("a reset of a connector's own offsets topic waits for the last commit of a 
         '["one",{"file":"in"}] null',
       ])
     }
+  }))
+
+test('without automatic creation, a worker and a connector fail until their topics exist', () =>
+  inWorkers(['internal.topics.automatic.creation.enable=false'], async (connect, world) => {
+    const admin = new Admin(world.options())
+    const create = (name: string): Promise<unknown> =>
+      admin.createTopic({ name, partitions: 1, configs: { 'cleanup.policy': 'compact' } })
+    const { failed } = await connect.start('a')
+    expect((await failed)?.message).toContain('topic config does not exist, and internal.topics.')
+    await connect.stop()
+    expect(await admin.listTopics()).toEqual([])
+
+    for (const name of ['config', 'offset', 'status']) await create(name)
+    await connect.start('a')
+    const config = { ...source(1), 'offsets.storage.topic': 'own' }
+    await connect.call('a', 'PUT /connectors/one/config', config)
+    await connect.until(async () =>
+      JSON.stringify(await readStatus(connect)).includes('topic own does not exist'),
+    )
+    expect(connect.starts).toBe(0)
+    await create('own')
+    await connect.awaitLoads({ a: 1 })
+    admin.close()
   }))
 
 /** Runs one task of the connector `one` on the leader `a`, and one on `b`. */

@@ -46,16 +46,20 @@ export async function readCommandProperties(path: string): Promise<ReadonlyMap<s
 
 /** Reads the properties for a schema registry from the `--command-config` file. */
 export function readRegistryProperties(path: string): Promise<ReadonlyMap<string, string>> {
-  return readResolved(path, REGISTRY_KEY)
+  return readResolvedProperties(path, REGISTRY_KEY)
 }
 
 /** Reads only the address and the security of a client properties file, with their placeholders resolved. */
 export async function readConnectionProperties(path: string): Promise<ReadonlyMap<string, string>> {
-  const resolved = await readResolved(path, USED_KEY)
+  const resolved = await readResolvedProperties(path, USED_KEY)
   return new Map([...resolved].filter(([key]) => USED_KEY.test(key) && key !== 'client.id'))
 }
 
-async function readResolved(path: string, used: RegExp): Promise<ReadonlyMap<string, string>> {
+/** Reads a properties file, and resolves the placeholders in the values of the keys that match `used`. */
+export async function readResolvedProperties(
+  path: string,
+  used: RegExp,
+): Promise<ReadonlyMap<string, string>> {
   try {
     return resolveUsedKeys(await readCommandProperties(path), used)
   } catch (error) {

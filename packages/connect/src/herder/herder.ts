@@ -355,7 +355,13 @@ function logsOf(
       (kind: keyof ClusterConfig['topics']): OpenLog =>
       (replay) =>
         openTopicLog(
-          { topic: cluster.topics[kind], isOrdered: kind === 'config', kafka, logger },
+          {
+            topic: cluster.topics[kind],
+            mayCreate: cluster.createsTopics,
+            isOrdered: kind === 'config',
+            kafka,
+            logger,
+          },
           replay,
         )
     return { config: open('config'), offset: open('offset'), status: open('status') }

@@ -112,6 +112,8 @@ export class Launcher {
     const isExactlyOnce =
       cluster?.exactlyOnce === 'enabled' &&
       (await pluginOf(this.#worker, connectorConfig))?.kind === 'source'
+    if (cluster?.createsTopics === false)
+      await this.#checkOffsetsTopic(job.connector, given, connectorConfig)
     if (isExactlyOnce) await this.#awaitFencing(run)
     let opened: Promise<SourceOffsets> | undefined
     const offsets = (): Promise<SourceOffsets> =>
@@ -155,6 +157,17 @@ export class Launcher {
         stop: () => task.stop().finally(close),
       }
     }
+  }
+
+  /** A task opens its offsets topic on first use. By then it may have written records whose offsets it cannot store. */
+  async #checkOffsetsTopic(
+    connector: string,
+    given: Properties,
+    resolved: Properties,
+  ): Promise<void> {
+    if ((await pluginOf(this.#worker, resolved))?.kind !== 'source') return
+    const offsets = await SourceOffsets.open(this.#worker, connector, given)
+    offsets.close()
   }
 
   async #awaitFencing({ isCurrent, job: { connector: name } }: Run): Promise<void> {

@@ -21,7 +21,7 @@ export class SourceOffsets {
     this.#own = own
   }
 
-  /** Opens a source connector's offsets, and creates its own offsets topic if it needs one that is missing. */
+  /** Opens a source connector's offsets, and its own offsets topic if it needs one. */
   static async open(worker: Worker, connector: string, config: Properties): Promise<SourceOffsets> {
     const { cluster, context, logger, offsets, properties } = worker
     const resolved = await worker.resolveConfig(config)
@@ -44,7 +44,8 @@ export class SourceOffsets {
         `Connector ${connector} writes its offsets to topic ${name} in its producer's Kafka cluster, but its ${kind} client connects to another cluster. Set ${kind}.override.bootstrap.servers to the producer's brokers.`,
       )
     }
-    const options = { topic: { ...cluster.topics.offset, name }, kafka, logger }
+    const topic = { ...cluster.topics.offset, name }
+    const options = { topic, mayCreate: cluster.createsTopics, kafka, logger }
     const own = new OffsetStore((replay) => openTopicLog(options, replay))
     await own.log.start().catch((error: unknown) => {
       own.log.close()

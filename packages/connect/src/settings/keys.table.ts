@@ -48,6 +48,12 @@ export const workerKeys: readonly ServiceKey[] = [
   key('config.storage.topic', 'string', null, "A distributed worker's topic for configs."),
   key('offset.storage.topic', 'string', null, "A distributed worker's topic for source offsets."),
   key('status.storage.topic', 'string', null, "A distributed worker's topic for states."),
+  key(
+    'internal.topics.automatic.creation.enable',
+    'boolean',
+    'true',
+    "Whether the worker creates these topics, and connectors' own offsets topics.",
+  ),
   count(
     'config.storage.replication.factor',
     3,

@@ -4,6 +4,8 @@ import { type ServiceSettings, SettingsError } from '@samsa/service'
 export interface ClusterConfig {
   readonly groupId: string
   readonly topics: Readonly<Record<'config' | 'offset' | 'status', NewTopic>>
+  /** Whether the worker creates missing internal topics, including connectors' own offsets topics (KIP-1209). */
+  readonly createsTopics: boolean
   /** The version of the best group protocol that the worker offers. */
   readonly protocolVersion: number
   readonly exactlyOnce: string
@@ -39,7 +41,8 @@ export function readClusterConfig(settings: ServiceSettings): ClusterConfig | un
   const protocolVersion = ['eager', 'compatible', 'sessioned'].indexOf(
     settings.text('connect.protocol')!.toLowerCase(),
   )
-  return { groupId, topics, protocolVersion, exactlyOnce }
+  const createsTopics = settings.boolean('internal.topics.automatic.creation.enable')
+  return { groupId, topics, createsTopics, protocolVersion, exactlyOnce }
 }
 
 function readTopic(settings: ServiceSettings, kind: string): NewTopic {
