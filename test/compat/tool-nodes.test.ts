@@ -66,17 +66,18 @@ test.each([
   expect(exitCode).toBe(1)
 })
 
-test('kafka-metadata-quorum adds and removes a controller that kafka-storage formatted', async () => {
+async function call(line: string): Promise<string> {
+  const [tool = '', ...argv] = line.split(' ')
+  const { exitCode, output, errors } = await runSamsaTool(tool, argv, '')
+  expect(exitCode, errors).toBe(0)
+  return output
+}
+
+test('controllers that kafka-storage formatted are added, removed and unregistered', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-add-controller-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   const first = await startSamsa(join(folder, 'one'), [])
   onTestFinished(async () => void (await first.stop()))
-  const call = async (line: string): Promise<string> => {
-    const [tool = '', ...argv] = line.split(' ')
-    const { exitCode, output, errors } = await runSamsaTool(tool, argv, '')
-    expect(exitCode, errors).toBe(0)
-    return output
-  }
   const listener = `CONTROLLER://localhost:${await freePortPair()}`
   const propertiesText = `node.id=2
 process.roles=controller
@@ -92,7 +93,7 @@ log.dirs=${folder}/two`
   await call(`kafka-storage format -N -c ${file} --cluster-id=${clusterId}`)
   const config = loadStaticConfig({ propertiesText })
   if (!config.ok) throw config.failure[0]!
-  const second = await startRealNode({ config: config.value, logger: silentLogger })
+  let second = await startRealNode({ config: config.value, logger: silentLogger })
   onTestFinished(() => second.stop())
 
   const quorum = `kafka-metadata-quorum --bootstrap-server ${first.bootstrap}`
@@ -113,7 +114,27 @@ log.dirs=${folder}/two`
     `{"id": 2, "directoryId": "${id}", "endpoints": ["${listener}"]}]\nCurrentObservers`,
   )
   expect(await call(`${quorum} remove-controller -i 2 -d=${id}`)).toBe(
-    `Removed  KRaft controller 2 with directory id ${id}\n`,
+    `Removed KRaft controller 2 with directory id ${id}\n`,
   )
   await waitForRow('Observer')
+
+  await second.stop()
+  const unregister = `unregister-controller -b ${first.bootstrap} -i 2`
+  expect(await call(`kafka-cluster ${unregister}`)).toBe('Controller 2 is no longer registered.\n')
+  const repeated = await runSamsaTool('kafka-cluster', unregister.split(' '), '')
+  expect(repeated.errors).toContain('ControllerIdNotRegisteredException')
+
+  second = await startRealNode({ config: config.value, logger: silentLogger })
+  await call(`${quorum} --command-config ${file} add-controller`)
+  await removeActiveController(first.controller)
+  // The broker's controlled shutdown needs the remaining voter.
+  await first.stop()
 })
+
+async function removeActiveController(address: string): Promise<void> {
+  const quorum = `kafka-metadata-quorum --bootstrap-controller ${address}`
+  const [, id] = /\n1 +\t(\S+)\t.*Leader/.exec(await call(`${quorum} describe --replication`))!
+  expect(await call(`${quorum} remove-controller -i 1 -d=${id} --unregister`)).toBe(
+    `Removed KRaft controller 1 with directory id ${id}\nUnregistered KRaft controller 1\n`,
+  )
+}

@@ -133,6 +133,9 @@ export const exceptionNames: Readonly<Record<number, string>> = {
   131: 'StreamsInvalidTopologyEpochException',
   132: 'StreamsTopologyFencedException',
   133: 'ShareSessionLimitReachedException',
+  134: 'GroupDeletionFailedException',
+  135: 'StreamsTopologyDescriptionUpdateFailedException',
+  136: 'ControllerIdNotRegisteredException',
 }
 
 /** What Apache Kafka's tools print for the errors that scripts search for, if the broker sends no message. */

@@ -1,4 +1,10 @@
-import type { ToolCases } from '../tool-cases.ts'
+import type { Mask, ToolCases } from '../tool-cases.ts'
+
+/** Keeps a few APIs. The cases of kafka-broker-api-versions have the whole list. */
+const masks: readonly Mask[] = [
+  [/^\S+(?= \(id: )/gm, 'ADDRESS'],
+  [/^\t(?!(Metadata|ApiVersions|Vote|UnregisterController)\().*\n/gm, ''],
+]
 
 // No case has a usage error, for which Apache Kafka's tool ends the JVM that all cases share.
 export const cases: ToolCases = {
@@ -16,6 +22,13 @@ export const cases: ToolCases = {
       args: 'list-endpoints -C {controller} --include-fenced-brokers',
       stderr: 'only supported with --bootstrap-server',
     },
+    { args: 'api-versions -b {bootstrap}', masks },
+    { args: 'api-versions -C {controller}', masks },
+    {
+      args: 'unregister-controller -b {bootstrap} --id 7',
+      stderr: 'ControllerIdNotRegisteredException',
+    },
+    { args: 'unregister-controller -C {controller} -i 1', stderr: 'InvalidRequestException' },
     { args: 'unregister -b {bootstrap} --id 7', stderr: 'BrokerIdNotRegisteredException' },
     { args: 'unregister -C {controller} -i 1' },
   ],

@@ -36,7 +36,7 @@ export const cases: ToolCases = {
     { args: 'describe', stderr: 'One of --status or --replication must be specified' },
     { args: 'describe --status --replication', stderr: 'Only one of' },
     { args: 'describe --status --human-readable', stderr: 'only supported along with' },
-    { args: '--command-config {folder}/none describe --status', stderr: 'does not exists!' },
+    { args: '--command-config {folder}/none describe --status', stderr: 'does not exist.' },
     { args: 'add-controller', stderr: 'You must supply the configuration file' },
     { args: '--command-config {folder}/controller.properties add-controller --dry-run' },
     {
@@ -49,6 +49,8 @@ export const cases: ToolCases = {
     },
     { args: `${remove} --dry-run` },
     { args: remove, stderr: 'VoterNotFoundException' },
+    { args: `${remove} --unregister --dry-run` },
+    { args: `${remove} --unregister`, stderr: 'kafka-cluster.sh unregister-controller --id 2' },
     { args: `remove-controller -i -2 -d ${directoryId}`, stderr: 'Invalid negative' },
     { args: 'remove-controller -i 2 -d abc', stderr: 'Failed to parse --controller-directory-id' },
 

@@ -11,7 +11,8 @@ import {
 import { illegalArgument, toJavaException } from '../java-exception.ts'
 import { formatAsJava, inHashOrder } from '../java-text.ts'
 import type { ToolOptions } from '../tool-args.ts'
-import type { Tool, ToolContext } from '../tool.ts'
+import type { Subcommand, Tool, ToolContext } from '../tool.ts'
+import { describeApiVersions } from './api-versions.ts'
 
 const bootstrap = { group: 'bootstrap', isRequired: true }
 const connectionOptions: ToolOptions = {
@@ -19,32 +20,30 @@ const connectionOptions: ToolOptions = {
   'bootstrap-controller': { ...bootstrapControllerOption, ...bootstrap, aliases: ['C'] },
   'command-config': { ...commandConfigOption, aliases: ['c', 'config'] },
 }
+const firstCalls: Readonly<Record<string, string>> = {
+  unregister: 'unregisterBroker',
+  'unregister-controller': 'unregisterController',
+}
 
 export const clusterTool: Tool = {
-  about: "print a cluster's ID or endpoints, or unregister a broker",
+  about: "print a cluster's ID, endpoints or API versions, or unregister a node",
   parser: 'argparse4j',
   options: {},
   subcommands: {
     'cluster-id': { about: 'print the cluster ID', options: connectionOptions },
-    unregister: {
-      about: 'unregister a broker',
-      options: {
-        ...connectionOptions,
-        id: {
-          value: 'ID',
-          about: "the broker's node ID",
-          aliases: ['i'],
-          type: 'Integer',
-          isRequired: true,
-        },
-      },
-    },
+    unregister: buildUnregisterSubcommand('broker'),
+    'unregister-controller': buildUnregisterSubcommand('controller'),
     'list-endpoints': {
       about: 'list the brokers, or the controllers with --bootstrap-controller',
       options: {
         ...connectionOptions,
         'include-fenced-brokers': { about: 'also list fenced brokers' },
       },
+    },
+    'api-versions': {
+      about:
+        'print the API versions of the brokers, or of the controllers with --bootstrap-controller',
+      options: connectionOptions,
     },
   },
 
@@ -66,9 +65,12 @@ export const clusterTool: Tool = {
         'The option --include-fenced-brokers is only supported with --bootstrap-server option',
       )
     }
-    const call = args.subcommand === 'unregister' ? 'unregisterBroker' : 'listNodes'
+    const call = firstCalls[args.subcommand!] ?? 'listNodes'
     await withToolAdmin(context, { call, properties }, async (admin) => {
-      if (args.subcommand === 'unregister') await unregister(context, admin)
+      if (args.subcommand === 'unregister') await unregister(context, admin, 'Broker')
+      else if (args.subcommand === 'unregister-controller')
+        await unregister(context, admin, 'Controller')
+      else if (args.subcommand === 'api-versions') await printApiVersions(context, admin)
       else if (args.subcommand === 'list-endpoints') await listEndpoints(context, admin)
       else print(`Cluster ID: ${(await admin.describeCluster({ listsControllers })).clusterId}`)
     })
@@ -76,16 +78,45 @@ export const clusterTool: Tool = {
   },
 }
 
-async function unregister({ args, print }: ToolContext, admin: Admin): Promise<void> {
+function buildUnregisterSubcommand(role: string): Subcommand {
+  return {
+    about: `unregister a ${role}`,
+    options: {
+      ...connectionOptions,
+      id: {
+        value: 'ID',
+        about: `the ${role}'s node ID`,
+        aliases: ['i'],
+        type: 'Integer',
+        isRequired: true,
+      },
+    },
+  }
+}
+
+async function unregister(
+  { args, print }: ToolContext,
+  admin: Admin,
+  role: 'Broker' | 'Controller',
+): Promise<void> {
   const id = args.number('id')!
   try {
-    await admin.unregisterBroker(id, { mustExist: true })
-    print(`Broker ${id} is no longer registered.`)
+    if (role === 'Broker') await admin.unregisterBroker(id, { mustExist: true })
+    else await admin.unregisterController(id, { mustExist: true })
+    print(`${role} ${id} is no longer registered.`)
   } catch (error) {
     if (!(error instanceof ClientError)) throw error
     if (!toJavaException(error).className.endsWith('.UnsupportedVersionException')) throw error
-    print('The target cluster does not support the broker unregistration API.')
+    print(`The target cluster does not support the ${role.toLowerCase()} unregistration API.`)
   }
+}
+
+async function printApiVersions({ args, print }: ToolContext, admin: Admin): Promise<void> {
+  const listsControllers = args.has('bootstrap-controller')
+  const { brokers } = await admin.describeCluster({ listsControllers })
+  const nodes = brokers.toSorted((one, other) => one.nodeId - other.nodeId)
+  const texts = await Promise.all(nodes.map((node) => describeApiVersions(admin, node)))
+  for (const text of texts) print(text)
 }
 
 async function listEndpoints({ args, print }: ToolContext, admin: Admin): Promise<void> {

@@ -161,7 +161,7 @@ async function clampToLog(
     if (offset !== it.offset) {
       const bound = it.offset > offset ? 'higher than latest' : 'lower than earliest'
       warn(
-        `WARN New offset (${it.offset}) is ${bound} offset for topic partition ${partitionNameOf(it)}. Value will be set to ${offset}`,
+        `WARN New offset (${it.offset}) is ${bound} offset for topic partition ${partitionNameOf(it)}. Value will be set to ${offset}.`,
       )
     }
     return { ...it, offset }
@@ -215,6 +215,6 @@ async function readFromFile(reset: Reset): Promise<readonly NewOffset[]> {
     args.text('from-file')!,
     args.all('group').length === 1 ? groupId : undefined,
   )
-  if (!plan.has(groupId)) print(`\nError: No reset plan for group ${groupId} found`)
+  if (!plan.has(groupId)) print(`\nError: No reset plan for group ${groupId} found.`)
   return clampToLog(reset, plan.get(groupId) ?? [])
 }

@@ -1,4 +1,4 @@
-/** The releases and feature levels that Apache Kafka 4.3.1's tools know, including those that Samsa does not support. */
+/** The releases and feature levels that Apache Kafka 4.4.0's tools know, including those that Samsa does not support. */
 import { CommandError } from '../../frame/command-error.ts'
 import { parseJavaNumber } from '../java-text.ts'
 import { splitAtEquals } from '../tool-args.ts'
@@ -6,32 +6,30 @@ import type { Subcommand, ToolContext } from '../tool.ts'
 
 export const METADATA_VERSION = 'metadata.version'
 const LEVEL_MIN = 7
-export const LATEST_RELEASE = '4.3-IV0'
-const UNSTABLE_RELEASE = '4.4-IV0'
+export const LATEST_RELEASE = '4.4-IV2'
+const UNSTABLE_RELEASE = '4.5-IV0'
 
 /** The names of the `metadata.version` levels, from `LEVEL_MIN`. */
 const releases: readonly string[] =
   `3.3-IV3 3.4-IV0 3.5-IV0 3.5-IV1 3.5-IV2 3.6-IV0 3.6-IV1 3.6-IV2 3.7-IV0 3.7-IV1 3.7-IV2 3.7-IV3 3.7-IV4 3.8-IV0
-3.9-IV0 4.0-IV0 4.0-IV1 4.0-IV2 4.0-IV3 4.1-IV0 4.1-IV1 4.2-IV0 4.2-IV1 ${LATEST_RELEASE} ${UNSTABLE_RELEASE}`.split(
-    /\s+/,
-  )
+3.9-IV0 4.0-IV0 4.0-IV1 4.0-IV2 4.0-IV3 4.1-IV0 4.1-IV1 4.2-IV0 4.2-IV1 4.3-IV0 4.4-IV0 4.4-IV1
+${LATEST_RELEASE} ${UNSTABLE_RELEASE}`.split(/\s+/)
 
 interface Feature {
   readonly name: string
-  readonly max: number
-  /** The `metadata.version` from which `max` is the default level. */
-  readonly defaultFrom: number
+  /** For each level from 1, the `metadata.version` from which the default is at least that level. */
+  readonly defaultFrom: readonly number[]
   /** The `metadata.version` that a level above 0 depends on. */
   readonly requires?: number
 }
 
 const features: readonly Feature[] = [
-  { name: 'kraft.version', max: 1, defaultFrom: 21 },
-  { name: 'transaction.version', max: 2, defaultFrom: 24 },
-  { name: 'group.version', max: 1, defaultFrom: 22 },
-  { name: 'eligible.leader.replicas.version', max: 1, defaultFrom: 26, requires: 23 },
-  { name: 'share.version', max: 1, defaultFrom: 28 },
-  { name: 'streams.version', max: 1, defaultFrom: 29 },
+  { name: 'kraft.version', defaultFrom: [21] },
+  { name: 'transaction.version', defaultFrom: [24, 24] },
+  { name: 'group.version', defaultFrom: [22] },
+  { name: 'eligible.leader.replicas.version', defaultFrom: [26], requires: 23 },
+  { name: 'share.version', defaultFrom: [28, 31] },
+  { name: 'streams.version', defaultFrom: [29] },
 ]
 
 export function releaseNameOf(level: number): string | undefined {
@@ -53,7 +51,10 @@ export function parseRelease(text: string): number {
 /** The default level of every other feature at a `metadata.version`. */
 export function defaultLevelsAt(metadataVersion: number): ReadonlyMap<string, number> {
   return new Map(
-    features.map(({ name, max, defaultFrom }) => [name, metadataVersion >= defaultFrom ? max : 0]),
+    features.map(({ name, defaultFrom }) => [
+      name,
+      defaultFrom.filter((from) => from <= metadataVersion).length,
+    ]),
   )
 }
 
@@ -114,8 +115,8 @@ function describeDependencies(name: string, level: number): string {
   }
   const feature = features.find((it) => it.name === name)
   if (feature === undefined) throw new CommandError(`Unknown feature: ${name}`)
-  const { max, requires } = feature
-  if (level < 0 || level > max)
+  const { defaultFrom, requires } = feature
+  if (level < 0 || level > defaultFrom.length)
     throw new CommandError(`No feature:${name} with feature level ${level}`)
   if (level === 0 || requires === undefined) return `${name}=${level} has no dependencies.`
   return `${name}=${level} requires:\n    ${METADATA_VERSION}=${requires} (${releaseNameOf(requires)!})`

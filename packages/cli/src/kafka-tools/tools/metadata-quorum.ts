@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { addressText, uuid, type Uuid, ZERO_UUID } from '@samsa/base'
 import type { QuorumDescription, QuorumReplica } from '@samsa/client'
+import { pollUntil } from '../../admin/poll-until.ts'
 import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import {
@@ -11,10 +12,11 @@ import {
   withToolAdmin,
 } from '../connect-tool.ts'
 import { formatTable } from '../format-table.ts'
-import { JavaException } from '../java-exception.ts'
+import { JavaException, toJavaException } from '../java-exception.ts'
 import type { Tool, ToolContext } from '../tool.ts'
 import { readNewVoter } from './metadata-quorum-voter.ts'
 
+const ELECTION_MS_MAX = 30_000
 const bootstrap = { group: 'bootstrap', isRequired: true }
 const dryRun = { about: 'print what would be done, and change nothing' }
 
@@ -56,6 +58,7 @@ export const metadataQuorumTool: Tool = {
           isRequired: true,
         },
         'dry-run': dryRun,
+        unregister: { about: 'also unregister the controller' },
       },
     },
   },
@@ -64,7 +67,7 @@ export const metadataQuorumTool: Tool = {
     const { args } = context
     const path = args.text('command-config')
     if (path !== undefined && !existsSync(path)) {
-      throw new CommandError(`Properties file ${path} does not exists!`)
+      throw new CommandError(`Properties file ${path} does not exist.`)
     }
     if (args.subcommand === 'describe') await describe(context)
     else if (args.subcommand === 'add-controller') await addController(context, path)
@@ -201,16 +204,47 @@ async function removeController(context: ToolContext): Promise<void> {
   const replicaId = args.number('controller-id')!
   if (replicaId < 0) throw new CommandError(`Invalid negative --controller-id: ${replicaId}`)
   const directoryId = parseDirectoryId(args.text('controller-directory-id')!)
-  const isDryRun = args.has('dry-run')
-  if (!isDryRun) {
-    await withToolAdmin(context, { call: 'removeRaftVoter' }, (admin) =>
-      admin.removeRaftVoter({ replicaId, directoryId }),
-    )
+  const unregisters = args.has('unregister')
+  const controller = `KRaft controller ${replicaId}`
+  if (args.has('dry-run')) {
+    print(`DRY RUN of removing ${controller} with directory id ${directoryId}`)
+    if (unregisters) print(`DRY RUN of unregistering ${controller}`)
+    return
   }
-  // Apache Kafka's tool prints two spaces here.
-  print(
-    `${isDryRun ? 'DRY RUN of removing' : 'Removed'}  KRaft controller ${replicaId} with directory id ${directoryId}`,
+  const explain = (action: string, cause: Error): CommandError =>
+    new CommandError(
+      `Failed to ${action} ${replicaId}: ${toJavaException(cause).message.replace(/\.$/, '')}. To only unregister it, run \`kafka-cluster.sh unregister-controller --id ${replicaId}\`.`,
+      { cause },
+    )
+  await withToolAdmin(context, { call: 'removeRaftVoter' }, (admin) =>
+    admin.removeRaftVoter({ replicaId, directoryId }),
+  ).catch((error: Error) => {
+    const isNoDynamicVoter = /\.(UnsupportedVersion|VoterNotFound)Exception$/.test(
+      toJavaException(error).className,
+    )
+    throw unregisters && isNoDynamicVoter ? explain('remove KRaft voter', error) : error
+  })
+  print(`Removed ${controller} with directory id ${directoryId}`)
+  if (!unregisters) return
+  await unregisterRemoved(context, replicaId).catch((error: Error) => {
+    throw explain('unregister controller', error)
+  })
+  print(`Unregistered ${controller}`)
+}
+
+/** A removed leader remains the active controller until it has resigned, and does not unregister itself. */
+async function unregisterRemoved(context: ToolContext, id: number): Promise<void> {
+  const connection = { call: 'unregisterController' }
+  await withToolAdmin(context, connection, (admin) =>
+    pollUntil(ELECTION_MS_MAX, async () => {
+      const leaderId = context.args.has('bootstrap-controller')
+        ? (await admin.describeCluster({ listsControllers: true })).controllerId
+        : (await admin.describeQuorum()).leaderId
+      return leaderId >= 0 && leaderId !== id ? undefined : 'no other controller became active.'
+    }),
   )
+  // With --bootstrap-controller, only a new connection goes to the new active controller.
+  await withToolAdmin(context, connection, (admin) => admin.unregisterController(id))
 }
 
 function parseDirectoryId(text: string): Uuid {

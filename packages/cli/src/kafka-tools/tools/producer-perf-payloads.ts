@@ -2,6 +2,8 @@ import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { ProducerRecord } from '@samsa/client'
 import { illegalArgument } from '../java-exception.ts'
+import { hashString } from '../java-text.ts'
+import type { ToolArgs } from '../tool-args.ts'
 import type { ToolContext } from '../tool.ts'
 
 /** Returns the record with this index in the test. */
@@ -13,6 +15,28 @@ const POOL_BYTES_MIN = 1_048_576
 const LETTER_A = 65
 const LETTERS = 26
 
+/** Returns a generator of numbers in [0, 1) that depend only on the seed: a counter, mixed by MurmurHash3's finalizer. */
+export function createRandom(seed: string): () => number {
+  let counter = hashString(seed)
+  return () => {
+    counter = (counter + 0x9e3779b9) | 0
+    let mixed = Math.imul(counter ^ (counter >>> 16), 0x85ebca6b)
+    mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35)
+    return ((mixed ^ (mixed >>> 16)) >>> 0) / 2 ** 32
+  }
+}
+
+/** Gives a source's records the keys that `--key-distribution` and `--record-key-range` select. */
+export function addKeys(source: RecordSource, args: ToolArgs, random: () => number): RecordSource {
+  const range = args.number('record-key-range')
+  if (range === undefined) return source
+  const isRandom = args.text('key-distribution') === 'random'
+  return (index) => {
+    const { topic, value } = source(index)
+    return { topic, value, key: String(isRandom ? Math.floor(random() * range) : index % range) }
+  }
+}
+
 /**
  * Records of random capital letters, generated before the test and then reused in order. There are more than fit in
  * two batches, so that compression gains nothing from the reuse.
@@ -22,11 +46,12 @@ export function createRandomSource(
   sizeBytes: number,
   recordsCount: number,
   batchBytes: number,
+  random: () => number,
 ): RecordSource {
   const poolBytes = Math.max(POOL_BYTES_MIN, 2 * batchBytes)
   const count = Math.min(recordsCount, Math.ceil(poolBytes / (sizeBytes + RECORD_OVERHEAD_BYTES)))
   const letters = Buffer.allocUnsafeSlow(count * sizeBytes)
-  for (let at = 0; at < letters.length; at++) letters[at] = LETTER_A + Math.random() * LETTERS
+  for (let at = 0; at < letters.length; at++) letters[at] = LETTER_A + random() * LETTERS
   const records = Array.from({ length: count }, (_, index) => ({
     topic,
     value: letters.subarray(index * sizeBytes, (index + 1) * sizeBytes),
@@ -35,7 +60,10 @@ export function createRandomSource(
 }
 
 /** Records chosen at random from `--payload-file`, which `--payload-delimiter`, a regular expression, splits. */
-export async function readPayloadFile({ args, print }: ToolContext): Promise<RecordSource> {
+export async function readPayloadFile(
+  { args, print }: ToolContext,
+  random: () => number,
+): Promise<RecordSource> {
   const topic = args.text('topic')!
   const path = resolve(args.text('payload-file')!)
   print(`Reading payloads from: ${path}`)
@@ -51,5 +79,5 @@ export async function readPayloadFile({ args, print }: ToolContext): Promise<Rec
   print(`Number of records read: ${payloads.length}`)
   if (payloads.length === 0) throw illegalArgument(`No payload in ${path}, only a delimiter.`)
   const records = payloads.map((payload) => ({ topic, value: Buffer.from(payload) }))
-  return () => records[Math.floor(Math.random() * records.length)]!
+  return () => records[Math.floor(random() * records.length)]!
 }

@@ -21,6 +21,8 @@ import { SendWindow } from '../send-window.ts'
 import type { ToolArgs, ToolOptions } from '../tool-args.ts'
 import type { Tool, ToolContext } from '../tool.ts'
 import {
+  addKeys,
+  createRandom,
   createRandomSource,
   readPayloadFile,
   RECORD_OVERHEAD_BYTES,
@@ -60,6 +62,19 @@ const options: ToolOptions = {
   },
   'payload-delimiter': { value: 'REGEX', about: 'what separates the payloads', fallback: '\\n' },
   'payload-monotonic': { ...payloadGroup, about: 'send the numbers 0, 1, 2 and so on' },
+  'key-distribution': {
+    value: 'KIND',
+    about: 'none for null keys, range for keys in turn, or random',
+    choices: ['none', 'range', 'random'],
+    fallback: 'none',
+  },
+  'record-key-range': { value: 'N', about: 'use the keys 0 to N-1', type: 'Integer' },
+  'random-seed': {
+    value: 'N',
+    about: 'the seed of random keys and payloads',
+    type: 'Long',
+    fallback: '0',
+  },
   'command-property': { value: 'KEY=VALUE', arity: 'several', about: 'producer properties' },
   'command-config': commandConfigOption,
   'transactional-id': { value: 'ID', about: 'send in transactions with this ID' },
@@ -102,10 +117,11 @@ export const producerPerfTestTool: Tool = {
   async run(context) {
     const { args } = context
     checkArgs(args)
-    const fromFile = args.has('payload-file') ? await readPayloadFile(context) : undefined
+    const random = createRandom(args.text('random-seed')!)
+    const fromFile = args.has('payload-file') ? await readPayloadFile(context, random) : undefined
     const properties = await readProducerProperties(context)
     const settings = await buildProducerOptions(context, properties, 'perf-producer-client')
-    const source = fromFile ?? createSource(args, settings)
+    const source = addKeys(fromFile ?? createSource(args, settings, random), args, random)
     const producer = new Producer(settings)
     try {
       if (settings.transactionalId !== undefined) await producer.initTransactions()
@@ -118,7 +134,13 @@ export const producerPerfTestTool: Tool = {
 }
 
 function checkArgs(args: ToolArgs): void {
-  const counts = ['num-records', 'record-size', 'transaction-duration-ms', 'reporting-interval']
+  const counts = [
+    'num-records',
+    'record-size',
+    'transaction-duration-ms',
+    'reporting-interval',
+    'record-key-range',
+  ]
   const invalid = counts.find((name) => (args.number(name) ?? 1) <= 0)
   if (invalid !== undefined) throw new UsageError(`--${invalid} should be greater than zero.`)
   if (args.number('warmup-records')! >= args.number('num-records')!) {
@@ -128,6 +150,14 @@ function checkArgs(args: ToolArgs): void {
   }
   if (args.number('throughput') === 0) {
     throw new UsageError('--throughput 0 would never finish. Use -1 for no limit.')
+  }
+  const hasKeys = args.text('key-distribution') !== 'none'
+  if (hasKeys !== args.has('record-key-range')) {
+    throw new UsageError(
+      hasKeys
+        ? "--record-key-range is required when --key-distribution is 'range' or 'random'."
+        : "--key-distribution must be 'range' or 'random' when --record-key-range is specified.",
+    )
   }
   const sources = ['bootstrap-server', ...renamedOptions.flat()]
   if (!sources.some((name) => args.has(name))) {
@@ -159,12 +189,16 @@ async function readProducerProperties({ args, print }: ToolContext): Promise<Pro
   return properties
 }
 
-function createSource(args: ToolArgs, settings: ProducerOptions): RecordSource {
+function createSource(
+  args: ToolArgs,
+  settings: ProducerOptions,
+  random: () => number,
+): RecordSource {
   const topic = args.text('topic')!
   const sizeBytes = args.number('record-size')
   if (sizeBytes === undefined) return (index) => ({ topic, value: String(index) })
   const batchBytes = settings.batchBytesMax ?? BATCH_BYTES_DEFAULT
-  return createRandomSource(topic, sizeBytes, args.number('num-records')!, batchBytes)
+  return createRandomSource(topic, sizeBytes, args.number('num-records')!, batchBytes, random)
 }
 
 /** One run of the test. Only acknowledged records count, and their latency includes the wait for buffer space. */
