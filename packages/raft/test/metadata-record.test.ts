@@ -33,7 +33,7 @@ test('a record is framed as Apache Kafka frames it', () => {
 })
 
 test('every metadata record type is registered under a unique id', () => {
-  expect(metadataSchemas).toHaveLength(26)
+  expect(metadataSchemas).toHaveLength(27)
   for (const schema of metadataSchemas) expect(metadataRecordSchema(schema.type!)).toBe(schema)
   expect(metadataRecordSchema(6)).toBeUndefined()
 })
