@@ -20,11 +20,23 @@ export async function syncAcls({ flow, logger, rules, source, target }: Sides): 
   const missing = wanted.filter((acl) => !existing.has(idOf(acl)))
   const problems: string[] = []
   let createdCount = 0
-  for (const request of splitRequests(missing, () => 1)) {
-    for (const [index, outcome] of (await target.createAcls(request)).entries()) {
-      const failure = failureOf(outcome)
-      if (failure === undefined) createdCount++
-      else problems.push(describeFailure(request[index]!, flow.target.alias, failure))
+  // Without a topic's DENY rules, its ALLOW rules would admit clients that the source rejects.
+  const unprotected = new Set<string>()
+  for (const isDeny of [true, false]) {
+    const acls = missing.filter(
+      ({ permission, resourceName }) =>
+        (permission === 'deny') === isDeny && !unprotected.has(resourceName),
+    )
+    for (const request of splitRequests(acls, () => 1)) {
+      for (const [index, outcome] of (await target.createAcls(request)).entries()) {
+        const failure = failureOf(outcome)
+        if (failure === undefined) {
+          createdCount++
+          continue
+        }
+        unprotected.add(request[index]!.resourceName)
+        problems.push(describeFailure(request[index]!, flow.target.alias, failure))
+      }
     }
   }
   if (createdCount > 0) logger.log('info', `created ${createdCount} ACLs on ${flow.target.alias}`)
@@ -54,5 +66,7 @@ function describeFailure(acl: Acl, alias: string, failure: ClientError): string 
     return `cannot copy ACLs, because ${alias} has no authorizer. Enable one, ${DISABLE}`
   if (isUnauthorized(failure))
     return `not authorized to create ACLs on ${alias}. Allow the mirror's user to Alter the cluster, ${DISABLE}`
+  if (acl.permission === 'deny')
+    return `cannot create the DENY rule of ${acl.principal} for ${acl.resourceName} on ${alias}, so the topic's ALLOW rules are not copied: ${failure.message} Upgrade ${alias} if it is too old for the rule, ${DISABLE}`
   return `cannot create the ACL of ${acl.principal} for ${acl.resourceName} on ${alias}: ${failure.message} Delete it on the source, ${DISABLE}`
 }
