@@ -34,14 +34,14 @@ export class DirectoryState {
     if (!this.isDirty) return this.#lastSync
     this.isDirty = false
     // A write error may be reported to only one of two overlapping syncs, so a sync fails with the one before it.
-    const sync: Promise<void> = Promise.all([this.#lastSync, disk.syncDirectory(this.path)]).then(
-      () => undefined,
-      (error: unknown) => {
-        this.isDirty = true
-        if (this.#lastSync === sync) this.#lastSync = Promise.resolve()
-        throw error
-      },
-    )
+    const syncs = [this.#lastSync, disk.syncDirectory(this.path)]
+    const sync: Promise<void> = Promise.allSettled(syncs).then((results) => {
+      const failed = results.find((result) => result.status === 'rejected')
+      if (failed === undefined) return
+      this.isDirty = true
+      if (this.#lastSync === sync) this.#lastSync = Promise.resolve()
+      throw failed.reason
+    })
     this.#lastSync = sync
     return sync
   }
