@@ -209,7 +209,7 @@ describe('names', () => {
     expect(session.committed).toHaveLength(3)
   })
 
-  test('a comment that was edited to hold an invalid escape reserves nothing', async () => {
+  test('a comment that was edited to hold an invalid escape does not fail the task', async () => {
     const session = new FakeSession('postgres')
     session.comments.set('a', 'Samsa Connect writes to this table as 100%')
     await write(session, 'A')
