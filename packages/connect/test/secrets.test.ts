@@ -67,3 +67,20 @@ test.for([
     expect(problems[0]!.message).not.toMatch(/hunter2/i)
   },
 )
+
+test.for([
+  ['spec', 'connector.class', 'cannot open ${env:A}'],
+  ['transforms', 'transforms.hunter2.type', 'Set transforms.ALIAS.type'],
+] as const)(
+  'the resolved value of %s is not shown in an error of %s',
+  async ([name, key, shown]) => {
+    const problems = [{ key, message: 'cannot open hunter2' }]
+    const worker = {
+      resolveConfig: () => Promise.resolve({ [name]: 'hunter2' }),
+      host: { validate: () => Promise.resolve({ problems }) },
+    } as unknown as Worker
+    const response = JSON.stringify(await validate(worker, { [name]: '${env:A}' }))
+    expect(response).toContain(shown)
+    expect(response).not.toContain('hunter2')
+  },
+)

@@ -1,3 +1,4 @@
+import { splitList } from '@samsa/base'
 import { SecurityConfigError } from '@samsa/security'
 import type { ConfigKey, Properties } from '../api/index.ts'
 import { findPlugin } from '../common/index.ts'
@@ -6,7 +7,7 @@ import type { Worker } from '../herder/worker.ts'
 import type { PluginInfo, Validation } from '../host/plugin-host.ts'
 import { propertiesOf } from '../storage/config-state.ts'
 import { type Call, type Endpoint, json } from './endpoint.ts'
-import { hideResolvedValue, MASK, maskSecrets } from './secrets.ts'
+import { hideResolvedValues, MASK, maskSecrets } from './secrets.ts'
 
 const GROUP = 'Common'
 
@@ -29,10 +30,17 @@ export async function validate(
     if (!(error instanceof SecurityConfigError)) throw error
     return { plugin: undefined, keys: {}, problems: [{ key: error.key, message: error.message }] }
   }
+  for (const key of ['transforms', 'predicates']) {
+    // The usual error names the missing key, and with it the alias, which may be a secret.
+    const aliases = resolved[key] === config[key] ? [] : splitList(resolved[key])
+    if (aliases.every((alias) => Object.hasOwn(config, `${key}.${alias}.type`))) continue
+    const message = `Set ${key}.ALIAS.type for each alias that the config provider of '${key}' returns.`
+    return { plugin: undefined, keys: {}, problems: [{ key, message }] }
+  }
   const validation = await host.validate(resolved)
   const problems = validation.problems.map(({ key, message }) => ({
     key,
-    message: hideResolvedValue(message, key, config, resolved),
+    message: hideResolvedValues(message, key, config, resolved),
   }))
   return { ...validation, problems }
 }

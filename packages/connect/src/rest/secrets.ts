@@ -16,8 +16,26 @@ export function maskSecrets(config: Properties, keys: ConfigKeys = {}): Properti
   )
 }
 
-/** Rewrites the validation error of a key, so that it shows nothing that a config provider returned for the key. */
-export function hideResolvedValue(
+/** A shorter value, such as a number of tasks, would match unrelated words in the errors of other keys. */
+const HIDDEN_LENGTH_MIN = 4
+
+/** Rewrites the validation error of a key, so that it shows placeholders instead of what config providers returned. */
+export function hideResolvedValues(
+  message: string,
+  key: string,
+  config: Properties,
+  resolved: Properties,
+): string {
+  let shown = hideOwnValue(message, key, config, resolved)
+  for (const [other, written] of Object.entries(config)) {
+    const value = resolved[other]?.trim() ?? ''
+    if (other !== key && value !== written.trim() && value.length >= HIDDEN_LENGTH_MIN)
+      shown = shown.split(value).join(written)
+  }
+  return shown
+}
+
+function hideOwnValue(
   message: string,
   key: string,
   config: Properties,
