@@ -98,14 +98,14 @@ export class SimCluster {
     return this.nodes.map(({ name }) => `${name}:${CLIENT_PORT}`).join()
   }
 
-  async start(): Promise<void> {
+  async start(levels: { readonly metadataVersion?: number } = {}): Promise<void> {
     for (const [at, node] of this.nodes.entries()) {
       const options = {
         config: this.#configs[at]!,
         doors: node.host.doors,
         tools: simulatedTools(),
       }
-      await formatNode({ ...options, clusterId: clusterIds[this.alias] })
+      await formatNode({ ...options, ...levels, clusterId: clusterIds[this.alias] })
       node.start()
     }
     await this.#world.until('the nodes serve', () => this.nodes.every((node) => node.isServing))

@@ -120,6 +120,24 @@ test('a topic that cannot be created is reported with advice, and the others are
     ).toEqual(['A.secret allow read', 'A.secret deny describeConfigs'])
   }))
 
+test('a target that cannot deny a network gets none of the ALLOW rules that the DENY rule limits', async () => {
+  const world = new MirrorWorld({ properties: { A: AUTHORIZER, B: AUTHORIZER } })
+  const { A, B } = world
+  await world.simulation.complete(async () => {
+    await Promise.all([A.start(), B.start({ metadataVersion: 30 })])
+    await A.admin.createAcls([
+      ...['*', 'open', 'secret'].map((name) => aclOf(name, '*', 'allow all')),
+      { ...aclOf('secret', 'alice', 'deny read'), host: '10.0.0.0/8' },
+    ])
+    await world.mirror('Source', 'A', { 'replication.policy.class': IDENTITY })
+    await world.until('the rule is reported', async () =>
+      (await warningsOf(world)).includes('A network as the host of an ACL requires'),
+    )
+    const copied = await B.admin.describeAcls({ resourceType: 'topic' })
+    expect(copied.map(({ resourceName }) => resourceName)).toEqual(['open'])
+  })
+})
+
 test('heartbeats cross once, and a cluster is not copied onto itself', () =>
   new MirrorWorld().run(async (world) => {
     const { A, B } = world

@@ -19,6 +19,7 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
+import { describeFeatures } from './cluster-description.ts'
 import { toOutcome, matchByPosition } from './response-parts.ts'
 import { sendToBrokers, type BatchOperation } from './send-to-brokers.ts'
 import { type Outcome, valueOf } from './outcome.ts'
@@ -67,7 +68,24 @@ export async function describeAcls(cluster: Cluster, filter: AclFilter): Promise
   return valueOf(outcome!)
 }
 
-export function createAcls(
+/** The `metadata.version` from which an ACL's host may be a network (KIP-1276). */
+const NETWORKS_LEVEL_MIN = 32
+const NETWORKS_UNSUPPORTED = {
+  errorCode: ErrorCode.UNSUPPORTED_VERSION,
+  errorMessage: 'A network as the host of an ACL requires metadata.version 4.4-IV1 or later.',
+}
+
+const deniesNetwork = ({ host, permission }: Acl): boolean =>
+  permission === 'deny' && host.includes('/')
+
+async function supportsNetworks(cluster: Cluster): Promise<boolean> {
+  return (await describeFeatures(cluster)).some(
+    ({ name, level }) => name === 'metadata.version' && level >= NETWORKS_LEVEL_MIN,
+  )
+}
+
+/** A rule that denies a network fails on a cluster older than Kafka 4.4, which would store it but never match it. */
+export async function createAcls(
   cluster: Cluster,
   acls: readonly Acl[],
 ): Promise<readonly Outcome<void>[]> {
@@ -93,7 +111,12 @@ export function createAcls(
       return matchByPosition('CreateAcls', requested.length, results, () => undefined)
     },
   }
-  return sendToBrokers(cluster, batchOperation, acls)
+  if (!acls.some(deniesNetwork) || (await supportsNetworks(cluster)))
+    return sendToBrokers(cluster, batchOperation, acls)
+  const others = acls.filter((acl) => !deniesNetwork(acl))
+  const outcomes = [...(await sendToBrokers(cluster, batchOperation, others))]
+  const [rejected] = matchByPosition('CreateAcls', 1, [NETWORKS_UNSUPPORTED], () => undefined)
+  return acls.map((acl) => (deniesNetwork(acl) ? rejected! : outcomes.shift()!))
 }
 
 export function deleteAcls(

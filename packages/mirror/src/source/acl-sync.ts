@@ -22,10 +22,12 @@ export async function syncAcls({ flow, logger, rules, source, target }: Sides): 
   let createdCount = 0
   // Without a topic's DENY rules, its ALLOW rules would admit clients that the source rejects.
   const unprotected = new Set<string>()
+  const isUnprotected = (name: string): boolean =>
+    name === '*' ? unprotected.size > 0 : unprotected.has(name) || unprotected.has('*')
   for (const isDeny of [true, false]) {
     const acls = missing.filter(
       ({ permission, resourceName }) =>
-        (permission === 'deny') === isDeny && !unprotected.has(resourceName),
+        (permission === 'deny') === isDeny && !isUnprotected(resourceName),
     )
     for (const request of splitRequests(acls, () => 1)) {
       for (const [index, outcome] of (await target.createAcls(request)).entries()) {
