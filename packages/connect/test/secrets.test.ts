@@ -69,7 +69,7 @@ test.for([
 )
 
 test.for([
-  ['spec', 'connector.class', 'cannot open ${env:A}'],
+  ['spec', 'connector.class', 'The reason is hidden'],
   ['transforms', 'transforms.hunter2.type', 'Set transforms.ALIAS.type'],
 ] as const)(
   'the resolved value of %s is not shown in an error of %s',

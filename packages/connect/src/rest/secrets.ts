@@ -16,23 +16,33 @@ export function maskSecrets(config: Properties, keys: ConfigKeys = {}): Properti
   )
 }
 
-/** A shorter value, such as a number of tasks, would match unrelated words in the errors of other keys. */
+/** A shorter word, such as a number of tasks, would match unrelated words in the errors of other keys. */
 const HIDDEN_LENGTH_MIN = 4
 
-/** Rewrites the validation error of a key, so that it shows placeholders instead of what config providers returned. */
+/** Rewrites the validation error of a key, so that it does not show what config providers returned. */
 export function hideResolvedValues(
   message: string,
   key: string,
   config: Properties,
   resolved: Properties,
 ): string {
-  let shown = hideOwnValue(message, key, config, resolved)
-  for (const [other, written] of Object.entries(config)) {
-    const value = resolved[other]?.trim() ?? ''
-    if (other !== key && value !== written.trim() && value.length >= HIDDEN_LENGTH_MIN)
-      shown = shown.split(value).join(written)
-  }
-  return shown
+  const text = message.toLowerCase()
+  const showsOtherValue = Object.entries(config).some(
+    ([other, written]) =>
+      other !== key &&
+      splitWords(resolved[other] ?? '').some(
+        (word) =>
+          word.length >= HIDDEN_LENGTH_MIN &&
+          !written.toLowerCase().includes(word) &&
+          text.includes(word),
+      ),
+  )
+  if (!showsOtherValue) return hideOwnValue(message, key, config, resolved)
+  return `Invalid value for configuration '${key}'. The reason is hidden, because it may show what a config provider returned for another key.`
+}
+
+function splitWords(text: string): readonly string[] {
+  return text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
 }
 
 function hideOwnValue(
@@ -46,8 +56,7 @@ function hideOwnValue(
   const parts = message.split(value.trim())
   // A plug-in may quote only a part of the value, such as one entry of a list.
   const rest = parts.join(' ').toLowerCase()
-  const words = value.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
-  if (!words.some((word) => rest.includes(word))) return parts.join(written)
+  if (!splitWords(value).some((word) => rest.includes(word))) return parts.join(written)
   return `Invalid value for configuration '${key}': check what its config provider returns. The reason is hidden, because it may show a secret.`
 }
 
