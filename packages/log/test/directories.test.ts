@@ -341,7 +341,11 @@ test("a new partition's flush waits for the sync of the log directory that anoth
 test('a sync of a log directory fails if an overlapping sync fails, and the next one tries again', async () => {
   const directory = new DirectoryState('/a', ZERO_UUID)
   const first = Promise.withResolvers<void>()
-  const disk = { syncDirectory: vi.fn(() => Promise.resolve()).mockReturnValueOnce(first.promise) }
+  const disk = {
+    syncDirectory: vi
+      .fn<() => Promise<void>>(() => Promise.resolve())
+      .mockReturnValueOnce(first.promise),
+  }
   const syncs = [0, 1].map(() => {
     directory.isDirty = true
     return directory.sync(disk)
