@@ -1,3 +1,4 @@
+import { failure, success } from '@samsa/base'
 import {
   ACL_ANY,
   ACL_MATCH,
@@ -78,13 +79,23 @@ const NETWORKS_UNSUPPORTED = {
 const deniesNetwork = ({ host, permission }: Acl): boolean =>
   permission === 'deny' && host.includes('/')
 
-async function supportsNetworks(cluster: Cluster): Promise<boolean> {
-  return (await describeFeatures(cluster)).some(
-    ({ name, level }) => name === 'metadata.version' && level >= NETWORKS_LEVEL_MIN,
-  )
+async function checkNetworksSupported(cluster: Cluster): Promise<Outcome<void>> {
+  try {
+    const version = (await describeFeatures(cluster)).find(
+      ({ name }) => name === 'metadata.version',
+    )
+    if ((version?.level ?? 0) >= NETWORKS_LEVEL_MIN) return success(undefined)
+    return toOutcome('CreateAcls', NETWORKS_UNSUPPORTED, () => undefined)
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error
+    return failure(error)
+  }
 }
 
-/** A rule that denies a network fails on a cluster older than Kafka 4.4, which would store it but never match it. */
+/**
+ * A rule that denies a network fails on a cluster older than Kafka 4.4, which would store it but never match it. The
+ * ALLOW rules of the same call then fail too, because the DENY rule may be meant to limit them.
+ */
 export async function createAcls(
   cluster: Cluster,
   acls: readonly Acl[],
@@ -111,12 +122,11 @@ export async function createAcls(
       return matchByPosition('CreateAcls', requested.length, results, () => undefined)
     },
   }
-  if (!acls.some(deniesNetwork) || (await supportsNetworks(cluster)))
-    return sendToBrokers(cluster, batchOperation, acls)
-  const others = acls.filter((acl) => !deniesNetwork(acl))
-  const outcomes = [...(await sendToBrokers(cluster, batchOperation, others))]
-  const [rejected] = matchByPosition('CreateAcls', 1, [NETWORKS_UNSUPPORTED], () => undefined)
-  return acls.map((acl) => (deniesNetwork(acl) ? rejected! : outcomes.shift()!))
+  const support = acls.some(deniesNetwork) ? await checkNetworksSupported(cluster) : undefined
+  if (support === undefined || support.ok) return sendToBrokers(cluster, batchOperation, acls)
+  const isSafe = (acl: Acl): boolean => acl.permission === 'deny' && !deniesNetwork(acl)
+  const outcomes = [...(await sendToBrokers(cluster, batchOperation, acls.filter(isSafe)))]
+  return acls.map((acl) => (isSafe(acl) ? outcomes.shift()! : support))
 }
 
 export function deleteAcls(

@@ -17,7 +17,8 @@ export async function syncAcls({ flow, logger, rules, source, target }: Sides): 
   if (wanted.length === 0) return []
   const downstream = await listTopicAcls(target)
   const existing = new Set(downstream instanceof ClientError ? [] : downstream.map(idOf))
-  const missing = wanted.filter((acl) => !existing.has(idOf(acl)))
+  // An older target may have stored a network that it never matches, which only creating the rule again reveals.
+  const missing = wanted.filter((acl) => !existing.has(idOf(acl)) || acl.host.includes('/'))
   const problems: string[] = []
   let createdCount = 0
   // Without a topic's DENY rules, its ALLOW rules would admit clients that the source rejects.
@@ -33,7 +34,7 @@ export async function syncAcls({ flow, logger, rules, source, target }: Sides): 
       for (const [index, outcome] of (await target.createAcls(request)).entries()) {
         const failure = failureOf(outcome)
         if (failure === undefined) {
-          createdCount++
+          if (!existing.has(idOf(request[index]!))) createdCount++
           continue
         }
         unprotected.add(request[index]!.resourceName)
@@ -69,6 +70,6 @@ function describeFailure(acl: Acl, alias: string, failure: ClientError): string 
   if (isUnauthorized(failure))
     return `not authorized to create ACLs on ${alias}. Allow the mirror's user to Alter the cluster, ${DISABLE}`
   if (acl.permission === 'deny')
-    return `cannot create the DENY rule of ${acl.principal} for ${acl.resourceName} on ${alias}, so the topic's ALLOW rules are not copied: ${failure.message} Upgrade ${alias} if it is too old for the rule, ${DISABLE}`
+    return `cannot create the DENY rule of ${acl.principal} for ${acl.resourceName} on ${alias}, so ALLOW rules that cover this topic are not copied: ${failure.message} Upgrade ${alias} if it is too old for the rule, ${DISABLE}`
   return `cannot create the ACL of ${acl.principal} for ${acl.resourceName} on ${alias}: ${failure.message} Delete it on the source, ${DISABLE}`
 }
