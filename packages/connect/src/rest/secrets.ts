@@ -27,16 +27,14 @@ export function hideResolvedValues(
   resolved: Properties,
 ): string {
   const text = message.toLowerCase()
-  const showsOtherValue = Object.entries(config).some(
-    ([other, written]) =>
-      other !== key &&
-      splitWords(resolved[other] ?? '').some(
-        (word) =>
-          word.length >= HIDDEN_LENGTH_MIN &&
-          !written.toLowerCase().includes(word) &&
-          text.includes(word),
-      ),
-  )
+  const showsOtherValue = Object.entries(config).some(([other, written]) => {
+    const value = resolved[other] ?? written
+    if (other === key || value === written) return false
+    const words = splitWords(value).filter((word) => !written.toLowerCase().includes(word))
+    return [value.trim().toLowerCase(), ...words].some(
+      (part) => part.length >= HIDDEN_LENGTH_MIN && text.includes(part),
+    )
+  })
   if (!showsOtherValue) return hideOwnValue(message, key, config, resolved)
   return `Invalid value for configuration '${key}'. The reason is hidden, because it may show what a config provider returned for another key.`
 }
