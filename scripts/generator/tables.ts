@@ -38,7 +38,7 @@ export function apiRowsTable(apis: readonly ApiSchema[]): string {
   )
   return (
     'type ApiRow = readonly [key: number, name: string, min: number, max: number, isOnBrokers: boolean]\n\n' +
-    '/** The names and versions of all APIs. Unlike `apis`, this list puts no codec in a bundle. */\n' +
+    // Unlike `apis`, this list puts no codec in a bundle.
     `export const apiRows: readonly ApiRow[] = [${rows.join(', ')}]\n`
   )
 }

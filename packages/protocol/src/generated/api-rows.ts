@@ -1,6 +1,5 @@
 type ApiRow = readonly [key: number, name: string, min: number, max: number, isOnBrokers: boolean]
 
-/** The names and versions of all APIs. Unlike `apis`, this list puts no codec in a bundle. */
 export const apiRows: readonly ApiRow[] = [
   [0, 'Produce', 3, 13, true],
   [1, 'Fetch', 4, 18, true],
