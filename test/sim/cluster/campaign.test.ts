@@ -19,7 +19,7 @@ test.for(orders.map((order): [number, number, SeedRequest] => [order.nodes, orde
 
 test.for(
   selectCases<[number, string]>(
-    [[660, 'the active controller loses power']],
+    [[712, 'the active controller loses power']],
     [
       [3, 'a node is restarted in a rolling restart'],
       [655, 'a node has a failing disk'],
