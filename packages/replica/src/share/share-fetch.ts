@@ -78,33 +78,20 @@ export class ShareFetch implements ShareWaiter {
     if (this.#state === 'done') return onDone([])
     this.#onDone = onDone
     if (this.#session.isClosed) return this.#finish()
-    if (this.#recordsLeft <= 0 || this.#bytesLeft <= 0) return this.#reportErrors()
-    const leaders = new LeaderFinder(this.#environment.replicas, this.#requester)
-    this.#partitions = this.#session.rotate().map((partition) => {
-      const found = leaders.find(partition.topicId, partition.index)
-      const isError = typeof found === 'number'
-      const share = isError ? undefined : group.open(found)
-      share?.verify(partition.sentErrorCode !== ErrorCode.NONE)
-      return {
-        partition,
-        share,
-        error: isError ? { errorCode: found, errorMessage: null } : undefined,
-        delivery: undefined,
-      }
-    })
-    this.#readAll()
-  }
-
-  /** A request that wants no records loads no share partition, but still reports unknown and unauthorized topics. */
-  #reportErrors(): void {
+    // A request that wants no records loads no share partition, but still reports unknown and unauthorized topics.
+    const wantsRecords = this.#recordsLeft > 0 && this.#bytesLeft > 0
     const leaders = new LeaderFinder(this.#environment.replicas, this.#requester)
     for (const partition of this.#session.rotate()) {
-      const errorCode = leaders.find(partition.topicId, partition.index)
-      if (typeof errorCode !== 'number' || errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) continue
-      const error = { errorCode, errorMessage: null }
-      this.#partitions.push({ partition, share: undefined, error, delivery: undefined })
+      const found = leaders.find(partition.topicId, partition.index)
+      const isError = typeof found === 'number'
+      if (!wantsRecords && (!isError || found === ErrorCode.NOT_LEADER_OR_FOLLOWER)) continue
+      const share = isError ? undefined : group.open(found)
+      share?.verify(partition.sentErrorCode !== ErrorCode.NONE)
+      const error = isError ? { errorCode: found, errorMessage: null } : undefined
+      this.#partitions.push({ partition, share, error, delivery: undefined })
     }
-    this.#finish()
+    if (wantsRecords) this.#readAll()
+    else this.#finish()
   }
 
   onChange(): void {
