@@ -117,10 +117,24 @@ export const shareMutants: readonly Mutant[] = [
   },
   {
     name: 'truncation-is-not-noticed',
-    file: `${leader}/load-state.ts`,
-    find: 'return endOffset < 0 ? log.logEndOffset : endOffset',
-    replace: 'return log.logEndOffset',
+    file: `${leader}/log-epochs.ts`,
+    find: 'if (logEpoch === undefined) return commonEnd',
+    replace: 'if (logEpoch !== -2) return commonEnd',
     likeliestSuite: 'replaced share state',
+  },
+  {
+    name: 'missed-epoch-hides-a-truncation',
+    file: `${leader}/log-epochs.ts`,
+    find: '[newest, ...earlierEpochs]',
+    replace: '[newest]',
+    likeliestSuite: 'replaced share state',
+  },
+  {
+    name: 'late-first-write-replaces-the-state',
+    file: `${coordinator}/share-coordinator.ts`,
+    find: 'isWholeState && state.logEpoch === write.logEpoch',
+    replace: 'false',
+    likeliestSuite: 'share coordinator',
   },
   {
     name: 'late-write-lowers-the-start-offset',
@@ -132,8 +146,8 @@ export const shareMutants: readonly Mutant[] = [
   {
     name: 'old-share-leader-is-not-fenced',
     file: `${coordinator}/share-coordinator.ts`,
-    find: 'leaderEpoch < state.leaderEpochMin',
-    replace: 'false',
+    find: 'leaderEpoch >= state.highestLeaderEpoch',
+    replace: 'true',
     likeliestSuite: 'share coordinator',
   },
 ]

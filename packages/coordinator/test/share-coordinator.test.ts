@@ -1,8 +1,15 @@
-import { entryLogger, Wheel } from '@samsa/base'
+import { entryLogger, leaderEpoch, offset, Wheel } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
 import { emptyImage, type MetadataDelta, type SortedTopicsImage } from '@samsa/metadata'
 import { partitionImage } from '@samsa/metadata/test-support'
-import { BatchView, ErrorCode, errorName, records, shareRecords } from '@samsa/protocol'
+import {
+  BatchView,
+  decodeShareLogEpochs,
+  ErrorCode,
+  errorName,
+  records,
+  shareRecords,
+} from '@samsa/protocol'
 import { ManualClock, testUuid, turn, until } from '@samsa/testkit/by-hand'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -99,8 +106,8 @@ class Bench {
     return errorName((await done(this.startWrite(write, id))).errorCode)
   }
 
-  read(leaderEpoch = 0, id = first) {
-    return done(this.coordinator.readState(id, leaderEpoch))
+  read(epoch = 0, id = first) {
+    return done(this.coordinator.readState(id, epoch))
   }
 
   summary(id = first) {
@@ -207,6 +214,41 @@ describe('a write', () => {
     await done(bench.coordinator.initializeState(first, 2, 0))
     expect((await bench.read(4)).errorCode).toBe(ErrorCode.FENCED_LEADER_EPOCH)
     expect(await bench.write({ leaderEpoch: 5, stateEpoch: 2 })).toBe('NONE')
+  })
+
+  test('from the current leader is accepted after a reset, although the state had a higher leader epoch', async () => {
+    const bench = await Bench.start()
+    await bench.read(5)
+    expect(await bench.write({})).toBe('FENCED_LEADER_EPOCH')
+    await done(bench.coordinator.initializeState(first, 2, 0))
+    expect(await bench.write({ stateEpoch: 2 })).toBe('NONE')
+  })
+
+  test('that is the first of its leader replaces the state in one record, and only once', async () => {
+    const bench = await Bench.start()
+    await bench.write({ startOffset: 10, stateBatches: [range(12, 30)] })
+    await bench.read(3)
+    const earlierEpochs = [{ leaderEpoch: leaderEpoch(0), endOffset: offset(20) }]
+    const whole = {
+      leaderEpoch: 3,
+      logEpoch: 3,
+      earlierEpochs,
+      startOffset: 8,
+      stateBatches: [range(12, 19)],
+    }
+    expect(await bench.write({ ...whole, leaderEpoch: 2, logEpoch: 2 })).toBe('FENCED_LEADER_EPOCH')
+    await bench.write(whole)
+    expect(bench.stored.slice(3)).toEqual(['snapshot 0'])
+    await bench.write({ leaderEpoch: 3, logEpoch: 3, startOffset: 9 })
+    await bench.write({ leaderEpoch: 3, startOffset: 8 })
+    expect(await bench.write(whole)).toBe('NONE')
+    await bench.load()
+    const stored = await bench.read(4)
+    expect(stored).toMatchObject({ startOffset: 9, stateBatches: [range(12, 19)] })
+    expect(decodeShareLogEpochs(stored.unknownTaggedFields)).toEqual({ logEpoch: 3, earlierEpochs })
+
+    await bench.write({ leaderEpoch: 4, startOffset: 11 })
+    expect((await bench.read(4)).unknownTaggedFields).toBeNull()
   })
 
   test('that the log rejects is COORDINATOR_NOT_AVAILABLE, and changes nothing', async () => {

@@ -79,6 +79,13 @@ export interface SharePartitionReport {
   readonly isTruncated: boolean
 }
 
+/** The offset at which a leader epoch ends in a partition's log. */
+export interface EpochEnd {
+  readonly leaderEpoch: LeaderEpoch
+  readonly endOffset: Offset
+}
+
+const EPOCH_END_BYTES = 12
 const SHARE_PARTITION_BYTES_MIN = 32
 const LOG_END_BYTES = 13
 const LEADERLESS_LOG_BYTES = 24 + LOG_END_BYTES
@@ -196,10 +203,43 @@ export const sharePartitionsTag: SamsaTag<SharePartitionReport> = samsaTag<Share
  * of `__share_group_state`. It says that all offsets of the state existed in this leader epoch. Kafka's own leader epoch
  * does not: a read raises it, an offset reset clears it, and Apache Kafka's leaders keep using an old one.
  */
-export const shareLogEpochTag: SamsaTag<number> = samsaTag<number>(
+const shareLogEpochTag: SamsaTag<number> = samsaTag<number>(
   (writer, epoch) => writer.int32(epoch),
   (reader) => reader.int32(),
 )
+
+/**
+ * Tagged field beside `shareLogEpochTag`: the epochs that precede the log epoch in its leader's log, newest first. A
+ * leader that never saw the log epoch finds from them where its own log diverges. In a WriteShareGroupState request,
+ * the field also says that the write is its leader's first and holds the whole state.
+ */
+const shareEarlierEpochsTag: SamsaTag<readonly EpochEnd[]> = samsaListTag<EpochEnd>(
+  EPOCH_END_BYTES,
+  (writer, end) => {
+    writer.int32(end.leaderEpoch)
+    writer.int64(end.endOffset)
+  },
+  (reader) => ({ leaderEpoch: leaderEpoch(reader.int32()), endOffset: offset(reader.int64()) }),
+  SAMSA_TAG + 1,
+)
+
+/** The log that a share partition's state refers to. Apache Kafka neither sends nor stores either field. */
+export interface ShareLogEpochs {
+  readonly logEpoch?: number | undefined
+  readonly earlierEpochs?: readonly EpochEnd[] | undefined
+}
+
+export function encodeShareLogEpochs({ logEpoch, earlierEpochs }: ShareLogEpochs): TaggedFields {
+  if (logEpoch === undefined) return null
+  const fields = shareLogEpochTag.encode(logEpoch)
+  return earlierEpochs ? fields.concat(shareEarlierEpochsTag.encode(earlierEpochs)) : fields
+}
+
+export function decodeShareLogEpochs(fields: TaggedFields): Required<ShareLogEpochs> {
+  const logEpoch = shareLogEpochTag.decode(fields)
+  const earlierEpochs = logEpoch === undefined ? undefined : shareEarlierEpochsTag.decode(fields)
+  return { logEpoch, earlierEpochs }
+}
 
 function writeSharePartition(writer: Writer, active: ActiveSharePartition): void {
   writer.compactString(active.groupId)

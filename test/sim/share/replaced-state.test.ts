@@ -84,16 +84,36 @@ test('a group that is recreated with the same start offset gets all its records'
     ])
   }))
 
+/** Reads the state as a leader of a later epoch would. */
+async function raiseLeaderEpoch(world: ShareWorld, { connection }: RawShareSession): Promise<void> {
+  const partitions = [readShareGroupStateRequestTopicPartition({ partition: 0, leaderEpoch: 7 })]
+  const topics = [readShareGroupStateRequestTopic({ topicId: world.topic.topicId, partitions })]
+  await connection.send(
+    readShareGroupStateApi,
+    0,
+    readShareGroupStateRequest({ groupId: GROUP, topics }),
+  )
+}
+
 test('a leader that has a successor without knowing it delivers nothing once its lease has ended', () =>
   inShareWorld({}, async (world) => {
     const member = await acceptTen(world)
-    const partitions = [readShareGroupStateRequestTopicPartition({ partition: 0, leaderEpoch: 7 })]
-    const topics = [readShareGroupStateRequestTopic({ topicId: world.topic.topicId, partitions })]
-    const request = readShareGroupStateRequest({ groupId: GROUP, topics })
-    await member.connection.send(readShareGroupStateApi, 0, request)
+    await raiseLeaderEpoch(world, member)
     await world.sleep(5000)
     await world.produce(1)
     expect(await member.fetch()).toBe('NOT_LEADER_OR_FOLLOWER')
+  }))
+
+test('a reset resumes delivery if the state has a later leader epoch than the cluster metadata', () =>
+  inShareWorld({}, async (world) => {
+    const former = await acceptTen(world)
+    await former.close()
+    await raiseLeaderEpoch(world, await world.session('other'))
+    await world.produce(1)
+    const member = await world.session('new')
+    expect(await member.fetch()).toBe('NOT_LEADER_OR_FOLLOWER')
+    await world.setOffsets(10)
+    expect(await member.fetch()).toBe('10-10x1')
   }))
 
 test('a consumer that is slower than the lease gets records of all partitions', () =>
@@ -121,38 +141,69 @@ test('a start offset beyond the log end becomes the log end offset', () =>
     expect(await member.fetch()).toBe('10-11x1')
   }))
 
-test('after an unclean election, new records are delivered even if the log has grown past the state', () => {
-  const cluster = new WrittenTopic([
+/** A partition on nodes 1 and 2 of three that allows unclean elections, and a share group that reads it. */
+class LossyPartition {
+  readonly #cluster = new WrittenTopic([
     'samsa.unclean.recovery.timeout.ms=1000',
     'offsets.topic.num.partitions=1',
     'share.coordinator.state.topic.num.partitions=3',
   ])
-  const { admin, operator } = cluster.world
-  const node = (id: number) => cluster.world.nodeOf(id)!
-  const partition = { topic: 'lossy', partition: 0 }
-  const produce = async (count: number): Promise<void> => {
-    await using producer = new Producer(operator.options)
-    await producer.sendAll(Array.from({ length: count }, () => ({ ...partition, value: 'job' })))
+  readonly #id = { topic: 'lossy', partition: 0 }
+
+  /** Runs a story that begins with offsets 0 and 1 on both nodes, 2 and 3 only on node 1, and node 2 stopped. */
+  play(story: () => Promise<void>): Promise<void> {
+    const { admin } = this.#cluster.world
+    return this.#cluster.play(async () => {
+      const configs = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' }
+      await admin.createTopic({ name: this.#id.topic, assignment: [[1, 2]], configs })
+      await admin.alterShareGroupOffsets(GROUP, [{ ...this.#id, offset: 0 }])
+      await this.produce(2)
+      await this.#cluster.world.nodeOf(2)!.stop()
+      await this.produce(2)
+      await story()
+    })
   }
-  const accept = async (count: number, skipped = 0): Promise<number[]> => {
-    await using consumer = new ShareConsumer({ ...operator.options, groupId: GROUP })
-    consumer.subscribe([partition.topic])
+
+  failOver(from: number, to: number): void {
+    this.#cluster.world.nodeOf(from)!.kill('process')
+    this.#cluster.world.nodeOf(to)!.start()
+  }
+
+  async produce(count: number): Promise<void> {
+    await using producer = new Producer(this.#cluster.world.operator.options)
+    await producer.sendAll(Array.from({ length: count }, () => ({ ...this.#id, value: 'job' })))
+  }
+
+  /** Returns the offsets of the next records, and accepts all but the first `skipped`. */
+  async accept(count: number, skipped = 0): Promise<number[]> {
+    const { options } = this.#cluster.world.operator
+    await using consumer = new ShareConsumer({ ...options, groupId: GROUP })
+    consumer.subscribe([this.#id.topic])
     const records = await pollRecords(consumer, count)
     await consumer.acknowledge(records.slice(skipped), 'accept')
     return records.map(({ offset }) => offset)
   }
-  return cluster.play(async () => {
-    const configs = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' }
-    await admin.createTopic({ name: partition.topic, assignment: [[1, 2]], configs })
-    await admin.alterShareGroupOffsets(GROUP, [{ ...partition, offset: 0 }])
-    await produce(2)
-    await node(2).stop()
-    await produce(2)
-    expect(await accept(4, 1)).toEqual([0, 1, 2, 3])
-    node(1).kill('process')
-    node(2).start()
-    await produce(3)
-    expect(await accept(4)).toEqual([0, 2, 3, 4])
+}
+
+test('after an unclean election, new records are delivered even if the log has grown past the state', () => {
+  const partition = new LossyPartition()
+  return partition.play(async () => {
+    expect(await partition.accept(4, 1)).toEqual([0, 1, 2, 3])
+    partition.failOver(1, 2)
+    await partition.produce(3)
+    expect(await partition.accept(4)).toEqual([0, 2, 3, 4])
+  })
+})
+
+test('after a second unclean election, the records that the first one had lost are delivered', () => {
+  const partition = new LossyPartition()
+  return partition.play(async () => {
+    partition.failOver(1, 2)
+    await partition.produce(1)
+    expect(await partition.accept(3)).toEqual([0, 1, 2])
+    partition.failOver(2, 1)
+    await partition.produce(1)
+    expect(await partition.accept(3)).toEqual([2, 3, 4])
   })
 })
 

@@ -12,6 +12,7 @@ import {
 } from '@samsa/coordinator'
 import {
   type Api,
+  decodeShareLogEpochs,
   deleteShareGroupStateApi,
   type DeleteShareGroupStateRequestTopicPartition,
   initializeShareGroupStateApi,
@@ -20,7 +21,6 @@ import {
   type ReadShareGroupStateRequestTopicPartition,
   readShareGroupStateSummaryApi,
   type ReadShareGroupStateSummaryRequestTopicPartition,
-  shareLogEpochTag,
   type UnknownTaggedField,
   writeShareGroupStateApi,
   type WriteShareGroupStateRequestTopicPartition,
@@ -77,7 +77,7 @@ export const writeState: StateApi<WriteShareGroupStateRequestTopicPartition, Sha
   run: (coordinator, id, write) =>
     coordinator.writeState(id, {
       ...write,
-      logEpoch: shareLogEpochTag.decode(write.unknownTaggedFields),
+      ...decodeShareLogEpochs(write.unknownTaggedFields),
     }),
   fromError: (error) => error,
 }

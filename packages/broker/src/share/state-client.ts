@@ -19,11 +19,12 @@ import {
 } from '@samsa/coordinator'
 import type { MetadataDelta, MetadataImage, MetadataPublisher, TopicImage } from '@samsa/metadata'
 import {
+  decodeShareLogEpochs,
+  encodeShareLogEpochs,
   ErrorCode,
   errorName,
   SHARE_GROUP_STATE,
   shareCoordinatorKey,
-  shareLogEpochTag,
 } from '@samsa/protocol'
 import type { ShareStateStore, ShareStateWrite, StoredShareState } from '@samsa/replica'
 import { BrokerChannel, type BrokerChannelOptions } from '../channel/broker-channel.ts'
@@ -126,7 +127,7 @@ export class ShareStateClient implements ShareStateStore, ShareStateAdmin, Metad
   readState(id: SharePartitionId, leaderEpoch: LeaderEpoch): Completion<StoredShareState> {
     return this.#call(this.#read, id, { ...entryOf(id), leaderEpoch }).map((stored) => ({
       ...stored,
-      logEpoch: shareLogEpochTag.decode(stored.unknownTaggedFields),
+      ...decodeShareLogEpochs(stored.unknownTaggedFields),
     }))
   }
 
@@ -144,8 +145,7 @@ export class ShareStateClient implements ShareStateStore, ShareStateAdmin, Metad
         deliveryCount: batch.deliveryCount,
         unknownTaggedFields: null,
       })),
-      unknownTaggedFields:
-        write.logEpoch === undefined ? null : shareLogEpochTag.encode(write.logEpoch),
+      unknownTaggedFields: encodeShareLogEpochs(write),
     })
   }
 

@@ -8,6 +8,7 @@ import {
 } from '@samsa/metadata'
 import {
   type BatchTools,
+  encodeShareLogEpochs,
   ErrorCode,
   partitionForGroup,
   SHARE_GROUP_STATE,
@@ -34,8 +35,9 @@ import {
 import { keyOf, ShareShard } from './share-shard.ts'
 import {
   buildInitialSnapshot,
+  buildSnapshot,
   buildUpdate,
-  encodeLogEpoch,
+  replaceState,
   type ShareState,
   type StateWrite,
   UNKNOWN,
@@ -190,11 +192,11 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
       const invalid = checkNotNegative(id, leaderEpoch, 0)
       if (invalid !== undefined || state === undefined)
         return withoutRecords(failedRead(invalid ?? uninitialized('Read')))
-      const error = checkLeaderEpoch(state, leaderEpoch) ?? this.#checkPartition(id)
+      const error = this.#checkLeaderEpoch(state, leaderEpoch) ?? this.#checkPartition(id)
       if (error !== undefined) return withoutRecords(failedRead(error))
       const { startOffset, stateBatches } = state
       const { stateEpoch } = state.base
-      const unknownTaggedFields = encodeLogEpoch(state.logEpoch)
+      const unknownTaggedFields = encodeShareLogEpochs(state)
       const response = { ...SUCCEEDED, stateEpoch, startOffset, stateBatches, unknownTaggedFields }
       if (state.leaderEpoch === leaderEpoch) return withoutRecords(response)
       const unchangedState = buildUpdate(state, { ...state, stateEpoch, stateBatches: [] })
@@ -214,13 +216,19 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
       if (invalid !== undefined || state === undefined)
         return withoutRecords(invalid ?? uninitialized('Write'))
       const error =
-        checkLeaderEpoch(state, write.leaderEpoch) ??
+        this.#checkLeaderEpoch(state, write.leaderEpoch) ??
         checkStateEpoch(isBasedOn(write, state)) ??
         this.#checkPartition(id)
       if (error !== undefined) return withoutRecords(error)
+      const isWholeState = write.earlierEpochs !== undefined
+      // A late duplicate of a leader's first write would undo the acknowledgements that followed it.
+      if (isWholeState && state.logEpoch === write.logEpoch) return withoutRecords(SUCCEEDED)
       const startMs = this.#clock.monotonicMs()
+      const record = isWholeState
+        ? shard.snapshotRecord(id, buildSnapshot(replaceState(state, write), nowMs))
+        : shard.updateRecord(key, state, buildUpdate(state, write), nowMs)
       return {
-        records: [shard.updateRecord(key, state, buildUpdate(state, write), nowMs)],
+        records: [record],
         response: SUCCEEDED,
         onCommitted: () => this.#countWrite(this.#clock.monotonicMs() - startMs),
       }
@@ -264,6 +272,18 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
     }).response
   }
 
+  /**
+   * Earlier leaders stay fenced after an offset reset. The leader in the cluster metadata does not, because restored
+   * metadata can have a lower leader epoch than the state, and a reset is then the way to resume delivery.
+   */
+  #checkLeaderEpoch(state: ShareState, leaderEpoch: number): ShareStateResult | undefined {
+    if (leaderEpoch >= state.highestLeaderEpoch) return undefined
+    const { topicId, partition } = state.base.id
+    const current = this.#image.topics.byId(topicId)?.partitions[partition]?.leaderEpoch
+    const isAllowed = leaderEpoch === current && leaderEpoch >= state.leaderEpoch
+    return isAllowed ? undefined : shareStateError(ErrorCode.FENCED_LEADER_EPOCH)
+  }
+
   #checkPartition({ topicId, partition }: SharePartitionId): ShareStateResult | undefined {
     const exists = partition < (this.#image.topics.byId(topicId)?.partitions.length ?? 0)
     return exists ? undefined : shareStateError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
@@ -305,11 +325,6 @@ function checkNotNegative(
 function checkGroupId({ groupId }: SharePartitionId): ShareStateResult | undefined {
   if (fits(groupId, TEXT_BYTES_MAX)) return undefined
   return invalidRequest(`The group id is longer than ${TEXT_BYTES_MAX} bytes.`)
-}
-
-function checkLeaderEpoch(state: ShareState, leaderEpoch: number): ShareStateResult | undefined {
-  const isFenced = leaderEpoch < state.leaderEpochMin
-  return isFenced ? shareStateError(ErrorCode.FENCED_LEADER_EPOCH) : undefined
 }
 
 /**

@@ -7,13 +7,14 @@
  * | ShareUpdate | sets the start offset and merges its state batches into the stored ones |
  * | tombstone of a ShareSnapshot | deletes the state |
  *
- * The start offset never falls, except through InitializeShareGroupState.
+ * The start offset never falls, except through InitializeShareGroupState or the first write of a leader epoch.
  */
 import {
-  shareLogEpochTag,
+  decodeShareLogEpochs,
+  encodeShareLogEpochs,
+  type ShareLogEpochs,
   type ShareSnapshotValue,
   type ShareUpdateValue,
-  type UnknownTaggedField,
 } from '@samsa/protocol'
 import type { SharePartitionId } from '../group/share/share-state-admin.ts'
 import { mergeStateBatches, type StateBatch, type StoredBatch } from './state-batches.ts'
@@ -22,14 +23,12 @@ import { mergeStateBatches, type StateBatch, type StoredBatch } from './state-ba
 export const UNKNOWN = -1
 
 /** A partition leader's change to the state of a share partition. */
-export interface StateWrite {
+export interface StateWrite extends ShareLogEpochs {
   readonly stateEpoch: number
   readonly leaderEpoch: number
   readonly startOffset: number
   readonly deliveryCompleteCount: number
   readonly stateBatches: readonly StateBatch[]
-  /** See `shareLogEpochTag`. Apache Kafka's leaders send none. */
-  readonly logEpoch?: number | undefined
 }
 
 /** The part of a share partition's state that only a snapshot changes. */
@@ -47,22 +46,17 @@ export interface StateBase {
   readonly writeTimestamp: number
 }
 
-export interface ShareState {
+export interface ShareState extends Required<ShareLogEpochs> {
   readonly base: StateBase
   /** Number of ShareUpdate records since the last snapshot. */
   readonly updatesCount: number
   readonly leaderEpoch: number
-  /** The lowest leader epoch that is not fenced. Initializing resets `leaderEpoch` to 0, but keeps this. */
-  readonly leaderEpochMin: number
+  /** The highest leader epoch so far. Initializing resets `leaderEpoch` to 0, but keeps this. */
+  readonly highestLeaderEpoch: number
   readonly startOffset: number
   readonly deliveryCompleteCount: number
   readonly stateBatches: StoredBatch[]
-  /** The `logEpoch` of the last write. */
-  readonly logEpoch: number | undefined
 }
-
-export const encodeLogEpoch = (logEpoch: number | undefined): UnknownTaggedField[] | null =>
-  logEpoch === undefined ? null : shareLogEpochTag.encode(logEpoch)
 
 /** The share partition that a record belongs to, and the record's offset. */
 export type RecordOrigin = Pick<StateBase, 'id' | 'updateKey' | 'offset'>
@@ -84,11 +78,11 @@ export function applySnapshot(
     },
     updatesCount: 0,
     leaderEpoch,
-    leaderEpochMin: Math.max(leaderEpoch, before?.leaderEpochMin ?? 0),
+    highestLeaderEpoch: Math.max(leaderEpoch, before?.highestLeaderEpoch ?? 0),
     startOffset: snapshot.startOffset,
     deliveryCompleteCount: snapshot.deliveryCompleteCount,
     stateBatches: mergeStateBatches([], snapshot.stateBatches, snapshot.startOffset),
-    logEpoch: shareLogEpochTag.decode(snapshot.unknownTaggedFields),
+    ...decodeShareLogEpochs(snapshot.unknownTaggedFields),
   }
 }
 
@@ -108,26 +102,29 @@ export function stateWithoutSnapshot(origin: RecordOrigin, snapshotEpoch: number
     },
     updatesCount: 0,
     leaderEpoch: 0,
-    leaderEpochMin: 0,
+    highestLeaderEpoch: 0,
     startOffset: UNKNOWN,
     deliveryCompleteCount: UNKNOWN,
     stateBatches: [],
     logEpoch: undefined,
+    earlierEpochs: undefined,
   }
 }
 
 export function applyUpdate(before: ShareState, update: ShareUpdateValue): ShareState {
   const startOffset = update.startOffset === UNKNOWN ? before.startOffset : update.startOffset
   const leaderEpoch = update.leaderEpoch === UNKNOWN ? before.leaderEpoch : update.leaderEpoch
+  const { logEpoch } = decodeShareLogEpochs(update.unknownTaggedFields)
   return {
     base: before.base,
     updatesCount: before.updatesCount + 1,
     leaderEpoch,
-    leaderEpochMin: Math.max(leaderEpoch, before.leaderEpochMin),
+    highestLeaderEpoch: Math.max(leaderEpoch, before.highestLeaderEpoch),
     startOffset,
     deliveryCompleteCount: update.deliveryCompleteCount,
     stateBatches: mergeStateBatches(before.stateBatches, update.stateBatches, startOffset),
-    logEpoch: shareLogEpochTag.decode(update.unknownTaggedFields),
+    logEpoch,
+    earlierEpochs: logEpoch === before.logEpoch ? before.earlierEpochs : undefined,
   }
 }
 
@@ -137,14 +134,23 @@ export function buildUpdate(state: ShareState, write: StateWrite): ShareUpdateVa
   // A delivery complete count is relative to the start offset that it was counted from.
   const countOf = (counted: StateWrite | ShareState): number =>
     counted.startOffset === startOffset ? counted.deliveryCompleteCount : UNKNOWN
+  // The write that sets the first start offset has no log epoch, and a late duplicate of it must not clear the stored one.
+  const logEpoch = state.logEpoch === write.leaderEpoch ? state.logEpoch : write.logEpoch
   return {
     snapshotEpoch: state.base.snapshotEpoch,
     leaderEpoch: state.leaderEpoch,
     startOffset,
     deliveryCompleteCount: Math.max(countOf(write), countOf(state)),
     stateBatches: mergeStateBatches([], write.stateBatches, startOffset),
-    unknownTaggedFields: encodeLogEpoch(write.logEpoch),
+    unknownTaggedFields: encodeShareLogEpochs({ logEpoch }),
   }
+}
+
+/** Returns the state after a write that holds all of it. Unlike an update, such a write can remove truncated offsets. */
+export function replaceState(state: ShareState, write: StateWrite): ShareState {
+  const { startOffset, deliveryCompleteCount, logEpoch, earlierEpochs } = write
+  const stateBatches = mergeStateBatches([], write.stateBatches, startOffset)
+  return { ...state, startOffset, deliveryCompleteCount, stateBatches, logEpoch, earlierEpochs }
 }
 
 /** Builds the snapshot of a state. `createTimestamp` differs from `nowMs` only in the snapshot of an idle partition. */
@@ -162,7 +168,7 @@ export function buildSnapshot(
     createTimestamp,
     writeTimestamp: nowMs,
     stateBatches: state.stateBatches,
-    unknownTaggedFields: encodeLogEpoch(state.logEpoch),
+    unknownTaggedFields: encodeShareLogEpochs(state),
   }
 }
 

@@ -3,8 +3,16 @@ import { ErrorCode } from '@samsa/protocol'
 import { codeOfLogFailure } from '../partition/find-partition.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import { EARLIEST, LATEST, lookUpOffset } from '../partition/look-up-offset.ts'
+import { findCommonEnd, listEarlierEpochs } from './log-epochs.ts'
 import type { GroupRules, ShareEnvironment } from './share-environment.ts'
-import type { SharePartitionKey, ShareResult, StoredShareState } from './share-services.ts'
+import type {
+  SharePartitionKey,
+  ShareResult,
+  ShareStateStore,
+  ShareStateWrite,
+  StoredShareState,
+} from './share-services.ts'
+import { StateRanges } from './state-ranges.ts'
 
 /** The share partition whose state is loaded. */
 export interface LoadTarget {
@@ -18,47 +26,112 @@ export interface LoadTarget {
 
 const NOT_LEADER: ShareResult = { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: null }
 
-/** Makes one attempt to load a share partition's state. On success, the result has a start offset, which is stored. If it
- * has no log epoch, its state batches may not be. */
+/** Makes one attempt to load a share partition's state. On success, the result fits this replica's log and is stored. */
 export async function loadState(
   target: LoadTarget,
   environment: ShareEnvironment,
 ): Promise<StoredShareState | ShareResult> {
-  const { key, leaderEpoch, replica } = target
-  const { logger, state } = environment
-  const stored = await state.readState(key, leaderEpoch).toPromise()
+  const stored = await readWithStartOffset(target, environment)
   if (stored.errorCode !== ErrorCode.NONE) return stored
-  if (target.isClosed) return NOT_LEADER
-  if (stored.startOffset < 0) return storeFirstOffset(target, stored, environment)
+  return target.isClosed ? NOT_LEADER : fitToLog(target, stored as StoredShareState, environment)
+}
 
-  const endOffset = findEndOffset(replica, stored.logEpoch)
-  const lastOffset = stored.stateBatches.at(-1)?.lastOffset ?? stored.startOffset - 1
-  if (lastOffset < endOffset) return stored
-  // The state has offsets that an unclean election or a restore has truncated, or that an administrator set too high.
-  // New records get those offsets, and would count as delivered.
-  const startOffset = Math.min(stored.startOffset, endOffset)
-  const rewound = await state
-    .initializeState(key, stored.stateEpoch, startOffset, target)
-    .toPromise()
-  if (rewound.errorCode !== ErrorCode.NONE) return rewound
-  logger.log('warn', 'rewound a share partition whose state was beyond the end of its log', {
-    group: key.groupId,
-    partition: replica.name,
-    lastOffset,
-    endOffset,
+async function readWithStartOffset(
+  target: LoadTarget,
+  environment: ShareEnvironment,
+): Promise<StoredShareState | ShareResult> {
+  const { key, leaderEpoch, replica } = target
+  const { logger, logThrottle, state } = environment
+  const stored = await state.readState(key, leaderEpoch).toPromise()
+  if (target.isClosed) return NOT_LEADER
+  if (
+    stored.errorCode === ErrorCode.FENCED_LEADER_EPOCH &&
+    logThrottle.take(`fenced ${key.groupId}`)
+  ) {
+    logger.log('warn', 'share group state has a later leader epoch than this leader', {
+      group: key.groupId,
+      partition: replica.name,
+      leaderEpoch,
+      advice:
+        'this is normal in a failover. If it lasts after a restore of the cluster metadata, reset the group to the start offsets that "samsa group describe" shows',
+    })
+  }
+  if (stored.errorCode !== ErrorCode.NONE || stored.startOffset >= 0) return stored
+  return storeFirstOffset(target, stored, environment)
+}
+
+/**
+ * Removes the offsets that an unclean election or a restore has truncated, or that an administrator set too high. New
+ * records get those offsets, and would count as delivered. The result is stored with this log's leader epochs, so that
+ * the next leader can do the same.
+ */
+async function fitToLog(
+  target: LoadTarget,
+  stored: StoredShareState,
+  { logger, state }: ShareEnvironment,
+): Promise<StoredShareState | ShareResult> {
+  const { key, leaderEpoch, replica } = target
+  const endOffset = findCommonEnd(replica.log, stored)
+  const lastOffset = lastOffsetOf(stored)
+  if (lastOffset < endOffset && stored.logEpoch === leaderEpoch) return stored
+  const kept = truncateState(stored, endOffset)
+  const { startOffset, completeCount } = new StateRanges(kept.startOffset, kept.stateBatches)
+  const write = {
+    stateEpoch: stored.stateEpoch,
+    leaderEpoch,
     startOffset,
-  })
+    deliveryCompleteCount: Math.min(completeCount, 2 ** 31 - 1),
+    stateBatches: kept.stateBatches,
+    logEpoch: leaderEpoch,
+    earlierEpochs: listEarlierEpochs(replica.log, leaderEpoch),
+  }
+  let result = await state.writeState(key, write).toPromise()
+  if (result.errorCode === ErrorCode.NONE && lastOffset >= endOffset) {
+    logger.log('warn', 'rewound a share partition whose state was beyond the end of its log', {
+      group: key.groupId,
+      partition: replica.name,
+      lastOffset,
+      endOffset,
+      startOffset,
+    })
+    result = await ensureRewound(target, write, endOffset, state)
+  }
+  return result.errorCode === ErrorCode.NONE ? kept : result
+}
+
+const lastOffsetOf = ({ startOffset, stateBatches }: StoredShareState): number =>
+  stateBatches.at(-1)?.lastOffset ?? startOffset - 1
+
+function truncateState(stored: StoredShareState, endOffset: number): StoredShareState {
   const stateBatches = stored.stateBatches
     .filter(({ firstOffset }) => firstOffset < endOffset)
     .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, endOffset - 1) }))
-  return { ...(await state.readState(key, leaderEpoch).toPromise()), stateBatches }
+  return { ...stored, startOffset: Math.min(stored.startOffset, endOffset), stateBatches }
 }
 
-/** Returns the offset up to which this replica has the records that the log had in a leader epoch. */
-function findEndOffset({ log }: LocalPartition, logEpoch: number | undefined): number {
-  const endOffset =
-    logEpoch === undefined ? -1 : log.endOffsetForEpoch(logEpoch as LeaderEpoch).endOffset
-  return endOffset < 0 ? log.logEndOffset : endOffset
+/**
+ * Apache Kafka's share coordinator merges every write into the stored state, so a rewind there needs an initialization.
+ * That takes several steps, and a leader that fails between them loses the acknowledgements above the start offset.
+ */
+async function ensureRewound(
+  target: LoadTarget,
+  write: ShareStateWrite,
+  endOffset: number,
+  state: ShareStateStore,
+): Promise<ShareResult> {
+  const { key, leaderEpoch } = target
+  const stored = await state.readState(key, leaderEpoch).toPromise()
+  if (stored.errorCode !== ErrorCode.NONE || lastOffsetOf(stored) < endOffset) return stored
+  const steps = [
+    () => state.initializeState(key, write.stateEpoch, write.startOffset, target),
+    // Initializing clears the stored leader epoch, and only a read sets it.
+    () => state.readState(key, leaderEpoch),
+    () => state.writeState(key, write),
+  ]
+  let result: ShareResult = stored
+  for (const step of steps)
+    if (result.errorCode === ErrorCode.NONE) result = await step().toPromise()
+  return result
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Wheel } from '@samsa/base'
+import type { Clock, Logger, LogThrottle, Wheel } from '@samsa/base'
 import type { ShareGroupConfig } from '@samsa/config'
 import type { FetchLimits } from '../fetch/fetch-limits.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
@@ -12,6 +12,8 @@ export interface ShareEnvironment {
   readonly clock: Clock
   readonly wheel: Wheel
   readonly logger: Logger
+  /** Limits the warnings that every fetch or config change could repeat. */
+  readonly logThrottle: LogThrottle
   readonly limits: FetchLimits
   /** How long after its last stored write a leader may assume that it has no successor. */
   readonly leaseMs: number

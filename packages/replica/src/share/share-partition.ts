@@ -7,13 +7,7 @@ import { type Acknowledgement, ACCEPT, REJECT, RELEASE, RENEW } from './acknowle
 import { acquire, type AcquireParams, type Acquisition, isAtLockLimit } from './acquire.ts'
 import { clientErrorOf, isTemporary, loadState } from './load-state.ts'
 import { listBatches, type ReadBatch } from './read-batches.ts'
-import {
-  acknowledge,
-  archive,
-  cancelAcquisition,
-  releaseLocks,
-  restoreChanges,
-} from './record-states.ts'
+import { acknowledge, archive, cancelAcquisition, releaseLocks } from './record-states.ts'
 import type { GroupRules, ShareEnvironment } from './share-environment.ts'
 import type { SharePartitionKey, ShareResult, StoredShareState } from './share-services.ts'
 import type { OldestRecord, SharePartitionStatus } from './share-status.ts'
@@ -192,10 +186,7 @@ export class SharePartition extends Watcher {
     writer.confirmedMs = readMs
     this.#active = { ranges, writer }
     this.#verifiedMs = this.#environment.clock.monotonicMs()
-    if (stored.logEpoch === undefined) restoreChanges(ranges, stored.stateBatches)
     writer.writeDeadLetters()
-    // The next leader needs the log epoch to notice a truncation, even if no record is acknowledged until then.
-    if (stored.logEpoch === undefined) writer.store()
     this.onChange()
   }
 

@@ -39,7 +39,7 @@ const LOG_INTERVAL_MS = 60_000
 
 export interface SharePartitionsOptions extends Omit<
   ShareEnvironment,
-  'leaseMs' | 'limits' | 'metrics'
+  'leaseMs' | 'limits' | 'logThrottle' | 'metrics'
 > {
   readonly config: NodeConfig
 }
@@ -72,17 +72,17 @@ export class SharePartitions implements MetadataPublisher {
   readonly #config: NodeConfig
   readonly #environment: ShareEnvironment
   readonly #groups = new Map<string, LocalShareGroup>()
-  readonly #logThrottle: LogThrottle
   #image: MetadataImage = emptyImage
 
   constructor({ config, ...services }: SharePartitionsOptions) {
     this.#config = config
-    this.#logThrottle = new LogThrottle(services.clock, LOG_INTERVAL_MS)
+    const logThrottle = new LogThrottle(services.clock, LOG_INTERVAL_MS)
     // The controller replaces a leader that it cannot reach only after a whole session.
     const leaseMs = config.number('broker.session.timeout.ms') / 2
     this.#environment = {
       ...services,
       leaseMs,
+      logThrottle,
       limits: fetchLimitsOf(config),
       metrics: this.metrics,
     }
@@ -106,9 +106,14 @@ export class SharePartitions implements MetadataPublisher {
 
   #rulesOf(groupId: string): GroupRules {
     const config = shareGroupConfig(this.#image.configs, this.#config, groupId)
-    const hasDeadLetterQueue = this.#environment.deadLetters.isEnabled(groupId)
-    if (config.deadLetterTopic !== '' && !hasDeadLetterQueue && this.#logThrottle.take(groupId)) {
-      this.#environment.logger.log('warn', 'dead letters are not written below share.version 2', {
+    const { deadLetters, logger, logThrottle } = this.#environment
+    const hasDeadLetterQueue = deadLetters.isEnabled(groupId)
+    if (
+      config.deadLetterTopic !== '' &&
+      !hasDeadLetterQueue &&
+      logThrottle.take(`dlq ${groupId}`)
+    ) {
+      logger.log('warn', 'dead letters are not written below share.version 2', {
         group: groupId,
         topic: config.deadLetterTopic,
         advice: 'run "samsa cluster upgrade --feature share.version=2"',

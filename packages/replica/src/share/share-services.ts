@@ -1,5 +1,6 @@
 /** What share partitions need from the rest of the node: the share coordinator and the dead-letter queues. */
 import type { Completion, LeaderEpoch, Uuid } from '@samsa/base'
+import type { ShareLogEpochs } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 
 export interface SharePartitionKey {
@@ -21,13 +22,11 @@ export interface ShareResult {
   readonly errorMessage: string | null
 }
 
-export interface StoredShareState extends ShareResult {
+export interface StoredShareState extends ShareResult, ShareLogEpochs {
   readonly stateEpoch: number
   /** The first offset whose delivery is not complete; −1 until a partition leader has applied the reset policy. */
   readonly startOffset: number
   readonly stateBatches: readonly StateBatch[]
-  /** A leader epoch in which all these offsets existed; undefined after a reset, or a write by Apache Kafka. */
-  readonly logEpoch: number | undefined
 }
 
 export interface ShareSummary extends ShareResult {
@@ -38,15 +37,13 @@ export interface ShareSummary extends ShareResult {
   readonly deliveryCompleteCount: number
 }
 
-export interface ShareStateWrite {
+export interface ShareStateWrite extends ShareLogEpochs {
   readonly stateEpoch: number
   readonly leaderEpoch: LeaderEpoch
   readonly startOffset: number
   readonly deliveryCompleteCount: number
   /** The ranges that have changed, in offset order and without overlaps. */
   readonly stateBatches: readonly StateBatch[]
-  /** The leader epoch again, once the leader has loaded the state and checked it against its log. */
-  readonly logEpoch?: number
 }
 
 /**
