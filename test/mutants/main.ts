@@ -116,6 +116,7 @@ const shareSuites: readonly Suite[] = [
     name: 'share record states',
     args: vitest('packages/replica/test/share/record-states.test.ts'),
   },
+  { name: 'loading share state', args: vitest('packages/replica/test/share/load-state.test.ts') },
   { name: 'share scenarios', args: vitest('test/sim/share/scenarios.test.ts') },
   { name: 'replaced share state', args: vitest('test/sim/share/replaced-state.test.ts') },
   {

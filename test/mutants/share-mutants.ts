@@ -130,6 +130,13 @@ export const shareMutants: readonly Mutant[] = [
     likeliestSuite: 'replaced share state',
   },
   {
+    name: 'merged-rewind-is-trusted',
+    file: `${leader}/load-state.ts`,
+    find: 'lastOffsetOf(stored) < endOffset) return stored',
+    replace: 'true) return stored',
+    likeliestSuite: 'loading share state',
+  },
+  {
     name: 'late-first-write-replaces-the-state',
     file: `${coordinator}/share-coordinator.ts`,
     find: 'isWholeState && state.logEpoch === write.logEpoch',

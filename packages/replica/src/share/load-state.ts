@@ -53,7 +53,7 @@ async function readWithStartOffset(
       partition: replica.name,
       leaderEpoch,
       advice:
-        'this is normal in a failover. If it lasts after a restore of the cluster metadata, reset the group to the start offsets that "samsa group describe" shows',
+        'this is normal in a failover; after a restore, see "Operating a group" in docs/share-groups.md',
     })
   }
   if (stored.errorCode !== ErrorCode.NONE || stored.startOffset >= 0) return stored
@@ -71,7 +71,11 @@ async function fitToLog(
   { logger, state }: ShareEnvironment,
 ): Promise<StoredShareState | ShareResult> {
   const { key, leaderEpoch, replica } = target
-  const endOffset = findCommonEnd(replica.log, stored)
+  const { log } = replica
+  // The previous epoch has no end yet while its last appends are queued.
+  if (log.latestLeaderEpoch < leaderEpoch && log.appendQueueBytes > 0)
+    return { errorCode: ErrorCode.OFFSET_NOT_AVAILABLE, errorMessage: null }
+  const endOffset = findCommonEnd(log, stored)
   const lastOffset = lastOffsetOf(stored)
   if (lastOffset < endOffset && stored.logEpoch === leaderEpoch) return stored
   const kept = truncateState(stored, endOffset)
@@ -83,11 +87,11 @@ async function fitToLog(
     deliveryCompleteCount: Math.min(completeCount, 2 ** 31 - 1),
     stateBatches: kept.stateBatches,
     logEpoch: leaderEpoch,
-    earlierEpochs: listEarlierEpochs(replica.log, leaderEpoch),
+    earlierEpochs: listEarlierEpochs(log, leaderEpoch),
   }
   let result = await state.writeState(key, write).toPromise()
   if (result.errorCode === ErrorCode.NONE && lastOffset >= endOffset) {
-    logger.log('warn', 'rewound a share partition whose state was beyond the end of its log', {
+    logger.log('warn', 'rewound a share partition whose state had offsets that its log lacks', {
       group: key.groupId,
       partition: replica.name,
       lastOffset,
@@ -124,7 +128,7 @@ async function ensureRewound(
   if (stored.errorCode !== ErrorCode.NONE || lastOffsetOf(stored) < endOffset) return stored
   const steps = [
     () => state.initializeState(key, write.stateEpoch, write.startOffset, target),
-    // Initializing clears the stored leader epoch, and only a read sets it.
+    // If Samsa's coordinator has taken over meanwhile, it accepts no write until the initialized state is read.
     () => state.readState(key, leaderEpoch),
     () => state.writeState(key, write),
   ]

@@ -10,14 +10,23 @@ import type { EpochEnd, ShareLogEpochs } from '@samsa/protocol'
 /** A leader would have to miss this many epochs with records in a row for the list to be too short. */
 const EARLIER_EPOCHS_MAX = 16
 
-type EpochLog = Pick<PartitionLog, 'endOffsetForEpoch' | 'logEndOffset' | 'logStartOffset'>
+type EpochLog = Pick<
+  PartitionLog,
+  'endOffsetForEpoch' | 'latestLeaderEpoch' | 'logEndOffset' | 'logStartOffset'
+>
+
+/** Returns the log's largest epoch up to this one, and its end. A log may lack its leader's epoch until that has records. */
+function findEnd(log: EpochLog, epoch: number): EpochEnd {
+  const { latestLeaderEpoch, logEndOffset } = log
+  if (epoch < latestLeaderEpoch) return log.endOffsetForEpoch(leaderEpoch(epoch))
+  return { leaderEpoch: latestLeaderEpoch, endOffset: logEndOffset }
+}
 
 /** Lists the epochs that precede the leader's own in its log, newest first. */
 export function listEarlierEpochs(log: EpochLog, ownEpoch: LeaderEpoch): EpochEnd[] {
   const ends: EpochEnd[] = []
   for (let later = ownEpoch; later > 0 && ends.length < EARLIER_EPOCHS_MAX;) {
-    const end = log.endOffsetForEpoch(leaderEpoch(later - 1))
-    if (end.endOffset < 0) break
+    const end = findEnd(log, later - 1)
     ends.push(end)
     if (end.endOffset <= log.logStartOffset) break
     later = end.leaderEpoch
@@ -34,8 +43,7 @@ export function findCommonEnd(
   if (logEpoch === undefined) return commonEnd
   const newest = { leaderEpoch: leaderEpoch(logEpoch), endOffset: Infinity }
   for (const stored of [newest, ...earlierEpochs]) {
-    const own = log.endOffsetForEpoch(stored.leaderEpoch)
-    if (own.endOffset < 0) break
+    const own = findEnd(log, stored.leaderEpoch)
     commonEnd = Math.min(commonEnd, own.endOffset, stored.endOffset)
     if (own.leaderEpoch === stored.leaderEpoch) break
   }
