@@ -15,11 +15,12 @@ type EpochLog = Pick<
   'endOffsetForEpoch' | 'latestLeaderEpoch' | 'logEndOffset' | 'logStartOffset'
 >
 
-/** Returns the log's largest epoch up to this one, and its end. A log may lack its leader's epoch until that has records. */
+/** Returns the log's largest epoch up to this one, and its end. Unlike `endOffsetForEpoch`, it never returns −1 for either. */
 function findEnd(log: EpochLog, epoch: number): EpochEnd {
   const { latestLeaderEpoch, logEndOffset } = log
   if (epoch < latestLeaderEpoch) return log.endOffsetForEpoch(leaderEpoch(epoch))
-  return { leaderEpoch: latestLeaderEpoch, endOffset: logEndOffset }
+  const found = latestLeaderEpoch < 0 ? leaderEpoch(epoch) : latestLeaderEpoch
+  return { leaderEpoch: found, endOffset: logEndOffset }
 }
 
 /** Lists the epochs that precede the leader's own in its log, newest first. */

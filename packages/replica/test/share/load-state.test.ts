@@ -21,7 +21,7 @@ function logOf(records: readonly number[], ownEpoch?: number) {
     endOffsetForEpoch(wanted: number) {
       const next = wanted === latest ? records.length : epochs.findIndex((it) => it > wanted)
       const found = epochs.findLast((it) => it <= wanted) ?? wanted
-      return { leaderEpoch: leaderEpoch(found), endOffset: offset(next) }
+      return { leaderEpoch: leaderEpoch(found), endOffset: offset(wanted === -1 ? -1 : next) }
     },
   }
 }
