@@ -195,10 +195,11 @@ test('upgrading only the operator’s image restarts no pod, although the KafkaB
   await awaitReady('kafka/my-cluster').finally(() => earlier.kill('SIGKILL'))
   await exited
   // Generations are not compared, because a Deployment's also rises with an annotation, which restarts nothing.
+  // Nor are StrimziPodSets, which are annotated with the Kafka version that the operator implements.
   const fields = '{.metadata.uid} {.metadata.annotations.samsa/applied-hash}'
   const snapshot = (): Promise<string> =>
     kubectl(
-      'get pods,deployments,strimzipodsets,configmaps,secrets -l strimzi.io/kind=Kafka -o',
+      'get pods,deployments,configmaps,secrets -l strimzi.io/kind=Kafka -o',
       `jsonpath={range .items[*]}{.metadata.name} ${fields}{"\\n"}{end}`,
     )
   const before = await snapshot()
@@ -214,6 +215,10 @@ test('upgrading only the operator’s image restarts no pod, although the KafkaB
     .toMatch(/^strimzi_reconciliations_successful_total\{kind="Kafka",.* [1-9]/m)
   await awaitReady('kafka/my-cluster')
   expect(await snapshot()).toBe(before)
+  const revision = '.metadata.annotations.strimzi\\.io/revision'
+  expect(
+    await kubectl('get strimzipodset my-cluster-nodes -o', `jsonpath={.spec.pods[0]${revision}}`),
+  ).toBe(await kubectl('get pod my-cluster-nodes-0 -o', `jsonpath={${revision}}`))
   expect(await kubectl(`logs ${OPERATOR}`)).toContain('cannot watch kafkabridges')
 })
 

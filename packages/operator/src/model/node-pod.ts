@@ -34,6 +34,11 @@ import { claimName, dataVolumesOf, isPersistent } from './volumes.ts'
 const CONFIG_VOLUME = 'kafka-metrics-and-logging'
 const CERTIFICATES_VOLUME = 'broker-certs'
 const TRUST_VOLUME = 'ca-certs'
+/**
+ * The Kafka version that goes into a revision, which is that of the first release. With the current one, upgrading the
+ * operator would restart the nodes even if their image stays the same.
+ */
+const REVISION_KAFKA_VERSION = '4.3.1'
 
 /** Builds a node's pod. Its `revision` annotation changes whenever the node needs a restart. */
 export function nodePodOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): Pod {
@@ -48,7 +53,7 @@ export function nodePodOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts
       labels: labelsOf(plan, node),
       annotations: {
         ...facts.certificateAnnotations.get(podName),
-        [annotation.kafkaVersion]: KAFKA_VERSION,
+        [annotation.kafkaVersion]: REVISION_KAFKA_VERSION,
         [annotation.configurationHash]: digestOf([
           restartConfigOf(plan, node, facts),
           facts.clusterId,
@@ -70,6 +75,7 @@ export function nodePodOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts
   const spec = podSpecOf(plan.settings, parts, template)
   const annotations = {
     ...metadata.annotations,
+    [annotation.kafkaVersion]: KAFKA_VERSION,
     [annotation.revision]: digestOf({ metadata, spec }),
   }
   return { ...typeOf(podKind), metadata: { ...metadata, annotations }, spec }

@@ -34,6 +34,11 @@ test('config, certificates and image change the revision, and metadataVersion do
   }
 })
 
+test('a pod with its own image keeps the revision of earlier releases, so an upgrade does not restart it', () => {
+  const pods = podsOf({ kafka: kafkaOf({ kafka: { image: 'own:1' } }) })
+  expect(revisionOf(pods)).toBe('af8bada8834e93af')
+})
+
 test('a pod has a DNS name, no token, a non-root user and a read-only root file system', () => {
   expect(podsOf()[0]?.spec).toMatchObject({
     hostname: 'my-cluster-mixed-0',
