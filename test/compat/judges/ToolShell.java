@@ -21,8 +21,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /**
  * Runs Apache Kafka's command-line tools sequentially in one JVM, because starting a JVM takes longer
  * than most tools do. Each input line is {"main": class, "arguments": [...], "stdin": text}. Each
- * output line is {"exitCode": n, "output": text}, with the tool's stdout and stderr interleaved. With
- * "separatesStreams": true, "output" is stdout alone, and "errors" is stderr with the tool's log.
+ * output line is {"exitCode": n, "output": text, "threads": n}, with the tool's stdout and stderr
+ * interleaved, and the number of threads that still run. With "separatesStreams": true, "output" is
+ * stdout alone, and "errors" is stderr with the tool's log.
  */
 public class ToolShell {
     /** Thrown when a tool exits. Any output while the stack unwinds is ignored. */
@@ -79,6 +80,7 @@ public class ToolShell {
             response.put("exitCode", exitCode == null ? returned : exitCode);
             response.put("output", new String(output.toByteArray(), 0, length, UTF_8));
             if (separatesStreams) response.put("errors", errorOutput.toString(UTF_8));
+            response.put("threads", Thread.activeCount());
             responses.println(json.writeValueAsString(response));
         }
         // Halt, so that threads and shutdown hooks left by tools cannot keep the JVM alive.

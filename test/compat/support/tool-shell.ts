@@ -6,6 +6,11 @@ import type { ToolOutcome, ToolStep } from './apache-tools.ts'
 import { javaProgram } from './java-program.ts'
 
 const STEP_MS_MAX = 90_000
+/**
+ * Some tools exit without closing their clients, which then keep reconnecting to brokers that have stopped. Fifty of
+ * them take half a core, so a JVM with more threads than this is not reused.
+ */
+const IDLE_THREADS_MAX = 8
 
 /** The values for the `BOOTSTRAP`, `CONTROLLER` and `FOLDER` placeholders in a tool's arguments. */
 export interface ToolPlaceholders {
@@ -28,6 +33,7 @@ export class ToolShell {
   readonly #kafka: KafkaRelease
   readonly #responses: AsyncIterator<string>
   #last: Promise<unknown>
+  #threadCount = 0
 
   private constructor(child: ChildProcessWithoutNullStreams, kafka: KafkaRelease) {
     this.#child = child
@@ -87,7 +93,9 @@ export class ToolShell {
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), STEP_MS_MAX)
     const response = await this.#responses.next().finally(() => clearTimeout(timer))
     if (response.done === true) throw new Error(`the tool JVM exited while running ${tool}`)
-    return JSON.parse(response.value) as unknown
+    const { threads, ...outcome } = JSON.parse(response.value) as { threads: number }
+    this.#threadCount = threads
+    return outcome
   }
 
   /** Releases the JVM that runs Apache Kafka's tools, so that the next `start` can reuse it. */
@@ -96,6 +104,7 @@ export class ToolShell {
     const hasEnded =
       this.#child.killed || this.#child.exitCode !== null || this.#child.signalCode !== null
     if (hasEnded || ToolShell.#idle.includes(this)) return
+    if (this.#threadCount > IDLE_THREADS_MAX) return void this.#child.kill('SIGKILL')
     for (const handle of this.#handles) handle.unref()
     ToolShell.#idle.push(this)
   }
