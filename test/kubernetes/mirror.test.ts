@@ -74,7 +74,10 @@ test("with the example's users and ACLs, records and a group's exact offset arri
   const running = { connector: { state: 'RUNNING' }, tasks: [{ state: 'RUNNING' }] }
   await expect
     .poll(async () => (await get(MIRROR)).status, POLL)
-    .toMatchObject({ conditions: [{ type: 'Ready' }], connectors: [running, running] })
+    .toMatchObject({ connectors: [running, running] })
+  // The example's `version` is older than the one that the workers implement, which gives a Note.
+  const types = await kubectl(`get ${MIRROR} -o jsonpath={.status.conditions[*].type}`)
+  expect(types.split(' ').toSorted()).toEqual(['Note', 'Ready'])
 })
 
 test('no password or certificate reaches the config topic', async () => {
