@@ -61,7 +61,7 @@ test('a suite that measures latency starts only after all others have finished',
 
 test('a run in which every suite is skipped fails', () => {
   const { status, lines } = runFull({}, 'apache')
-  expect([status, lines.at(-1)]).toEqual([1, '0 passed, 0 failed, 4 skipped'])
+  expect([status, lines.at(-1)]).toEqual([1, '0 passed, 0 failed, 5 skipped'])
 })
 
 test('a name that selects no suite is an error, and nothing runs', () => {
