@@ -164,6 +164,33 @@ test('the target allows no more than the source, or else the sync and the check 
     { numRuns: 150 },
   ))
 
+test('a sync names every topic whose copy a client can still read after its access was revoked', () =>
+  fc.assert(
+    fc.asyncProperty(anyPolicy, anyRules, anyRules, async (policy, kept, removed) => {
+      const { listExcess, source, sync } = createMirror(policy)
+      source.acls.push(...kept, ...removed)
+      await sync()
+      source.acls.length = kept.length
+      const { warnings } = await sync()
+      const named = warnings.flatMap((line) => line.split(':')[0]!.replaceAll('A.', '').split(', '))
+      const exposed = listExcess().filter((request) => request.endsWith('read'))
+      expect(exposed.filter((request) => !named.includes(request.split(' ')[0]!))).toEqual([])
+    }),
+  ))
+
+test('the warning of a revoked Read ends with the ACL on the target, and spares its patterns', async () => {
+  const { source, sync, target } = createMirror()
+  target.acls.push(aclOf({ resourceName: 'A.', patternType: 'prefixed', principal: 'User:y' }))
+  source.acls.push(aclOf())
+  expect((await sync()).warnings).toEqual([])
+  source.acls.pop()
+  expect((await sync()).warnings).toEqual([
+    expect.stringMatching(/^A\.b: the target allows User:x the operation read, .* revoked/),
+  ])
+  target.acls.pop()
+  expect((await sync()).warnings).toEqual([])
+})
+
 test('a client that a literal ACL lets read a topic can read its copy', () =>
   fc.assert(
     fc.asyncProperty(anyPolicy, anyRules, async (policy, acls) => {

@@ -23,12 +23,16 @@ export function findConflicts(denying: readonly Acl[], allowing: readonly Acl[])
     .filter((conflict) => !hasRule(allowing, 'deny', conflict))
 }
 
+/** Returns the Reads that the rules in `allowing` permit, although no rule in `other` does. */
+export function findExtraReads(allowing: readonly Acl[], other: readonly Acl[]): Access[] {
+  return allowing
+    .filter((acl) => acl.permission === 'allow' && includesRead(acl))
+    .map(({ host, principal }): Access => ({ host, principal, operation: 'read' }))
+    .filter((read) => !hasRule(allowing, 'deny', read) && !hasRule(other, 'allow', read))
+}
+
 /** Whether one of the ACLs has this permission for all principals, hosts and operations that `access` matches. */
-export function hasRule(
-  acls: readonly Acl[],
-  permission: Acl['permission'],
-  access: Access,
-): boolean {
+function hasRule(acls: readonly Acl[], permission: Acl['permission'], access: Access): boolean {
   return acls.some(
     (acl) =>
       acl.permission === permission &&

@@ -31,6 +31,10 @@ export function describeAccess(...accesses: readonly Access[]): string {
   return `${principal}${host === WILDCARD ? '' : ` from ${host}`} the ${noun} ${operations.join(', ')}`
 }
 
+export function describeExtraRead(read: Access): string {
+  return `the target allows ${describeAccess(read)}, but no rule on the source does. If the access was revoked, delete the ACL on the target too.`
+}
+
 /**
  * Explains why anyone may be able to read a remote topic to which no known ACL applies. `listed` is the result of
  * listing the target's ACLs. Brokers do not reveal `allow.everyone.if.no.acl.found`, so it may be set.

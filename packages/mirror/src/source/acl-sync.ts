@@ -4,10 +4,16 @@ import {
   type Conflict,
   deniesRead,
   findConflicts,
+  findExtraReads,
   includesRead,
   WILDCARD,
 } from './acl-conflicts.ts'
-import { describeAccess, describeOpenTopic, TopicMessages } from './acl-messages.ts'
+import {
+  describeAccess,
+  describeExtraRead,
+  describeOpenTopic,
+  TopicMessages,
+} from './acl-messages.ts'
 import { idOf, indexAcls, namesOneTopic, planRemoteAcls } from './acl-rules.ts'
 import { failureOf, isUnauthorized, type Sides, splitRequests } from './sides.ts'
 import type { TopicSync } from './topic-sync.ts'
@@ -29,8 +35,10 @@ export interface AclSyncResult {
 }
 
 /**
- * Creates the ACLs that remote topics lack. Like Apache's MirrorMaker, deletes none. Topics that the previous sync
- * withheld stay withheld while either cluster's ACLs cannot be read.
+ * Creates the ACLs that remote topics lack. Like Apache's MirrorMaker, deletes none, because it cannot tell its copies
+ * from the target's own rules, and a source that is being retired would take the target's ACLs with it. It warns of
+ * a Read that may have been revoked instead. Topics that the previous sync withheld stay withheld while either
+ * cluster's ACLs cannot be read.
  */
 export async function syncAcls(
   sides: Sides,
@@ -47,7 +55,6 @@ export async function syncAcls(
     for (const topic of withheldBefore) messages.add(flow.policy.remoteTopic(topic), STILL_WITHHELD)
     return { warnings: [warning, ...messages.toLines()], withheld: withheldBefore }
   }
-  if (upstream.length === 0) return { warnings: [], withheld }
   const listed = await listEnforcedAcls(target)
   const existing = listed instanceof ClientError ? [] : listed
   const existingOf = indexAcls(existing)
@@ -64,7 +71,7 @@ export async function syncAcls(
   const { created, rejections } = await createAcls(sides, missing)
 
   const [sourceAclsOf, targetAclsOf] = [indexAcls(upstream), indexAcls([...existing, ...created])]
-  const messages = new TopicMessages()
+  const [messages, revoked] = [new TopicMessages(), new TopicMessages()]
   for (const topic of topics.wanted.keys()) {
     const name = flow.policy.remoteTopic(topic)
     const [denials, onTarget] = [sourceAclsOf(topic).filter(deniesRead), targetAclsOf(name)]
@@ -79,11 +86,20 @@ export async function syncAcls(
       if (conflict.isCertain) withheld.add(topic)
       messages.add(name, describeConflict(conflict, flow.target.alias))
     }
+    const possibleCopies = onTarget.filter((acl) => acl.permission === 'deny' || mayBeCopy(acl))
+    for (const read of findExtraReads(possibleCopies, sourceAclsOf(topic)))
+      revoked.add(name, describeExtraRead(read))
   }
   const rejected = rejections.map((each) => describeRejection(each, flow.target.alias))
   // The connector's status shows only the first warnings, so a cause that is the same for all ACLs comes first.
   const common = rejected.filter((_, at) => affectsAllAcls(rejections[at]!.failure))
-  return { warnings: [...new Set([...common, ...messages.toLines(), ...rejected])], withheld }
+  const warnings = new Set([...common, ...messages.toLines(), ...rejected, ...revoked.toLines()])
+  return { warnings: [...warnings], withheld }
+}
+
+/** The mirror allows Read only by a rule for one topic and one operation, so any other is the target's own. */
+function mayBeCopy(acl: Acl): boolean {
+  return namesOneTopic(acl) && acl.operation === 'read'
 }
 
 /** Creates DENY rules first. Without one of them, its topic's ALLOW rules would admit clients that the source rejects. */

@@ -1,8 +1,13 @@
 /** Finds the differences between the access to topics on the source and to their copies on the target. */
 import { type Acl, type Admin, ClientError } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import { findConflicts, hasRule, includesRead } from '../source/acl-conflicts.ts'
-import { describeAccess, describeOpenTopic, TopicMessages } from '../source/acl-messages.ts'
+import { findConflicts, findExtraReads, includesRead } from '../source/acl-conflicts.ts'
+import {
+  describeAccess,
+  describeExtraRead,
+  describeOpenTopic,
+  TopicMessages,
+} from '../source/acl-messages.ts'
 import { indexAcls } from '../source/acl-rules.ts'
 import { listEnforcedAcls } from '../source/acl-sync.ts'
 import type { TopicStatus } from './types.ts'
@@ -61,16 +66,9 @@ export async function checkAcls(
 
 /** Describes the target's rules for Read that the source lacks. The mirror deletes no ACL, so they may be outdated. */
 function describeExtraRules(onSource: readonly Acl[], onTarget: readonly Acl[]): string[] {
-  const allowed = onTarget
-    .filter((acl) => acl.permission === 'allow' && includesRead(acl))
-    .map((acl): Acl => ({ ...acl, operation: 'read' }))
-    .filter((read) => !hasRule(onTarget, 'deny', read) && !hasRule(onSource, 'allow', read))
   const denied = findConflicts(onTarget, onSource).filter(includesRead)
   return [
-    ...allowed.map(
-      (read) =>
-        `the target allows ${describeAccess(read)}, but no rule on the source does. If the access was revoked, delete the ACL on the target too.`,
-    ),
+    ...findExtraReads(onTarget, onSource).map(describeExtraRead),
     ...denied.map(
       (read) =>
         `the target denies ${describeAccess(read)}, but the source allows it. If the DENY rule was removed, delete it on the target too.`,
