@@ -195,14 +195,16 @@ test('upgrading only the operator’s image restarts no pod, although the KafkaB
   await awaitReady('kafka/my-cluster').finally(() => earlier.kill('SIGKILL'))
   await exited
   // Generations are not compared, because a Deployment's also rises with an annotation, which restarts nothing.
-  // Nor are StrimziPodSets, which are annotated with the Kafka version that the operator implements.
+  // Nor are the hashes of StrimziPodSets, which are annotated with the Kafka version that the operator implements.
   const fields = '{.metadata.uid} {.metadata.annotations.samsa/applied-hash}'
   const snapshot = (): Promise<string> =>
     kubectl(
       'get pods,deployments,configmaps,secrets -l strimzi.io/kind=Kafka -o',
       `jsonpath={range .items[*]}{.metadata.name} ${fields}{"\\n"}{end}`,
     )
-  const before = await snapshot()
+  const podSetUids = (): Promise<string> =>
+    kubectl('get strimzipodsets -o', 'jsonpath={.items[*].metadata.uid}')
+  const [before, uidsBefore] = [await snapshot(), await podSetUids()]
   expect(before).toMatch(/^my-cluster-entity-operator-\w+-\w+ /m)
 
   await cluster().apply(installation.at(-1)!)
@@ -215,6 +217,7 @@ test('upgrading only the operator’s image restarts no pod, although the KafkaB
     .toMatch(/^strimzi_reconciliations_successful_total\{kind="Kafka",.* [1-9]/m)
   await awaitReady('kafka/my-cluster')
   expect(await snapshot()).toBe(before)
+  expect(await podSetUids()).toBe(uidsBefore)
   const revision = '.metadata.annotations.strimzi\\.io/revision'
   expect(
     await kubectl('get strimzipodset my-cluster-nodes -o', `jsonpath={.spec.pods[0]${revision}}`),

@@ -4,7 +4,6 @@ export type {
   AppendEntry,
   AppendOrigin,
   AppendOutcome,
-  EpochEndOffset,
   LogDirectory,
   LogListener,
   LogManager,

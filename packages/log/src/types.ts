@@ -8,6 +8,7 @@ import type {
   Uuid,
   VolumeStatus,
 } from '@samsa/base'
+import type { EpochEndOffset } from '@samsa/protocol'
 import type { CorruptBatch } from './check/corrupt-batches.ts'
 import type { LostRange } from './checkpoint/lost-records-file.ts'
 import type { UndecidedGap } from './manifest/offset-range.ts'
@@ -118,14 +119,6 @@ export interface TimestampOffset {
   readonly offset: Offset
   /** Leader epoch in which the offset was written; −1 if unknown. */
   readonly leaderEpoch: LeaderEpoch
-}
-
-/** The result for OffsetForLeaderEpoch: the largest epoch ≤ the requested one, and its end offset. */
-export interface EpochEndOffset {
-  /** The leader epoch; −1 if the log has none at or below the requested one. */
-  readonly leaderEpoch: LeaderEpoch
-  /** First offset of the next epoch, or the log end offset; −1 if unknown. */
-  readonly endOffset: Offset
 }
 
 /** The log's state for one idempotent producer, as returned by DescribeProducers. */

@@ -79,9 +79,10 @@ export interface SharePartitionReport {
   readonly isTruncated: boolean
 }
 
-/** The offset at which a leader epoch ends in a partition's log. */
-export interface EpochEnd {
+/** A leader epoch and where it ends in a partition's log. OffsetForLeaderEpoch uses −1 for both if it is unknown. */
+export interface EpochEndOffset {
   readonly leaderEpoch: LeaderEpoch
+  /** The first offset of the next epoch, or the log end offset. */
   readonly endOffset: Offset
 }
 
@@ -213,7 +214,7 @@ const shareLogEpochTag: SamsaTag<number> = samsaTag<number>(
  * leader that never saw the log epoch finds from them where its own log diverges. In a WriteShareGroupState request,
  * the field also says that the write is its leader's first and holds the whole state.
  */
-const shareEarlierEpochsTag: SamsaTag<readonly EpochEnd[]> = samsaListTag<EpochEnd>(
+const shareEarlierEpochsTag: SamsaTag<readonly EpochEndOffset[]> = samsaListTag<EpochEndOffset>(
   EPOCH_END_BYTES,
   (writer, end) => {
     writer.int32(end.leaderEpoch)
@@ -226,7 +227,7 @@ const shareEarlierEpochsTag: SamsaTag<readonly EpochEnd[]> = samsaListTag<EpochE
 /** The log that a share partition's state refers to. Apache Kafka neither sends nor stores either field. */
 export interface ShareLogEpochs {
   readonly logEpoch?: number | undefined
-  readonly earlierEpochs?: readonly EpochEnd[] | undefined
+  readonly earlierEpochs?: readonly EpochEndOffset[] | undefined
 }
 
 export function encodeShareLogEpochs({ logEpoch, earlierEpochs }: ShareLogEpochs): TaggedFields {

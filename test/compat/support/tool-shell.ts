@@ -2,6 +2,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { installKafka, type KafkaRelease } from '../../peers/kafka.ts'
+import { endProcess } from '../../support/end-process.ts'
 import type { ToolOutcome, ToolStep } from './apache-tools.ts'
 import { javaProgram } from './java-program.ts'
 
@@ -104,7 +105,7 @@ export class ToolShell {
     const hasEnded =
       this.#child.killed || this.#child.exitCode !== null || this.#child.signalCode !== null
     if (hasEnded || ToolShell.#idle.includes(this)) return
-    if (this.#threadCount > IDLE_THREADS_MAX) return void this.#child.kill('SIGKILL')
+    if (this.#threadCount > IDLE_THREADS_MAX) return void (await endProcess(this.#child, 'SIGKILL'))
     for (const handle of this.#handles) handle.unref()
     ToolShell.#idle.push(this)
   }

@@ -1,5 +1,5 @@
 import { type LeaderEpoch, leaderEpoch, NO_LEADER_EPOCH, NO_OFFSET, type Offset } from '@samsa/base'
-import type { EpochEndOffset } from '../types.ts'
+import type { EpochEndOffset } from '@samsa/protocol'
 
 /** A leader epoch and the offset of the first record written in it. */
 export interface EpochEntry {

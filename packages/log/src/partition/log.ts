@@ -9,6 +9,7 @@ import {
   type SyncClass,
   type Uuid,
 } from '@samsa/base'
+import type { EpochEndOffset } from '@samsa/protocol'
 import type { CorruptBatch } from '../check/corrupt-batches.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -22,7 +23,6 @@ import type {
   ActiveProducer,
   AppendDone,
   AppendEntry,
-  EpochEndOffset,
   LogListener,
   PartitionLog,
   ReadDone,

@@ -79,12 +79,15 @@ async function fitToLog(
   const lastOffset = lastOffsetOf(stored)
   if (lastOffset < endOffset && stored.logEpoch === leaderEpoch) return stored
   const kept = truncateState(stored, endOffset)
-  const { startOffset, completeCount } = new StateRanges(kept.startOffset, kept.stateBatches)
+  const { startOffset, deliveryCompleteCount } = new StateRanges(
+    kept.startOffset,
+    kept.stateBatches,
+  )
   const write = {
     stateEpoch: stored.stateEpoch,
     leaderEpoch,
     startOffset,
-    deliveryCompleteCount: Math.min(completeCount, 2 ** 31 - 1),
+    deliveryCompleteCount,
     stateBatches: kept.stateBatches,
     logEpoch: leaderEpoch,
     earlierEpochs: listEarlierEpochs(log, leaderEpoch),
@@ -126,16 +129,12 @@ async function ensureRewound(
   const { key, leaderEpoch } = target
   const stored = await state.readState(key, leaderEpoch).toPromise()
   if (stored.errorCode !== ErrorCode.NONE || lastOffsetOf(stored) < endOffset) return stored
-  const steps = [
-    () => state.initializeState(key, write.stateEpoch, write.startOffset, target),
-    // If Samsa's coordinator has taken over meanwhile, it accepts no write until the initialized state is read.
-    () => state.readState(key, leaderEpoch),
-    () => state.writeState(key, write),
-  ]
-  let result: ShareResult = stored
-  for (const step of steps)
-    if (result.errorCode === ErrorCode.NONE) result = await step().toPromise()
-  return result
+  const { stateEpoch, startOffset } = write
+  const initialized = await state.initializeState(key, stateEpoch, startOffset, target).toPromise()
+  if (initialized.errorCode !== ErrorCode.NONE) return initialized
+  // If Samsa's coordinator has taken over meanwhile, it accepts no write until the initialized state is read.
+  const reread = await state.readState(key, leaderEpoch).toPromise()
+  return reread.errorCode === ErrorCode.NONE ? state.writeState(key, write).toPromise() : reread
 }
 
 /**

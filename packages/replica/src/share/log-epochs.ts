@@ -5,7 +5,7 @@
  */
 import { leaderEpoch, type LeaderEpoch } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
-import type { EpochEnd, ShareLogEpochs } from '@samsa/protocol'
+import type { EpochEndOffset, ShareLogEpochs } from '@samsa/protocol'
 
 /** A leader would have to miss this many epochs with records in a row for the list to be too short. */
 const EARLIER_EPOCHS_MAX = 16
@@ -15,8 +15,8 @@ type EpochLog = Pick<
   'endOffsetForEpoch' | 'latestLeaderEpoch' | 'logEndOffset' | 'logStartOffset'
 >
 
-/** Returns the log's largest epoch up to this one, and its end. Unlike `endOffsetForEpoch`, it never returns −1 for either. */
-function findEnd(log: EpochLog, epoch: number): EpochEnd {
+/** Like `endOffsetForEpoch`, but an epoch that the log has not reached yet ends at the log end offset, not at −1. */
+function findEnd(log: EpochLog, epoch: number): EpochEndOffset {
   const { latestLeaderEpoch, logEndOffset } = log
   if (epoch < latestLeaderEpoch) return log.endOffsetForEpoch(leaderEpoch(epoch))
   const found = latestLeaderEpoch < 0 ? leaderEpoch(epoch) : latestLeaderEpoch
@@ -24,8 +24,8 @@ function findEnd(log: EpochLog, epoch: number): EpochEnd {
 }
 
 /** Lists the epochs that precede the leader's own in its log, newest first. */
-export function listEarlierEpochs(log: EpochLog, ownEpoch: LeaderEpoch): EpochEnd[] {
-  const ends: EpochEnd[] = []
+export function listEarlierEpochs(log: EpochLog, ownEpoch: LeaderEpoch): EpochEndOffset[] {
+  const ends: EpochEndOffset[] = []
   for (let later = ownEpoch; later > 0 && ends.length < EARLIER_EPOCHS_MAX;) {
     const end = findEnd(log, later - 1)
     ends.push(end)

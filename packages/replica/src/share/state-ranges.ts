@@ -71,6 +71,11 @@ export class StateRanges {
     this.normalize()
   }
 
+  /** `completeCount` as it is stored, in 32 bits. */
+  get deliveryCompleteCount(): number {
+    return Math.min(this.completeCount, 2 ** 31 - 1)
+  }
+
   /** Returns the index of the range that has the offset; 0 below the first range, and the count above the last. */
   indexOf(offset: number): number {
     let [low, high] = [0, this.all.length]

@@ -174,7 +174,7 @@ export class StateWriter {
       stateEpoch: this.#stateEpoch,
       leaderEpoch,
       startOffset: ranges.startOffset,
-      deliveryCompleteCount: Math.min(ranges.completeCount, 2 ** 31 - 1),
+      deliveryCompleteCount: ranges.deliveryCompleteCount,
       stateBatches,
       logEpoch: leaderEpoch,
     }

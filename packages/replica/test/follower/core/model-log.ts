@@ -6,7 +6,7 @@ import {
   offset,
   type Offset,
 } from '@samsa/base'
-import type { EpochEndOffset } from '@samsa/log'
+import type { EpochEndOffset } from '@samsa/protocol'
 import type { FollowerLog } from '../../../src/follower/core/truncation.ts'
 
 /** An in-memory log with the rules of a real one. A record consists of its text and its leader epoch. */
