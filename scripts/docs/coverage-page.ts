@@ -37,6 +37,7 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 | [Clusters](clusters.md) | Replication with acks=all, \`min.insync.replicas\` and eligible leader replicas (KIP-966); failover of partitions, groups and the active controller; rack-aware placement |
 | [Dynamic quorum](operations/voters.md) | Adding, removing and replacing voters at runtime (KIP-853) |
 | [Reassignment](operations/reassignment.md) | Reassigning partitions between brokers, and changing the replication factor |
+| [Client metrics](client-metrics.md) | Subscriptions and pushes (KIP-714), served in Prometheus' format |
 | [Security](security.md) | TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas |
 
 ## Not supported
@@ -44,7 +45,6 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 | Feature | Behavior |
 | --- | --- |
 | Streams groups | Planned. \`streams.version\` stays 0. |
-| Client metrics | Subscriptions are stored and described, but no metrics are collected from clients. |
 | Kerberos, tiered storage, custom Java classes (login modules, authorizers, principal builders) | The node does not start if they are configured. |
 | Message formats 0 and 1 (before Kafka 0.11) | Producers cannot write them. In existing segments they can be read but are not replicated, and [log recovery](formats/segment.md#recovery-after-an-unclean-shutdown) fails with \`LOG_OLD_FORMAT\` if it finds one. |
 

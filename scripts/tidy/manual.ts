@@ -10,7 +10,7 @@ const INDEX = 'docs/README.md'
  */
 const wordBudgets: Readonly<Record<string, number>> = {
   'Start and develop': 10_500,
-  'Operate and secure': 24_300,
+  'Operate and secure': 24_800,
   Kubernetes: 17_000,
   Services: 24_000,
   Performance: 2500,

@@ -222,6 +222,8 @@ describe('Apache Kafka’s tools print the same for Samsa as for Apache Kafka', 
     const served = new Set(brokerHandlers.map(({ api }) => api.key))
     const expected = maskOutput(step, theirs.output)
       .split('\n')
+      // Apache Kafka advertises client telemetry only with a plug-in.
+      .map((line) => line.replace(/(?<=Telemetry\w*\(\d+\): )UNSUPPORTED/, '0 [usable: 0]'))
       .map((line) =>
         line.replace(/^( \w+\((\d+)\): )[^,]+(,?)$/, (whole, api, key, comma) =>
           served.has(Number(key)) ? whole : `${api}UNSUPPORTED${comma}`,

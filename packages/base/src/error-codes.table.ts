@@ -492,6 +492,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
       'Fix the producer that created the invalid batch. You can identify the producer by its client ID.',
   },
 
+  TELEMETRY_INVALID_PAYLOAD: {
+    meaning: "A client pushed metrics that are not in OpenTelemetry's Protobuf format.",
+    remedy: 'Upgrade the client, or set `enable.metrics.push=false` in it.',
+  },
+
   TESTING_NO_TOPIC: {
     meaning: 'Your test tried to read a topic or partition that does not exist.',
     remedy:

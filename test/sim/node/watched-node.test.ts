@@ -1,6 +1,12 @@
-import { silentLogger } from '@samsa/base'
+import { silentLogger, ZERO_UUID } from '@samsa/base'
 import { startNode } from '@samsa/broker'
-import { Producer } from '@samsa/client'
+import { Admin, ClientConnection, Producer, valueOf } from '@samsa/client'
+import {
+  getTelemetrySubscriptionsApi,
+  getTelemetrySubscriptionsRequest,
+  pushTelemetryApi,
+  pushTelemetryRequest,
+} from '@samsa/protocol'
 import { Simulation } from '@samsa/testkit'
 import { FailingDisk } from '@samsa/testkit/failing-disk'
 import { expect, test } from 'vitest'
@@ -60,4 +66,58 @@ test('a long log recovery can be monitored over HTTP until the node is ready', a
     text: '{"status":"ready","quorum":{"state":"leader","leader":1,"epoch":2},"offlinePartitions":0,"underReplicatedPartitions":0}\n',
   })
   expect(seen.gone.status).toBe(-1)
+})
+
+/** An OpenTelemetry `MetricsData` with the gauge `a`, whose value is 7. */
+const GAUGE = Buffer.from('0a14121212100a01612a0b0a09310700000000000000', 'hex')
+
+async function startWithSubscription(simulation: Simulation, overrides: readonly string[]) {
+  const [host, { doors }] = [simulation.host('node'), simulation.host('client')]
+  await formatHost(host.doors)
+  const config = simulatedConfig([`samsa.http.address=${HTTP.port}`, ...overrides])
+  const tools = simulatedTools()
+  await startNode({ config, doors: host.doors, logger: silentLogger, tools })
+  const address = { host: 'node', port: 9092 }
+  const admin = new Admin({ ...doors, bootstrap: [address], clientId: 'admin' })
+  const change = { type: 'client-metrics', name: 'all', set: { metrics: '*' } } as const
+  valueOf((await admin.alterConfigs([change]))[0]!)
+  return {
+    net: doors.net,
+    connection: await ClientConnection.open(address, {
+      ...doors,
+      clientId: 'app',
+      requestMsMax: 1000,
+      responseBytesMax: 65_536,
+    }),
+  }
+}
+
+test('the metrics that a subscribed client pushes are on /client-metrics, and only counted on /metrics', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const [own, ofNode] = await simulation.complete(async () => {
+    const { connection, net } = await startWithSubscription(simulation, [])
+    const first = getTelemetrySubscriptionsRequest({ clientInstanceId: ZERO_UUID })
+    const { clientInstanceId, subscriptionId } = await connection.send(
+      getTelemetrySubscriptionsApi,
+      0,
+      first,
+    )
+    const push = pushTelemetryRequest({ clientInstanceId, subscriptionId, metrics: GAUGE })
+    await connection.send(pushTelemetryApi, 0, push)
+    return [await getPage(net, HTTP, '/client-metrics'), await getPage(net, HTTP, '/metrics')]
+  })
+  expect(own!.text).toMatch(
+    /^kafka_client_a\{client_id="app",client_index="0",user="ANONYMOUS",.*\} 7$/m,
+  )
+  expect(ofNode!.text).toContain('\nsamsa_client_metrics_clients 1\n')
+  expect(ofNode!.text).not.toContain('kafka_client_a')
+})
+
+test('with samsa.client.metrics.bytes.max=0, a broker does not advertise client telemetry', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const { connection } = await simulation.complete(() =>
+    startWithSubscription(simulation, ['samsa.client.metrics.bytes.max=0']),
+  )
+  for (const api of [getTelemetrySubscriptionsApi, pushTelemetryApi])
+    expect(() => connection.versionOf(api)).toThrow(api.name)
 })

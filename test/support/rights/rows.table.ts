@@ -1,3 +1,4 @@
+import { ZERO_UUID } from '@samsa/base'
 import { CLUSTER_METADATA } from '@samsa/protocol'
 import type { JsonObject } from '@samsa/protocol/schema'
 import { batch } from '../inputs/batches.ts'
@@ -337,6 +338,8 @@ export const rows: readonly Row[] = [
   },
   { api: 'DeleteGroups', label: 'consumer group', fields: () => ({ groupsNames: [MEMBERS] }) },
   { api: 'OffsetDelete', label: 'consumer group', fields: () => ({ groupId: MEMBERS }) },
+  { api: 'GetTelemetrySubscriptions', fields: () => ({ clientInstanceId: ZERO_UUID }) },
+  { api: 'PushTelemetry', fields: () => ({ clientInstanceId: ZERO_UUID }) },
   { api: 'AssignReplicasToDirs', fields: noBroker },
   { api: 'ListConfigResources', fields: () => ({ resourceTypes: [2] }) },
   { api: 'DescribeTopicPartitions', targets: both },

@@ -34,6 +34,7 @@ import type { TopicCreationFailureLog } from '../handler-support/topic-creation-
 import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
 import type { EndOffsets } from '../share/end-offsets.ts'
+import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 
 /** Services available to handlers on controller listeners, whether or not the node is also a broker. */
 export interface ControllerServices {
@@ -105,6 +106,7 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly shares: SharePartitions
   /** Looks up the end offsets of partitions at their leaders, for the lag of share groups. */
   readonly endOffsets: Pick<EndOffsets, 'read'>
+  readonly telemetry: Pick<ClientTelemetry, 'push' | 'subscribe'>
   readonly verifier: TransactionVerifier
   readonly topicCreationFailures: TopicCreationFailureLog
   readonly isStarting?: () => boolean

@@ -69,6 +69,8 @@ import { allocateProducerIdsHandler } from './067-allocate-producer-ids.ts'
 import { consumerGroupHeartbeatHandler } from './068-consumer-group-heartbeat.ts'
 import { consumerGroupDescribeHandler } from './069-consumer-group-describe.ts'
 import { controllerRegistrationHandler } from './070-controller-registration.ts'
+import { getTelemetrySubscriptionsHandler } from './071-get-telemetry-subscriptions.ts'
+import { pushTelemetryHandler } from './072-push-telemetry.ts'
 import { assignReplicasToDirsHandler } from './073-assign-replicas-to-dirs.ts'
 import { listConfigResourcesHandler } from './074-list-config-resources.ts'
 import { describeTopicPartitionsHandler } from './075-describe-topic-partitions.ts'
@@ -89,6 +91,12 @@ import { alterShareGroupOffsetsHandler } from './091-alter-share-group-offsets.t
 import { deleteShareGroupOffsetsHandler } from './092-delete-share-group-offsets.ts'
 import { unregisterControllerHandler } from './094-unregister-controller.ts'
 import type { QuorumServices } from './quorum-handler.ts'
+
+/** The APIs of client telemetry (KIP-714), which a node can be configured not to serve. */
+export const telemetryHandlers: readonly AnyHandler<NodeServices>[] = [
+  getTelemetrySubscriptionsHandler,
+  pushTelemetryHandler,
+]
 
 /**
  * The APIs served on broker listeners. ApiVersions and docs/coverage.md are derived from this list, so add an API
@@ -152,6 +160,7 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   listTransactionsHandler,
   consumerGroupHeartbeatHandler,
   consumerGroupDescribeHandler,
+  ...telemetryHandlers,
   listConfigResourcesHandler,
   describeTopicPartitionsHandler,
   shareGroupHeartbeatHandler,

@@ -1,4 +1,4 @@
-import { type HttpResponse, type HttpRequest, textResponse } from '@samsa/monitor'
+import { type HttpResponse, type HttpRequest, metricsResponse, textResponse } from '@samsa/monitor'
 import {
   type ClusterHealthFacts,
   type NodeHealth,
@@ -18,12 +18,17 @@ export function routeHttpRequest(
   switch (path) {
     case '/metrics':
       return metrics.render()
+    case '/client-metrics':
+      return metricsResponse(node.serving?.telemetry.store.render() ?? [])
     case '/livez':
       return healthResponse(livenessOf(healthFacts(node)))
     case '/readyz':
       return healthResponse(readinessOf(healthFacts(node)))
     default:
-      return textResponse(404, 'Not found. The available paths are /metrics, /livez and /readyz.')
+      return textResponse(
+        404,
+        'Not found. The available paths are /metrics, /client-metrics, /livez and /readyz.',
+      )
   }
 }
 

@@ -12,6 +12,7 @@ import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import type { StandardAuthorizer } from '../security/acl/standard-authorizer.ts'
 import type { ListenerCertificates } from '../security/tls/listener-certificates.ts'
 import type { LoginTally } from '../security/sasl/login-tally.ts'
+import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import type { MarkerSender } from '../transactions/marker-sender.ts'
 import type { PartitionVerifier } from '../transactions/partition-verifier.ts'
 import { ControllerTotals } from './controller-totals.ts'
@@ -38,6 +39,7 @@ export interface ServedParts {
   readonly replicas: LocalReplicaManager
   readonly sessions: FetchSessionCache
   readonly share: ShareServing
+  readonly telemetry: ClientTelemetry
   readonly transactions: TransactionCoordinator
   readonly verifier: PartitionVerifier
 }

@@ -23,10 +23,11 @@ import {
 import { TopicCreationFailureLog } from '../handler-support/topic-creation-failure-log.ts'
 import { controllerOfBroker } from '../handler-support/remote-controller.ts'
 import type { NodeServices } from '../handlers/services.ts'
-import { brokerHandlers } from '../handlers/table.ts'
+import { brokerHandlers, telemetryHandlers } from '../handlers/table.ts'
 import type { ServedParts } from '../metrics/watched-node.ts'
 import { EnvelopeForwarder } from '../quorum/envelope-forwarder.ts'
 import type { LeaderChannel } from '../quorum/leader-channel.ts'
+import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import {
   abortingEarlierTransactions,
   appendMarkers,
@@ -74,6 +75,7 @@ export class BrokerServing {
   readonly #verifier: PartitionVerifier
   readonly #listeners: Listeners
   readonly #sessions: FetchSessionCache
+  readonly #telemetry: ClientTelemetry
 
   constructor(parts: NodeParts, options: BrokerServingOptions) {
     const { doors, loggers, nodeConfig, tools, wheel } = parts
@@ -126,6 +128,7 @@ export class BrokerServing {
       transactions: this.#transactions,
     })
     this.#sessions = this.#createSessions()
+    this.#telemetry = this.#createTelemetry()
     this.#listeners = this.#createListeners()
   }
 
@@ -140,6 +143,7 @@ export class BrokerServing {
       replicas: this.replicas,
       sessions: this.#sessions,
       share: this.#share,
+      telemetry: this.#telemetry,
       transactions: this.#transactions,
       verifier: this.#verifier,
     }
@@ -286,7 +290,9 @@ export class BrokerServing {
     const parts = this.#parts
     const { intercept, metadata, nodeConfig, quotas, requests } = parts
     const { config } = parts.dynamicListeners
-    const { apiVersions, table } = servedBy(brokerHandlers, parts)
+    const omitted = this.#telemetry.isEnabled ? [] : telemetryHandlers
+    const handlers = brokerHandlers.filter((handler) => !omitted.includes(handler))
+    const { apiVersions, table } = servedBy(handlers, parts)
     const services = { ...this.#services(), apiVersions }
     const forwarder = new EnvelopeForwarder(nodeConfig, metadata.raft, this.#options.toController)
     const dispatcher = new Dispatcher(table, services, {
@@ -314,6 +320,18 @@ export class BrokerServing {
     })
   }
 
+  #createTelemetry(): ClientTelemetry {
+    const { doors, loggers, metadata, nodeConfig, tools } = this.#parts
+    return new ClientTelemetry({
+      clock: doors.clock,
+      random: doors.random,
+      logger: loggers.get('kafka.server'),
+      config: nodeConfig,
+      metadata: metadata.reader,
+      compression: tools.compression,
+    })
+  }
+
   #services(): Omit<NodeServices, 'apiVersions'> {
     const parts = this.#parts
     const { logs, recovery, toController } = this.#options
@@ -331,6 +349,7 @@ export class BrokerServing {
       shareCoordinator: this.#share.coordinator,
       shares: this.#share.partitions,
       endOffsets: this.#share.endOffsets,
+      telemetry: this.#telemetry,
       verifier: abortingEarlierTransactions(this.#verifier, this.#markerServices),
       isStarting: this.#options.isStarting,
       topicCreationFailures: this.#topicCreationFailures,

@@ -367,6 +367,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Size limit, in bytes, for synchronous log writes. Under light load, writes up to this size bypass the thread pool.',
   'samsa.auto.create.topics.wait.ms':
     "How long a Metadata request that auto-creates a topic waits for the topic's partitions to have leaders. With 0, the first response is UNKNOWN_TOPIC_OR_PARTITION, as in Apache Kafka; some clients do not retry that error. samsa dev, startKafka and the container image set 3000.",
+  'samsa.client.metrics.bytes.max':
+    'Memory for the latest metrics that clients have pushed. If 0, the broker does not advertise client telemetry (KIP-714).',
   'samsa.connection.in.flight.max':
     'Maximum requests processed concurrently on one connection. At the limit, the node stops reading from the connection.',
   'samsa.connection.turn.us.max':
@@ -380,7 +382,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'samsa.frame.deadline.ms':
     'Time limit for receiving a whole request once its first bytes have arrived.',
   'samsa.http.address':
-    'HTTP address for /metrics (Prometheus), /livez and /readyz: HOST:PORT, or only a port for all interfaces. Port 0 picks a free port. If empty, HTTP is disabled.',
+    'HTTP address for /metrics and /client-metrics (Prometheus), /livez and /readyz: HOST:PORT, or only a port for all interfaces. Port 0 picks a free port. If empty, HTTP is disabled.',
   'samsa.http.allowed.hosts':
     "Host names under which the HTTP port may be requested, such as a reverse proxy's, besides localhost and IP addresses. If empty, a port that is not on loopback serves any name.",
   'samsa.index.cache.bytes.max': 'Memory for caching index file pages.',
@@ -490,6 +492,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'ssl.truststore.location': 'File with the trusted certificates. It is reloaded when it changes.',
   'ssl.truststore.password': 'Password of a JKS or PKCS12 truststore.',
   'ssl.truststore.type': 'Format of the truststore: JKS, PKCS12 or PEM.',
+  'telemetry.max.bytes':
+    'Largest metrics payload that a client may push, before and after decompression.',
   'transaction.abort.timed.out.transaction.cleanup.interval.ms':
     'How often the transaction coordinator aborts transactions that have exceeded their timeout.',
   'transaction.max.timeout.ms':
@@ -538,4 +542,13 @@ export const groupAbout: Readonly<Record<string, string>> = {
     'Whether members of a share group may extend the lock of a record.',
   'share.session.timeout.ms':
     'Time without a heartbeat after which a member is removed from a share group.',
+}
+
+/** Descriptions of the configs of a client metrics subscription. */
+export const clientMetricsAbout: Readonly<Record<string, string>> = {
+  'interval.ms':
+    'How often clients push their metrics. Values above the default act like the default.',
+  match:
+    'Clients that the subscription applies to, as comma-separated name=pattern entries; empty matches all.',
+  metrics: 'Prefixes of the requested metrics; * means all, and an empty list requests none.',
 }

@@ -1,5 +1,11 @@
 import type { BrokerKey, Fallback, TopicKey } from './config-key.ts'
-import { brokerAbout, groupAbout, topicAbout, topicKeysWithoutEffect } from './about.table.ts'
+import {
+  brokerAbout,
+  clientMetricsAbout,
+  groupAbout,
+  topicAbout,
+  topicKeysWithoutEffect,
+} from './about.table.ts'
 import { authorizerKeyRows, brokerKeyRows, dynamicOnlyKeyRows } from './broker-keys.table.ts'
 import { parseBrokerRows, parseTopicRows } from './parse-rows.ts'
 import { clientMetricsKeyRows, groupKeyRows, quotaKeyRows } from './resource-keys.table.ts'
@@ -50,7 +56,7 @@ export const groupKeys: ReadonlyMap<string, TopicKey> = byName(
 
 /** All configs of a client metrics subscription by name. */
 export const clientMetricsKeys: ReadonlyMap<string, TopicKey> = byName(
-  parseTopicRows(clientMetricsKeyRows, {}),
+  parseTopicRows(clientMetricsKeyRows, clientMetricsAbout),
 )
 
 /** All user, client and IP quota keys by name. */

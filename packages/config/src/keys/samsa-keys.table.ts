@@ -7,6 +7,7 @@ samsa.append.group.bytes.max | int | 1048576 | [65536,...,67108864] | low | read
 samsa.append.heavy.bytes.per.second | int | 64000000 | [0,...] | low | read-only
 samsa.append.sync.bytes.max | int | 262144 | [0,...,16777216] | low | read-only
 samsa.auto.create.topics.wait.ms | int | 0 | [0,...,30000] | low | read-only
+samsa.client.metrics.bytes.max | long | 33554432 | [0,...] | low | read-only
 samsa.connection.in.flight.max | int | 8 | [1,...,1024] | medium | read-only
 samsa.connection.turn.us.max | int | 250 | [1,...,1000000] | low | read-only
 samsa.connection.unsent.bytes.max | int | 1048576 | [4096,...] | medium | read-only

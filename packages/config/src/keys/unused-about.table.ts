@@ -47,13 +47,10 @@ group.streams.session.timeout.ms | Time without a heartbeat after which a member
 group.streams.task.offset.interval.ms | How often members of a streams group report their task offsets.
 group.streams.topology.description.plugin.class | Class that stores the topology descriptions of streams groups.
 internal.metadata.max.batch.size.in.bytes | Largest record batch in the metadata log.
-interval.ms | How often clients push their metrics.
 kafka.metrics.polling.interval.secs | How often Yammer metrics reporters run.
 kafka.metrics.reporters | Classes that report Yammer metrics.
 log.dir.failure.timeout.ms | How long a broker tries to report a failed log directory to the controller before it stops.
-match | Clients that the metrics subscription applies to, as comma-separated name=pattern entries; empty matches all.
 metric.reporters | Classes that report metrics.
-metrics | Prefixes of the requested metrics; * means all, and an empty list disables the subscription.
 metrics.num.samples | Number of samples over which metrics are computed.
 metrics.recording.level | Level of detail of the recorded metrics.
 metrics.sample.window.ms | Length of each metrics sample.
@@ -148,7 +145,6 @@ streams.num.warmup.replicas | Maximum warm-up tasks in a streams group.
 streams.rack.aware.assignment.tags | Client tags across which a streams group spreads its standby tasks.
 streams.session.timeout.ms | Time without a heartbeat after which a member is removed from a streams group.
 streams.task.offset.interval.ms | How often members of a streams group report their task offsets.
-telemetry.max.bytes | Largest metrics payload that a client may push.
 transaction.two.phase.commit.enable | Whether transactions may take part in a two-phase commit.
 unstable.api.versions.enable | Whether unstable API versions are enabled.
 unstable.feature.versions.enable | Whether unstable feature levels can be set.

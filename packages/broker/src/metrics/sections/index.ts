@@ -28,6 +28,7 @@ import {
   requestTimesSection,
 } from './requests.ts'
 import { shareSections } from './shares.ts'
+import { telemetrySection } from './telemetry.ts'
 import { trafficSection } from './traffic.ts'
 import { transactionCountsSection, transactionsSection } from './transactions.ts'
 import { fetchSessionsSection, waitingSection } from './waiting.ts'
@@ -73,6 +74,7 @@ export const metricsSections: Readonly<Record<string, readonly MetricsSection[]>
   'Consumer groups': groupSections,
   'Share groups': shareSections,
   Transactions: [transactionCountsSection, transactionsSection],
+  'Client metrics': [telemetrySection],
   ACLs: [authorizerSection],
   Controller: [controllerSection],
   'Metadata quorum': [quorumSection, quorumStateSection],
