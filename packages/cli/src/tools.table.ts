@@ -11,6 +11,7 @@ export const tools: readonly ToolEntry[] = [
   { name: 'connect-internal-topics', module: './kafka-tools/tools/connect-internal-topics.ts' },
   { name: 'kafka-acls', module: './kafka-tools/tools/acls.ts' },
   { name: 'kafka-broker-api-versions', module: './kafka-tools/tools/broker-api-versions.ts' },
+  { name: 'kafka-client-metrics', module: './kafka-tools/tools/client-metrics.ts' },
   { name: 'kafka-cluster', module: './kafka-tools/tools/cluster.ts' },
   { name: 'kafka-configs', module: './kafka-tools/tools/configs.ts' },
   { name: 'kafka-console-consumer', module: './kafka-tools/tools/console-consumer.ts' },
