@@ -65,7 +65,7 @@ const anyStep = fc.record({
 })
 type Step = typeof anyStep extends fc.Arbitrary<infer Value> ? Value : never
 
-/** Sends the steps on one connection, and returns the responses without the IDs that each broker chooses. */
+/** Sends the steps on one connection, and returns the responses without the IDs and the order that each broker chooses. */
 async function sendSteps(bootstrap: string, steps: readonly Step[]): Promise<JsonObject[]> {
   const ids = ID_PREFIXES.map((prefix) => prefix + random.uuid().slice(prefix.length))
   ids.push(ZERO_UUID, 'AAAAAAAAAAAAAAAAAAAAAQ')
@@ -84,11 +84,11 @@ async function sendSteps(bootstrap: string, steps: readonly Step[]): Promise<Jso
           metrics: Buffer.alloc(push.isTooLarge ? PAYLOAD_BYTES_MAX + 1 : 0).toString('base64'),
         }))
     if (response === CLOSED) throw new Error(`${bootstrap} closed the connection`)
-    const { subscriptionId, requestedMetrics, clientInstanceId: id, ...rest } = response
+    const { subscriptionId, clientInstanceId: id, ...rest } = response
     if (push === null && rest['errorCode'] === 0)
       subscriptionIds.set(instance, subscriptionId as number)
-    const metrics = (requestedMetrics as string[] | undefined)?.toSorted() ?? null
-    responses.push({ ...rest, metrics, keepsId: id === clientInstanceId })
+    for (const list of Object.values(rest)) if (Array.isArray(list)) (list as string[]).sort()
+    responses.push({ ...rest, keepsId: id === clientInstanceId })
   }
   connection.close()
   return responses

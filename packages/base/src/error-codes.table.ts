@@ -496,6 +496,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning: "A client pushed metrics that are not in OpenTelemetry's Protobuf format.",
     remedy: 'Upgrade the client, or set `enable.metrics.push=false` in it.',
   },
+  TELEMETRY_TOO_MANY_FIELDS: {
+    meaning: 'A client pushed metrics that would take too long to decode.',
+    remedy: 'Subscribe to fewer metrics.',
+  },
 
   TESTING_NO_TOPIC: {
     meaning: 'Your test tried to read a topic or partition that does not exist.',

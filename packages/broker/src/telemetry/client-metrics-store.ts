@@ -83,7 +83,9 @@ export class ClientMetricsStore {
     while (taken.has(index)) index++
     const values = [clientId!, String(index), user!, ...software]
     const labels = labelText(clientLabelNames, values).slice(1, -1)
-    const bytes = pushed.bytes + CLIENT_BYTES + key.length + name.length + labels.length
+    // The page repeats the client's labels in every line. Counting them that often limits the size of the page too.
+    const bytes =
+      pushed.bytes + pushed.count * labels.length + CLIENT_BYTES + key.length + name.length
     if (this.#bytes + bytes > this.#bytesMax) return false
     const expiresMs = this.#clock.monotonicMs() + retentionMs
     this.#entries.set(key, { name, index, labels, series: pushed.series, bytes, expiresMs })

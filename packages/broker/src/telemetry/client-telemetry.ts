@@ -26,7 +26,7 @@ import {
   type PushTelemetryRequest,
 } from '@samsa/protocol'
 import { ClientMetricsStore, type PushingClient } from './client-metrics-store.ts'
-import { readMetrics } from './otlp.ts'
+import { OtlpTooLargeError, readMetrics } from './otlp.ts'
 import { buildSeries, POINTS_MAX } from './series.ts'
 import { ALL_METRICS, type ClientSubscription, Subscriptions } from './subscriptions.ts'
 
@@ -61,8 +61,8 @@ interface Instance {
   isTerminated: boolean
 }
 
-/** In Apache Kafka's order of preference. */
-const codecs: readonly number[] = [CODEC_ZSTD, CODEC_LZ4, CODEC_GZIP, CODEC_SNAPPY]
+/** A client uses the first. Older Java clients fail if that is zstd and they cannot load its native library. */
+const codecs: readonly number[] = [CODEC_GZIP, CODEC_ZSTD, CODEC_LZ4, CODEC_SNAPPY]
 const reservedIds: readonly Uuid[] = [ZERO_UUID, uuid('AAAAAAAAAAAAAAAAAAAAAQ')]
 /** A client has one instance ID. Only a proxy sends several on one connection. */
 const CONNECTION_INSTANCES_MAX = 16
@@ -130,10 +130,11 @@ export class ClientTelemetry {
     const bytesMax = this.#options.config.number('telemetry.max.bytes')
     if (request.metrics.length > bytesMax) return this.#rejectAsTooLarge(client, bytesMax)
     try {
-      if (request.metrics.length > 0) this.#store(request, client, instance.subscription, bytesMax)
+      const { subscription } = instance
+      if (subscription.metrics.length > 0) this.#store(request, client, subscription, bytesMax)
       return ErrorCode.NONE
     } catch (error) {
-      if (error instanceof DecompressedTooLargeError)
+      if (error instanceof DecompressedTooLargeError || error instanceof OtlpTooLargeError)
         return this.#rejectAsTooLarge(client, bytesMax)
       if (!(error instanceof BrokerError)) throw error
       this.#warn('rejected invalid client metrics', client, { reason: error.message })
@@ -160,7 +161,8 @@ export class ClientTelemetry {
     { intervalMs, metrics: prefixes }: ClientSubscription,
     bytesMax: number,
   ): void {
-    const payload = this.#options.compression.decompress(compressionType, metrics, bytesMax)
+    const codec = metrics.length === 0 ? CODEC_NONE : compressionType
+    const payload = this.#options.compression.decompress(codec, metrics, bytesMax)
     const isRequested = (name: string): boolean =>
       prefixes.some((prefix) => prefix === ALL_METRICS || name.startsWith(prefix))
     const pushed = buildSeries(readMetrics(payload), isRequested, this.store.seriesOf(client))

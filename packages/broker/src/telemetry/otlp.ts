@@ -32,6 +32,20 @@ export class InvalidOtlpError extends BrokerError {
   }
 }
 
+/** The payload has far more fields than any client sends, so decoding it would stall the node. */
+export class OtlpTooLargeError extends BrokerError {
+  override readonly name = 'OtlpTooLargeError'
+  readonly code = 'TELEMETRY_TOO_MANY_FIELDS'
+
+  constructor() {
+    super('The payload has too many fields.')
+  }
+}
+
+/** Limit on the work for one payload, in units of reading one field. A Java client's metric costs about 80. */
+const COST_MAX = 300_000
+const SCAN_COST = 8
+
 const VARINT = 0
 const FIXED_64 = 1
 const LENGTH_PREFIXED = 2
@@ -58,17 +72,24 @@ const anyValue = {
 }
 const TEMPORALITY_DELTA = 1
 
+interface Payload {
+  readonly bytes: Buffer
+  costLeft: number
+}
+
 /** A cursor over the fields of one Protobuf message. */
 class Fields {
   tag = 0
+  readonly #payload: Payload
   readonly #bytes: Buffer
   readonly #end: number
   /** Where the current field's value starts and ends. */
   #valueAt: number
   #at: number
 
-  constructor(bytes: Buffer, start: number, end: number) {
-    this.#bytes = bytes
+  constructor(payload: Payload, start: number, end: number) {
+    this.#payload = payload
+    this.#bytes = payload.bytes
     this.#end = end
     this.#valueAt = start
     this.#at = start
@@ -77,6 +98,7 @@ class Fields {
   /** Moves to the next field; false at the end of the message. */
   next(): boolean {
     if (this.#at === this.#end) return false
+    if (--this.#payload.costLeft < 0) throw new OtlpTooLargeError()
     this.tag = this.#readVarint()
     const wireType = this.tag % 8
     const length = wireType === LENGTH_PREFIXED ? this.#readVarint() : 0
@@ -91,12 +113,13 @@ class Fields {
 
   /** Returns the values of a repeated field whose type is a message, without moving this cursor. */
   *messages(wanted: number): Generator<Fields> {
-    const fields = new Fields(this.#bytes, this.#at, this.#end)
+    this.#payload.costLeft -= SCAN_COST
+    const fields = new Fields(this.#payload, this.#at, this.#end)
     while (fields.next()) if (fields.tag === wanted) yield fields.message()
   }
 
   message(): Fields {
-    return new Fields(this.#bytes, this.#valueAt, this.#at)
+    return new Fields(this.#payload, this.#valueAt, this.#at)
   }
 
   string(): string {
@@ -135,10 +158,10 @@ class Fields {
   }
 }
 
-/** Decodes metrics as they are iterated, so that a caller can stop at its limits. Throws `InvalidOtlpError`. */
+/** Decodes metrics as they are iterated, so that a caller can stop at its limits. Throws `InvalidOtlpError` or `OtlpTooLargeError`. */
 export function* readMetrics(payload: Uint8Array): Generator<OtlpMetric> {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length)
-  const data = new Fields(bytes, 0, bytes.length)
+  const data = new Fields({ bytes, costLeft: COST_MAX }, 0, bytes.length)
   for (const ofResource of data.messages(metricsData.resourceMetrics)) {
     const attributes: Attribute[] = []
     for (const message of ofResource.messages(resourceMetrics.resource))

@@ -160,6 +160,28 @@ test('after a subscription changes, a push gets UNKNOWN_SUBSCRIPTION_ID and the 
   expect(broker.samples).toEqual(['a_total{client_id="app",client_index="0"} 3'])
 })
 
+test('a counter that a push leaves out keeps its value, unless it belongs to a topic', () => {
+  const broker = new Broker()
+  const client = new Client(broker)
+  const ofTopic = { ...delta('b', 0), points: [{ value: 1, attributes: { topic: 't' } }] }
+  client.push([delta('a', 3), ofTopic, gauge('c')])
+  broker.nowMs += INTERVAL_MS
+  client.push(Buffer.alloc(0), { compressionType: CODEC_GZIP })
+  expect(broker.samples).toEqual(['a_total{client_id="app",client_index="0"} 3'])
+  broker.nowMs += INTERVAL_MS
+  client.push([delta('a', 1), delta('a', 1)])
+  expect(broker.samples).toEqual(['a_total{client_id="app",client_index="0"} 4'])
+})
+
+test('the page is no larger than the memory limit, whatever the client ID', () => {
+  const broker = new Broker(EVERYTHING, 100_000)
+  const points = Array.from({ length: 20 }, (_, p) => ({ value: 1, attributes: { p } }))
+  for (let count = 0; count < 50; count++)
+    new Client(broker, '\0'.repeat(300)).push([{ name: 'a', points }])
+  expect(broker.page.length).toBeGreaterThan(20)
+  expect(broker.page.join().length).toBeLessThan(100_000)
+})
+
 test('a client may push to another broker than it subscribed at', () => {
   const { clientInstanceId, subscriptionId } = new Client(new Broker()).subscribe()
   expect(new Client(new Broker()).push([], { clientInstanceId, subscriptionId })).toBe('NONE')
@@ -167,7 +189,7 @@ test('a client may push to another broker than it subscribed at', () => {
 
 test('the page has each kind of metric with its labels, and the series of one name together', () => {
   const broker = new Broker()
-  const attributes = { topic: 'a"\n', partition: 300, 'node-id': '1', user: 'root', __name__: 'up' }
+  const attributes = { topic: 'ä b', partition: 300, 'node-id': '1', user: 'root', __name__: 'up' }
   const metrics: TestMetric[] = [
     { name: 'org.apache.kafka.consumer.lag', points: [{ value: -5n, attributes }] },
     { name: 'org.apache.kafka.sent.total', kind: 'cumulative', points: [{ value: 7 }] },
@@ -179,7 +201,7 @@ test('the page has each kind of metric with its labels, and the series of one na
   const app = `client_id="app",client_index="0",user="alice",${software}`
   expect(broker.page).toEqual([
     '# TYPE kafka_client_consumer_lag gauge',
-    `kafka_client_consumer_lag{${app},exported_user="root",group_id="g",key___name__="up",node_id="1",partition="300",topic="a\\"\\n"} -5`,
+    `kafka_client_consumer_lag{${app},exported_user="root",group_id="g",key___name__="up",node_id="1",partition="300",topic="ä b"} -5`,
     '# TYPE kafka_client_odd_name__ gauge',
     `kafka_client_odd_name__{${app},group_id="g"} NaN`,
     '# TYPE kafka_client_sent_total counter',
@@ -238,6 +260,7 @@ test.for<[string, string, Uint8Array, Partial<PushTelemetryRequest>]>([
     compression.compress(CODEC_GZIP, tooLarge),
     { compressionType: CODEC_GZIP },
   ],
+  ['too many fields', 'TELEMETRY_TOO_LARGE', Buffer.alloc(PAYLOAD_BYTES_MAX, '0a00', 'hex'), {}],
   ['corrupt gzip', 'INVALID_RECORD', Buffer.from('text'), { compressionType: CODEC_GZIP }],
   ['a truncated payload', 'INVALID_RECORD', encodeMetrics([gauge('a')]).subarray(0, -1), {}],
 ])('a push with %s gets %s', ([, error, payload, own]) => {
@@ -255,8 +278,9 @@ test('data points beyond the limits are dropped and counted, and the others are 
     { name: 'a', points: [{ value: 1, attributes: { a: 'x'.repeat(256) } }] },
   ])
   new Client(broker).push([gauge('x'.repeat(256))])
+  new Client(broker).push(encodeMetrics([gauge('a')], { group_id: '\n' }))
   expect(broker.samples).toHaveLength(POINTS_MAX + 1)
-  expect(broker.telemetry.partialCount).toBe(4)
+  expect(broker.telemetry.partialCount).toBe(5)
   expect(broker.warnings).toEqual(['dropped some client metrics'])
 })
 
