@@ -128,7 +128,7 @@ export class ClientTelemetry {
     if (errorCode !== ErrorCode.NONE) return errorCode
     const client = describeClient(request.clientInstanceId, sender)
     const bytesMax = this.#options.config.number('telemetry.max.bytes')
-    if (request.metrics.length > bytesMax) return this.#rejectAsTooLarge(client, bytesMax)
+    if ((request.metrics?.length ?? 0) > bytesMax) return this.#rejectAsTooLarge(client, bytesMax)
     try {
       const { subscription } = instance
       if (subscription.metrics.length > 0) this.#store(request, client, subscription, bytesMax)
@@ -161,11 +161,14 @@ export class ClientTelemetry {
     { intervalMs, metrics: prefixes }: ClientSubscription,
     bytesMax: number,
   ): void {
-    const codec = metrics.length === 0 ? CODEC_NONE : compressionType
-    const payload = this.#options.compression.decompress(codec, metrics, bytesMax)
+    const isEmpty = metrics === null || metrics.length === 0
+    const { compression } = this.#options
+    const pushedMetrics = isEmpty
+      ? []
+      : readMetrics(compression.decompress(compressionType, metrics, bytesMax))
     const isRequested = (name: string): boolean =>
       prefixes.some((prefix) => prefix === ALL_METRICS || name.startsWith(prefix))
-    const pushed = buildSeries(readMetrics(payload), isRequested, this.store.seriesOf(client))
+    const pushed = buildSeries(pushedMetrics, isRequested, this.store.seriesOf(client))
     const retentionMs = Math.max(
       RETENTION_MS_MIN,
       terminating ? 0 : RETENTION_INTERVALS * intervalMs,

@@ -169,6 +169,8 @@ test('a counter that a push leaves out keeps its value, unless it belongs to a t
   client.push(Buffer.alloc(0), { compressionType: CODEC_GZIP })
   expect(broker.samples).toEqual(['a_total{client_id="app",client_index="0"} 3'])
   broker.nowMs += INTERVAL_MS
+  expect(client.push([], { metrics: null })).toBe('NONE')
+  broker.nowMs += INTERVAL_MS
   client.push([delta('a', 1), delta('a', 1)])
   expect(broker.samples).toEqual(['a_total{client_id="app",client_index="0"} 4'])
 })

@@ -549,6 +549,6 @@ export const clientMetricsAbout: Readonly<Record<string, string>> = {
   'interval.ms':
     'How often clients push their metrics. Values above the default act like the default.',
   match:
-    'Clients that the subscription applies to, as comma-separated name=pattern entries; empty matches all.',
+    'Clients that the subscription applies to, as comma-separated name=pattern entries; empty matches all. The names are client_id, client_instance_id, client_software_name, client_software_version, client_source_address and client_source_port.',
   metrics: 'Prefixes of the requested metrics; * means all, and an empty list requests none.',
 }

@@ -12,7 +12,7 @@ export interface PushTelemetryRequest {
   subscriptionId: number
   terminating: boolean
   compressionType: number
-  metrics: Uint8Array
+  metrics: Uint8Array | null
   unknownTaggedFields: UnknownTaggedField[] | null
 }
 
@@ -24,7 +24,7 @@ export function pushTelemetryRequest(
     subscriptionId: init.subscriptionId ?? 0,
     terminating: init.terminating ?? false,
     compressionType: init.compressionType ?? 0,
-    metrics: init.metrics ?? EMPTY_BYTES,
+    metrics: init.metrics === undefined ? EMPTY_BYTES : init.metrics,
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
 }
@@ -34,7 +34,7 @@ function decodePushTelemetryRequest(reader: Reader, _version: number): PushTelem
   const subscriptionId = reader.int32()
   const terminating = reader.bool()
   const compressionType = reader.int8()
-  const metrics = reader.compactBytes()
+  const metrics = reader.compactNullableBytes()
   const unknownTaggedFields = reader.unknownTags()
   return {
     clientInstanceId,
@@ -55,7 +55,7 @@ function encodePushTelemetryRequest(
   writer.int32(message.subscriptionId)
   writer.bool(message.terminating)
   writer.int8(message.compressionType)
-  writer.compactBytes(message.metrics)
+  writer.compactNullableBytes(message.metrics)
   writer.onlyUnknownTags(message.unknownTaggedFields)
 }
 export interface PushTelemetryResponse {

@@ -15,7 +15,8 @@ export const pushTelemetry: ApiSchema = defineApi({
     compressionType: int8({
       about: 'Codec of the metrics: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
     }),
-    metrics: bytes({ about: "Metrics in OpenTelemetry's format." }),
+    // Not nullable in Apache Kafka, but librdkafka 2.6 to 2.8 at least sends null if it has none of the requested metrics.
+    metrics: bytes({ about: "Metrics in OpenTelemetry's format.", nullable: '0+' }),
   },
   response: {
     throttleTimeMs: int32({
