@@ -65,6 +65,23 @@ test('the address comes from the environment, and the option overrides it', asyn
   )
 })
 
+test.for([
+  ['KAFKA_BOOTSTRAP_SERVERS', 'file'],
+  ['SAMSA_BOOTSTRAP_SERVERS', 'variable'],
+] as const)(
+  'with %s and --command-config, the address comes from the %s',
+  async ([name, winner], { onTestFinished }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'samsa-command-config-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const addresses = { file: address, variable: address.replace('127.0.0.1', 'localhost') }
+    const path = join(folder, 'client.properties')
+    writeFileSync(path, `bootstrap.servers=${addresses.file}\n`)
+    const words = ['topic', 'list', '--command-config', path, '--timeout', '50ms']
+    const { stderr } = await run(words, { [name]: addresses.variable })
+    expect(stderr).toContain(`cannot connect to a broker at ${addresses[winner]}`)
+  },
+)
+
 test("paths are relative to the user's directory, even if pnpm runs the program elsewhere", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-stand-'))
   writeFileSync(join(folder, 'server.properties'), 'node.id=1\n')

@@ -255,6 +255,27 @@ test.for([
   expect(remarks).toEqual(outcome === 'used' ? [] : [expect.stringContaining('spec.kafka.image')])
 })
 
+test.for([
+  ['https://example.com/', true],
+  ['example.com', true],
+  ['https://example.com:443', true],
+  ['https://*.example.com', true],
+  ['https://.+/app', true],
+  ['*', false],
+  ['http://localhost:\\d{2,5}', false],
+  ['https://a.example.com,https://b.example.com:8443', false],
+] as const)("a bridge's allowed origin %s can never match: %s", ([origin, isReported]) => {
+  const text = readFileSync(
+    new URL('../model/manifests/kafka-bridge.yaml', import.meta.url),
+    'utf8',
+  )
+    .replace(/allowedOrigins: .*/, `allowedOrigins: ['${origin}']`)
+    .replace(/allowedMethods: .*/, 'allowedMethods: [GET]')
+  const { errors, remarks } = rendered(text)
+  expect(errors).toEqual([])
+  expect(remarks).toEqual(isReported ? [expect.stringContaining('never matches')] : [])
+})
+
 test('a bridge is rejected if its CORS lists are plain text, and rendered if they are lists', () => {
   const text = readFileSync(
     new URL('../model/manifests/kafka-bridge.yaml', import.meta.url),
