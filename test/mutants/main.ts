@@ -240,8 +240,9 @@ async function runSuite({ args }: Suite, mutant: string): Promise<string | undef
     )
   })
   if (status === 0) return undefined
-  if (/SyntaxError|ReferenceError/.test(stderr))
-    throw new Error(`mutant ${mutant} is not valid code: ${stderr}`)
+  // The simulations catch an error, and print only its message.
+  if (/SyntaxError|ReferenceError/.test(stderr) || /\w is not defined$/m.test(stdout))
+    throw new Error(`mutant ${mutant} is not valid code: ${stdout}${stderr}`)
   const failedSeed = FAILED_SEED.exec(stdout)
   if (failedSeed !== null) return failedSeed.slice(1).join('')
   return (

@@ -189,7 +189,7 @@ export const raftMutants: readonly Mutant[] = [
     name: 'log-is-truncated-to-the-high-watermark',
     file: `${core}/follow.ts`,
     find: 'const endOffset = truncationOffset(log, end)',
-    replace: 'const endOffset = offset(Math.max(highWatermark, 0))',
+    replace: 'const endOffset = offset(Math.max(context.state.highWatermark, 0))',
   },
   {
     name: 'truncation-ignores-the-local-epoch-end',
