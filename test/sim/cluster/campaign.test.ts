@@ -49,19 +49,22 @@ test.for(selectCases([2], [5, 19]))(
 test.for(
   selectCases<SeedRequest>([{ nodes: 3, seed: 2, hasDisasters: true }], [{ nodes: 3, seed: 2 }]),
 )('transactions and groups keep their guarantees under faults: %o', async (options) => {
-  const order = { ...options, hasTransactions: true }
-  const { failure, seen } = await runSeed(order)
-  expect(failure, replayCommand(order)).toBeUndefined()
-  expect(seen.map(([what]) => what)).toEqual(
-    expect.arrayContaining([
-      'transaction.version is set to 0',
-      'transaction.version is set to 2',
-      'producer epochs start just below their maximum',
-      'group.version is raised to 1',
-      'a classic group with members becomes a consumer group',
-      'a consumer group with members becomes a classic group',
-    ]),
-  )
+  const missing = new Set([
+    'transaction.version is set to 0',
+    'transaction.version is set to 2',
+    'producer epochs start just below their maximum',
+    'group.version is raised to 1',
+    'a classic group with members becomes a consumer group',
+    'a consumer group with members becomes a classic group',
+  ])
+  // A change in the size of any message changes the events of a seed, so further seeds run until all have occurred.
+  for (let { seed } = options; seed < options.seed + 10 && missing.size > 0; seed++) {
+    const order = { ...options, seed, hasTransactions: true }
+    const { failure, seen } = await runSeed(order)
+    expect(failure, replayCommand(order)).toBeUndefined()
+    for (const [what] of seen) missing.delete(what)
+  }
+  expect([...missing]).toEqual([])
 })
 
 test('the same seed gives an identical cluster run, down to each door call', async () => {

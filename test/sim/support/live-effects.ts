@@ -427,9 +427,13 @@ const consumerGroups = 'packages/broker/test/handlers/consumer-groups.test.ts'
 const shareState = 'packages/broker/test/share/share-state.test.ts'
 const deadLetters = 'packages/broker/test/share/dead-letter-queues.test.ts'
 const followers = 'packages/replica/test/follower/followers.test.ts'
+const clientTelemetry = 'packages/broker/test/telemetry/client-telemetry.test.ts'
 
 /** Dynamic configs that cannot be tested with just one node and a client, and the test file that covers each. */
 export const testedElsewhere: Readonly<Record<string, string>> = {
+  'interval.ms': clientTelemetry,
+  match: clientTelemetry,
+  metrics: clientTelemetry,
   // The test for `config.providers` checks that setting it dynamically has no effect.
   'config.providers': 'packages/config/test/secrets.test.ts',
   'consumer.assignment.interval.ms': consumerGroups,

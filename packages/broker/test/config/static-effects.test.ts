@@ -268,6 +268,8 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'transactional.id.expiration.ms': transactions,
   'replica.selector.class': 'test/sim/replication/reading-nearby.test.ts',
   'controller.quorum.auto.join.enable': 'test/sim/quorum/voters.test.ts',
+  'samsa.client.metrics.bytes.max': 'test/sim/node/watched-node.test.ts',
+  'telemetry.max.bytes': 'packages/broker/test/telemetry/client-telemetry.test.ts',
   'samsa.features.tolerate': 'packages/broker/test/handlers/broker-lifecycle.test.ts',
   'samsa.http.address': validation,
   'samsa.http.allowed.hosts': 'test/e2e/http-guard.test.ts',
