@@ -47,24 +47,26 @@ test.for(selectCases([2], [5, 19]))(
 )
 
 test.for(
-  selectCases<SeedRequest>([{ nodes: 3, seed: 2, hasDisasters: true }], [{ nodes: 3, seed: 2 }]),
+  selectCases<SeedRequest>([{ nodes: 3, seed: 2, hasDisasters: true }], [{ nodes: 3, seed: 33 }]),
 )('transactions and groups keep their guarantees under faults: %o', async (options) => {
-  const missing = new Set([
+  const expected = [
     'transaction.version is set to 0',
     'transaction.version is set to 2',
     'producer epochs start just below their maximum',
     'group.version is raised to 1',
     'a classic group with members becomes a consumer group',
     'a consumer group with members becomes a classic group',
-  ])
-  // A change in the size of any message changes the events of a seed, so further seeds run until all have occurred.
-  for (let { seed } = options; seed < options.seed + 10 && missing.size > 0; seed++) {
+  ]
+  // A change in the size of any message changes the events of a seed, so further seeds run until one has them all.
+  let events: string[] = []
+  for (let { seed } = options; seed < options.seed + 10; seed++) {
     const order = { ...options, seed, hasTransactions: true }
     const { failure, seen } = await runSeed(order)
     expect(failure, replayCommand(order)).toBeUndefined()
-    for (const [what] of seen) missing.delete(what)
+    events = seen.map(([what]) => what)
+    if (expected.every((event) => events.includes(event))) break
   }
-  expect([...missing]).toEqual([])
+  expect(events).toEqual(expect.arrayContaining(expected))
 })
 
 test('the same seed gives an identical cluster run, down to each door call', async () => {
