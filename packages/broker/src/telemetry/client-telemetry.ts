@@ -4,9 +4,9 @@ import {
   type Clock,
   type Logger,
   LogThrottle,
+  METADATA_TOPIC_ID,
   type Random,
   type Uuid,
-  uuid,
   ZERO_UUID,
 } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
@@ -15,9 +15,9 @@ import type { ConnectionInfo } from '@samsa/network'
 import {
   CODEC_GZIP,
   CODEC_LZ4,
-  CODEC_NONE,
   CODEC_SNAPPY,
   CODEC_ZSTD,
+  codecName,
   type Compression,
   DecompressedTooLargeError,
   ErrorCode,
@@ -63,7 +63,7 @@ interface Instance {
 
 /** A client uses the first. Older Java clients fail if that is zstd and they cannot load its native library. */
 const codecs: readonly number[] = [CODEC_GZIP, CODEC_ZSTD, CODEC_LZ4, CODEC_SNAPPY]
-const reservedIds: readonly Uuid[] = [ZERO_UUID, uuid('AAAAAAAAAAAAAAAAAAAAAQ')]
+const reservedIds: readonly Uuid[] = [ZERO_UUID, METADATA_TOPIC_ID]
 /** A client has one instance ID. Only a proxy sends several on one connection. */
 const CONNECTION_INSTANCES_MAX = 16
 /** Metrics stay for three push intervals, and long enough for a scrape to see the last push of a client that has ended. */
@@ -151,7 +151,7 @@ export class ClientTelemetry {
     } else if (!request.terminating) return ErrorCode.THROTTLING_QUOTA_EXCEEDED
     if (request.subscriptionId !== instance.subscription.id)
       return ErrorCode.UNKNOWN_SUBSCRIPTION_ID
-    const isKnown = [CODEC_NONE, ...codecs].includes(request.compressionType)
+    const isKnown = codecName(request.compressionType) !== undefined
     return isKnown ? ErrorCode.NONE : ErrorCode.UNSUPPORTED_COMPRESSION_TYPE
   }
 

@@ -1,4 +1,3 @@
-import { BrokerError } from '@samsa/base'
 import { NodeRandom } from '@samsa/base/node'
 import { type Admin, type ConfigEntry, valueOf } from '@samsa/client'
 import { ExitCode } from '../../frame/exit-code.ts'
@@ -9,8 +8,9 @@ import {
   readClientProperties,
   withToolAdmin,
 } from '../connect-tool.ts'
-import { describeException, illegalArgument, toJavaException } from '../java-exception.ts'
+import { illegalArgument } from '../java-exception.ts'
 import { hashString, inHashOrder, parseJavaNumber } from '../java-text.ts'
+import { reportFailure } from '../report-failure.ts'
 import type { ToolArgs, ToolOptions } from '../tool-args.ts'
 import type { Tool, ToolContext } from '../tool.ts'
 
@@ -81,7 +81,7 @@ export const clientMetricsTool: Tool = {
   options,
 
   async run(context) {
-    const { args, print, warn } = context
+    const { args } = context
     const action = parseAction(args)
     const properties = await readClientProperties(args.text('command-config'))
     try {
@@ -89,10 +89,7 @@ export const clientMetricsTool: Tool = {
       await withToolAdmin(context, connection, (admin) => action(admin, context))
       return ExitCode.done
     } catch (error) {
-      if (!(error instanceof BrokerError) || error instanceof UsageError) throw error
-      print(`Error while executing client metrics command : ${toJavaException(error).message}`)
-      warn(describeException(error))
-      return ExitCode.failed
+      return reportFailure(context, 'client metrics', error)
     }
   },
 }

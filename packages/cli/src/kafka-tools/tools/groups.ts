@@ -1,4 +1,3 @@
-import { BrokerError } from '@samsa/base'
 import type { GroupListing } from '@samsa/client'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
@@ -8,8 +7,9 @@ import {
   readClientProperties,
   withToolAdmin,
 } from '../connect-tool.ts'
-import { describeException, illegalArgument, toJavaException } from '../java-exception.ts'
+import { illegalArgument } from '../java-exception.ts'
 import { hashString, inHashOrder } from '../java-text.ts'
+import { reportFailure } from '../report-failure.ts'
 import type { ToolArgs, ToolOptions } from '../tool-args.ts'
 import type { Tool } from '../tool.ts'
 import { columnWidth, formatRow } from './consumer-groups-calls.ts'
@@ -38,7 +38,7 @@ export const groupsTool: Tool = {
   options,
 
   async run(context) {
-    const { args, print, warn } = context
+    const { args, print } = context
     const isSelected = parseFilter(args)
     const properties = await readClientProperties(args.text('command-config'))
     let groups: readonly GroupListing[]
@@ -46,10 +46,7 @@ export const groupsTool: Tool = {
       const connection = { call: 'listGroups', properties }
       groups = await withToolAdmin(context, connection, (admin) => admin.listGroups())
     } catch (error) {
-      if (!(error instanceof BrokerError) || error instanceof UsageError) throw error
-      print(`Error while executing groups command : ${toJavaException(error).message}`)
-      warn(describeException(error))
-      return ExitCode.failed
+      return reportFailure(context, 'groups', error)
     }
     const rows = inHashOrder(groups, ({ groupId }) => hashString(groupId))
       .filter(isSelected)
