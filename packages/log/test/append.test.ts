@@ -1,4 +1,4 @@
-import { readFileSync, readdirSync, statSync } from 'node:fs'
+import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { DiskError, leaderEpoch, offset } from '@samsa/base'
 import type { AppendOutcome, PartitionLog } from '@samsa/log'
 import { BatchView, ErrorCode } from '@samsa/protocol'
@@ -290,6 +290,41 @@ test('a roll on a full disk rejects the queued appends and changes nothing', asy
   expect([taken.errorCode, taken.baseOffset, log.segmentCount]).toEqual([0, 1, 2])
 })
 
+test('a roll that fails halfway leaves no segment that would hide later records', async () => {
+  await using fixture = new LogFixture({ config: { segmentBytes: 250 } })
+  const log = await fixture.open()
+  await append(log, batchOf({ valueBytes: 80 }))
+  const open = fixture.disk.open.bind(fixture.disk)
+  fixture.disk.open = (path, mode) =>
+    path.endsWith('1.timeindex')
+      ? Promise.reject(new DiskError('DISK_FULL', 'open', path, 'ENOSPC'))
+      : open(path, mode)
+  expect(await append(log, batchOf({ valueBytes: 80 }))).toMatchObject({ errorCode: 56 })
+  expect(await append(log, batchOf({ valueBytes: 1 }))).toMatchObject({
+    errorCode: 0,
+    baseOffset: 1,
+  })
+  expect(readdirSync(log.path).filter((name) => /1\./.test(name))).toEqual([])
+})
+
+test.for([false, true])(
+  'loading removes only the empty segments that start inside the previous one (preallocate: %s)',
+  async (preallocate) => {
+    await using fixture = new LogFixture({ config: { preallocate, segmentBytes: 1000 } })
+    const first = await fixture.open()
+    for (let count = 0; count < 3; count += 1) await append(first, batchOf())
+    await first.abandon()
+    for (const at of [1, 2, 3])
+      writeFileSync(
+        fixture.path(LOG.replace('0.', `${at}.`)),
+        new Uint8Array(preallocate ? 1000 : 0),
+      )
+    const log = await fixture.open()
+    expect([log.logEndOffset, log.segmentCount]).toEqual([3, 2])
+    expect(batchRanges(await readAll(log, 1))).toHaveLength(2)
+  },
+)
+
 test('a disk fault during a roll takes the directory offline at the first append that needs the roll', async () => {
   await using fixture = new LogFixture({ config: { segmentBytes: 200 } })
   const log = await fixture.open()
@@ -311,6 +346,21 @@ test('flush.messages delays the append result until the records are synced', asy
   await append(log, batchOf())
   expect(fixture.disk.syncs.filter((path) => path.endsWith('.log')).length).toBe(1)
   expect(log.recoveryPoint).toBe(3)
+})
+
+test('with flush.messages, a batch is synced even if a full disk postpones the flush, because its retry is acknowledged', async () => {
+  await using fixture = new LogFixture({ config: { flushMessages: 1 } })
+  const log = await fixture.open()
+  await append(log, sequenced(0))
+  const open = fixture.disk.open.bind(fixture.disk)
+  fixture.disk.open = (path, mode) =>
+    path.includes('.snapshot')
+      ? Promise.reject(new DiskError('DISK_FULL', 'open', path, 'ENOSPC'))
+      : open(path, mode)
+  await log.roll()
+  expect(await append(log, sequenced(1))).toMatchObject({ errorCode: 56 })
+  expect(fixture.disk.syncs).toContain(fixture.path(LOG.replace('0.', '1.')))
+  expect(await append(log, sequenced(1))).toMatchObject({ errorCode: 0, baseOffset: 1 })
 })
 
 test('flush.ms triggers a sync shortly after a write', async () => {

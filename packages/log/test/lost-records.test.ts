@@ -36,6 +36,18 @@ test('a loss is listed over restarts until its file is deleted, and does not rai
   expect(await manager.lostRecords.list(path)).toEqual([])
 })
 
+test('a log directory that cannot record a loss goes offline, and the next start finds the loss', async () => {
+  await using directories = await Directories.make()
+  const path = await deleteFirstSegment(directories)
+  const makeRoom = directories.failing.fail(['open'], /lost-records\./, 'DISK_FULL')
+  const full = await directories.open({}, {}, assignmentsOf())
+  expect(directories.lost).toEqual(['a LOG_OFFLINE'])
+  await full.abandon()
+  makeRoom()
+  const manager = await directories.open({}, {}, assignmentsOf())
+  expect(await manager.lostRecords.list(path)).toMatchObject([{ partition: 't-0', from: 0, to: 1 }])
+})
+
 test('a segment that Apache Kafka has deleted is no loss, at this start or the next', async () => {
   await using directories = await Directories.make()
   const path = await deleteFirstSegment(directories)

@@ -55,8 +55,10 @@ export class CleanedSegment {
   async #write(bytes: Uint8Array): Promise<void> {
     const { segment } = this
     const { environment, config } = this.#core
-    const descriptor = await environment.files.open(segment.log, 'write')
-    await writeFully(environment.disk, descriptor, bytes, segment.sizeBytes)
+    await environment.files.pin([segment.log], async () => {
+      const descriptor = await environment.files.open(segment.log, 'write')
+      await writeFully(environment.disk, descriptor, bytes, segment.sizeBytes)
+    })
     const walker = new BatchWalker(bytes)
     while (walker.next()) this.#index(walker.batch, config.indexIntervalBytes)
   }

@@ -138,7 +138,12 @@ export class EntryFile {
   }
 
   /** Writes the buffered index entries. Rejects with `DiskError`, in which case they all stay buffered. */
-  async flush(): Promise<void> {
+  flush(): Promise<void> {
+    // A short write is continued with the same descriptor, so the open file cache must not close it.
+    return this.#environment.files.pin([this.file], () => this.#writePending())
+  }
+
+  async #writePending(): Promise<void> {
     const descriptor = await this.#environment.files.open(this.file, 'create')
     const { count } = this
     if (count === this.#writtenCount) return

@@ -7,7 +7,10 @@ import {
 } from '../checkpoint/lost-records-file.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogRepairUnfinishedError } from '../errors.ts'
+import { isDiskFault, isFullDisk } from '../files/disk-faults.ts'
 import { LOST_RECORDS_FILE } from '../files/names.ts'
+import type { DirectoryState } from '../partition/directory-state.ts'
+import { failDirectory } from './fail-directory.ts'
 
 interface StoredRange extends LostRange {
   /** Path of the log directory in whose file the range is listed. */
@@ -33,6 +36,8 @@ export class LostRecords {
   readonly #byPartition = new Map<string, readonly StoredRange[]>()
   /** Log directories whose file differs from the ranges in memory. */
   readonly #unsaved = new Set<string>()
+  /** The log directories whose file has been read. Writing another's would drop the ranges that it lists. */
+  readonly #directories = new Map<string, DirectoryState>()
   readonly #work = new SerialQueue()
   #isClosed = false
 
@@ -55,12 +60,14 @@ export class LostRecords {
   }
 
   /** Reads a log directory's file. Rejects with `DiskError`. */
-  async load(directory: string): Promise<void> {
+  async load(directoryState: DirectoryState): Promise<void> {
+    const directory = directoryState.path
     for (const range of await readLostRanges(this.#environment.disk, directory)) {
       // A node starts after an unfinished repair only if the partition's directory has been removed.
       const state = range.state === 'repairing' ? 'repaired' : range.state
       this.#append({ ...range, state, directory })
     }
+    this.#directories.set(directory, directoryState)
   }
 
   /** Adds a loss. Returns false if `samsa log repair` has accepted it already. */
@@ -77,7 +84,8 @@ export class LostRecords {
   /** Replaces each range of a partition, or removes it if the callback returns undefined. Resolves once saved. */
   update(partition: string, change: (range: LostRange) => LostRange | undefined): Promise<void> {
     const ranges = this.#byPartition.get(partition)
-    if (ranges === undefined) return Promise.resolve()
+    // An earlier update may have removed the ranges, and still be writing.
+    if (ranges === undefined) return this.save()
     this.#byPartition.delete(partition)
     for (const range of ranges) {
       const changed = change(range)
@@ -94,15 +102,23 @@ export class LostRecords {
     return this.#rangesIn(directory).filter(({ state }) => state === 'lost')
   }
 
-  /** Writes the files that have changed. After a disk error, which is only logged, the next call tries again. */
-  save(): Promise<void> {
+  /**
+   * Writes the files that have changed. A disk fault takes the log directory offline. On a full disk the next call
+   * tries again, unless the write is required.
+   */
+  save({ isRequired = false }: { readonly isRequired?: boolean } = {}): Promise<void> {
     if (this.#isClosed) return Promise.resolve()
     return this.#work.run(async () => {
       for (const directory of [...this.#unsaved]) {
+        const state = this.#directories.get(directory)
+        if (state === undefined) continue
         this.#unsaved.delete(directory)
-        await this.#logDiskError(directory, () =>
+        const error = await this.#logDiskError(directory, () =>
           writeLostRanges(this.#environment.disk, directory, this.#rangesIn(directory)),
         )
+        if (isDiskFault(error) && (isRequired || !isFullDisk(error))) {
+          failDirectory(state, `failed to write ${LOST_RECORDS_FILE}`, error)
+        }
       }
     })
   }
@@ -123,13 +139,18 @@ export class LostRecords {
     }
   }
 
-  async #logDiskError(directory: string, work: () => Promise<void>): Promise<void> {
+  async #logDiskError(
+    directory: string,
+    work: () => Promise<void>,
+  ): Promise<DiskError | undefined> {
     try {
       await work()
+      return undefined
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       this.#unsaved.add(directory)
       this.#environment.logger.log('warn', 'failed to update the list of lost records', { error })
+      return error
     }
   }
 

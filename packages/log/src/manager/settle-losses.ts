@@ -33,22 +33,24 @@ export interface LossSettlement {
  */
 export async function settleLosses(settlement: LossSettlement): Promise<readonly LogLoss[]> {
   const { assignments, environment, loaded, logs, lostRecords, open, replicas } = settlement
-  for (const { state } of loaded)
-    await runOrFailDirectory(state, () => lostRecords.load(state.path))
+  for (const { state } of loaded) await runOrFailDirectory(state, () => lostRecords.load(state))
   const assigned = [...(assignments?.all() ?? [])]
   const found = findLosses(loaded, logs, assigned, replicas)
   const unlisted = new Map([...open].map((log) => [log, unlistedGapsOf(settlement, log)]))
   const losses = found.filter((loss) => record(settlement, loss))
-  await lostRecords.save()
+  // A log directory that cannot record its losses goes offline with its evidence, which new records would erase.
+  await lostRecords.save({ isRequired: true })
+  const online = loaded.filter(({ state }) => !state.isOffline)
   logLosses(environment.logger, losses)
-  await resetCleanerCheckpoints(loaded, open)
+  await resetCleanerCheckpoints(online, open)
   const byLog = new Map(losses.map((loss) => [loss.log, loss]))
   for (const [log, gaps] of unlisted) {
+    if (log.isOffline) continue
     const hasEarlierGaps = gaps.length > 0 || (log.core.damage.undecided?.length ?? 0) > 0
     if (!byLog.has(log) && !log.core.damage.hasChanged && !hasEarlierGaps) continue
     await runOrFailDirectory(log.core.identity.directory, () => relist(log, byLog.get(log), gaps))
   }
-  for (const { checkpoints, state } of loaded) {
+  for (const { checkpoints, state } of online) {
     const isStale = checkpoints.isForeign || found.length > 0
     await runOrFailDirectory(state, () =>
       settlement.partitionDirectories.refreshCheckpoints(state, checkpoints, open, isStale),

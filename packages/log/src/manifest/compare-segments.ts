@@ -100,9 +100,9 @@ async function findLostRange(
 }
 
 /** Follows a segment's batch headers as far as they are valid. */
-async function findEnd(
+export async function findEnd(
   disk: Disk,
-  { path, sizes }: FoundSegments,
+  { path, sizes }: Pick<FoundSegments, 'path' | 'sizes'>,
   baseOffset: number,
 ): Promise<{ readonly nextOffset: number; readonly validBytes: number }> {
   const sizeBytes = sizes.get(baseOffset) ?? 0

@@ -69,7 +69,10 @@ export class Flusher {
         await this.#syncDirectories()
       }
     } catch (error) {
-      throw core.failOrPostpone('flush', error)
+      const failure = core.failOrPostpone('flush', error)
+      const isDue = target - core.recoveryPoint >= core.config.flushMessages
+      if (isDue && !core.isOffline) await this.#syncBatchesOnly(target, syncClass)
+      throw failure
     } finally {
       core.isFlushing = false
     }
@@ -125,14 +128,34 @@ export class Flusher {
   }
 
   async #syncSegments(target: Offset, syncClass: SyncClass): Promise<void> {
-    const { environment, segments, recoveryPoint } = this.#core
-    const first = Math.max(0, segments.floorIndex(recoveryPoint))
-    const dirty = segments.all.slice(first).filter((segment) => segment.baseOffset < target)
+    const { environment } = this.#core
+    const dirty = this.#listUnsynced(target)
     for (const segment of new Set([...this.#closedWithUnsyncedIndexes(), ...dirty])) {
       await this.#syncTransactions(segment)
     }
     for (const segment of this.#closedWithUnsyncedIndexes()) await syncIndexes(environment, segment)
     for (const segment of dirty) await syncLogFile(environment, segment.log, syncClass)
+  }
+
+  /**
+   * Keeps the promise of `flush.messages` after a postponed flush. The batches stay in the log, so a producer's retry
+   * or a follower's next fetch acknowledges them. Syncing them needs no space, and recovery rebuilds the other files.
+   */
+  async #syncBatchesOnly(target: Offset, syncClass: SyncClass): Promise<void> {
+    const core = this.#core
+    try {
+      for (const { log } of this.#listUnsynced(target))
+        await core.withRetries(() => syncLogFile(core.environment, log, syncClass))
+      await this.#syncDirectories()
+    } catch (error) {
+      throw core.fail('flush', error)
+    }
+  }
+
+  #listUnsynced(target: Offset): readonly Segment[] {
+    const { segments, recoveryPoint } = this.#core
+    const first = Math.max(0, segments.floorIndex(recoveryPoint))
+    return segments.all.slice(first).filter((segment) => segment.baseOffset < target)
   }
 
   /**

@@ -27,6 +27,7 @@ import { firstToRecover, recoverLog } from './recover-log.ts'
 import { rebuildIndexes } from './recover-segment.ts'
 import { tidyDirectory } from './tidy-directory.ts'
 import { TransactionIndexes } from './transaction-indexes.ts'
+import { removeUnusedSegments } from './unused-segments.ts'
 
 /**
  * Loads a log from its partition directory. After a clean shutdown, only the tail of the last segment is read.
@@ -74,6 +75,7 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
   const swapEnd = (name: string): Promise<number> => findSwapEnd(log, name)
   const names = await tidyDirectory(disk, logger, log.path, found, swapEnd)
   await findSegments(log, names)
+  await removeUnusedSegments(log)
   const comparison = await compareWithManifest(log, found)
   const epochs = await loadEpochs(log, names, comparison)
   const snapshots = new ProducerSnapshots(disk, checksum, log.path, names, log.manifest?.snapshots)
@@ -261,8 +263,11 @@ async function rebuildMissingIndexes(log: LoadingLog, names: readonly string[]):
 
 async function createSegment(log: LoadingLog, at: number): Promise<Segment> {
   const segment = new Segment(log.environment, log.path, offset(at), log.config, 0)
-  for (const file of segment.initialFiles) await log.environment.files.open(file, 'create')
-  await segment.preallocate(log.config)
+  const { files } = log.environment
+  await files.pin(segment.initialFiles, async () => {
+    for (const file of segment.initialFiles) await files.open(file, 'create')
+    await segment.preallocate(log.config)
+  })
   segment.initialise()
   log.segments.add(segment)
   return segment
