@@ -35,5 +35,6 @@ export function clusterNodeProperties(node: ClusterNode, nodes: readonly Cluster
     `transaction.state.log.min.isr=${inSyncMin}`,
     `share.coordinator.state.topic.num.partitions=${replicas}`,
     'group.initial.rebalance.delay.ms=0',
+    'group.streams.initial.rebalance.delay.ms=0',
   ].join('\n')
 }

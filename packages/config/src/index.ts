@@ -92,6 +92,7 @@ export {
   optionalFeatures,
   GROUP_VERSION,
   SHARE_VERSION,
+  STREAMS_VERSION,
   TRANSACTION_VERSION,
   type UnsupportedLevel,
   upgradeLevels,

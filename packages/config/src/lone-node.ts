@@ -19,7 +19,7 @@ export interface LoneNodeOptions {
 export const WAIT_FOR_AUTO_CREATED_TOPICS = 'samsa.auto.create.topics.wait.ms=3000'
 
 /**
- * The properties that make consumer groups (KIP-848) and share groups rebalance quickly, for development and tests.
+ * The properties that make consumer (KIP-848), share and streams groups rebalance quickly, for development and tests.
  * A member learns of a rebalance only from its next heartbeat. If the user has configured a minimum for one of these
  * properties, its value is raised to that minimum, because the node would reject a lower one. A share group may also
  * set short locks and sessions, so that a test of redelivery need not wait.
@@ -31,7 +31,7 @@ export function fastRebalanceProperties(overrides: readonly string[]): string {
     return `group.${type}.${setting}=${Number(minimum) > valueMs ? minimum : valueMs}`
   }
   return [
-    ...['consumer', 'share'].flatMap((type) => [
+    ...['consumer', 'share', 'streams'].flatMap((type) => [
       `group.${type}.min.heartbeat.interval.ms=1`,
       atLeastMinimum(type, 'heartbeat.interval.ms', 200),
       atLeastMinimum(type, 'assignment.interval.ms', 0),
@@ -57,6 +57,7 @@ export function loneNodeProperties(options: Omit<LoneNodeOptions, 'overrides'>):
     'transaction.state.log.min.isr=1',
     'share.coordinator.state.topic.num.partitions=1',
     'group.initial.rebalance.delay.ms=0',
+    'group.streams.initial.rebalance.delay.ms=0',
   ].join('\n')
 }
 

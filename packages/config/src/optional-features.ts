@@ -10,6 +10,8 @@ export const GROUP_VERSION = 'group.version'
 export const TRANSACTION_VERSION = 'transaction.version'
 /** Level 1 enables share groups (KIP-932), and level 2 their dead-letter queues (KIP-1191). */
 export const SHARE_VERSION = 'share.version'
+/** Level 1 enables streams groups (KIP-1071). */
+export const STREAMS_VERSION = 'streams.version'
 
 export interface OptionalFeature {
   readonly name: string
@@ -28,6 +30,7 @@ export const optionalFeatures: readonly OptionalFeature[] = [
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, max: 1, defaultFrom: [26], isRaisedOnUpgrade: false },
   { name: GROUP_VERSION, max: 1, defaultFrom: [22], isRaisedOnUpgrade: true },
   { name: SHARE_VERSION, max: 2, defaultFrom: [28, 31], isRaisedOnUpgrade: true },
+  { name: STREAMS_VERSION, max: 1, defaultFrom: [29], isRaisedOnUpgrade: true },
   { name: TRANSACTION_VERSION, max: 2, defaultFrom: [24, 24], isRaisedOnUpgrade: true },
 ]
 
@@ -77,7 +80,7 @@ export function findUnsupportedLevels(
     .sort((one, other) => (one.name < other.name ? -1 : 1))
 }
 
-/** Formats feature levels for an error message, such as "streams.version finalized at level 1". */
+/** Formats feature levels for an error message, such as "group.version finalized at level 2". */
 export function describeUnsupportedLevels(levels: readonly UnsupportedLevel[]): string {
   return levels.map(({ name, level }) => `${name} finalized at level ${level}`).join(', ')
 }

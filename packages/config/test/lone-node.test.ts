@@ -12,7 +12,7 @@ test.for([
 ] as const)(
   'fast rebalances leave room for the override group.TYPE.%s',
   ([override, ...intervalsMs]) => {
-    for (const type of ['consumer', 'share']) {
+    for (const type of ['consumer', 'share', 'streams']) {
       const overrides = [`group.${type}.${override}`]
       const propertiesText = `${loneNodeProperties({ logDir: '/data' })}\n${fastRebalanceProperties(overrides)}`
       const loaded = loadStaticConfig({ propertiesText, overrides })

@@ -28,7 +28,7 @@ function join(kafka: TestKafka, clientId: string): Consumer {
 
 // With Apache Kafka's default intervals, a member would learn of a rebalance only after 5 s, which exceeds the
 // default timeout of `startKafka`.
-test('consumer protocol groups have short heartbeat and assignment intervals', async () => {
+test('consumer protocol and streams groups have short heartbeat and assignment intervals', async () => {
   await using kafka = await startKafka({ storage: 'memory', timeoutMs: WAIT_MS_MAX })
   const admin = new Admin(clientOptions(kafka, 'admin'))
   const [outcome] = await admin
@@ -38,6 +38,9 @@ test('consumer protocol groups have short heartbeat and assignment intervals', a
   expect(configs).toMatchObject({
     'group.consumer.heartbeat.interval.ms': '200',
     'group.consumer.assignment.interval.ms': '0',
+    'group.streams.heartbeat.interval.ms': '200',
+    'group.streams.assignment.interval.ms': '0',
+    'group.streams.initial.rebalance.delay.ms': '0',
   })
 })
 

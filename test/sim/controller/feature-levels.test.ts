@@ -6,14 +6,14 @@ import { expect, test } from 'vitest'
 import { DATA, simulatedTools } from '../support/simulated-node.ts'
 
 const tools = simulatedTools()
-const FEATURES = ['group.version', 'transaction.version']
+const FEATURES = ['group.version', 'streams.version', 'transaction.version']
 /**
  * The feature levels that an older release would have formatted a log directory with: all 0, because it lacked
  * these features.
  */
 const OLDER = new Map(FEATURES.map((name) => [name, 0]))
 const NOTICE =
-  'run "samsa cluster upgrade --feature group.version=1 --feature transaction.version=2"'
+  'run "samsa cluster upgrade --feature group.version=1 --feature streams.version=1 --feature transaction.version=2"'
 
 interface Start {
   readonly features?: ReadonlyMap<string, number>
@@ -74,8 +74,8 @@ test.for([1, 3])(
   async (nodeCount) => {
     const starts = [{ features: OLDER, raisesLevels: false }, { raisesLevels: true }]
     expect(await runStarts(nodeCount, starts)).toEqual([
-      [0, 0, nodeCount],
-      [1, 2, 0],
+      [0, 0, 0, nodeCount],
+      [1, 1, 2, 0],
     ])
   },
 )
@@ -91,8 +91,8 @@ test.for([
       { raisesLevels: true, lacksBootstrapFile },
     ]
     expect(await runStarts(1, starts)).toEqual([
-      [1, 2, 0],
-      [0, 0, 1],
+      [1, 1, 2, 0],
+      [0, 0, 0, 1],
     ])
   },
 )

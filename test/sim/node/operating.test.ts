@@ -162,7 +162,7 @@ test.each([
   'a node starts once an unsupported feature level is lowered, although %s still has it',
   (_, snapshotMs) =>
     operate(async (site) => {
-      const records = featureRecords(METADATA_VERSION_MAX, new Map([['streams.version', 1]]))
+      const records = featureRecords(METADATA_VERSION_MAX, new Map([['streams.version', 2]]))
       for (const id of IDS) {
         await writeBootstrap((await site.format(id)).doors.disk, DATA, records, tools, 0)
       }
@@ -170,14 +170,14 @@ test.each([
       await site.start(IDS, tolerant, `metadata.log.max.snapshot.interval.ms=${snapshotMs}`)
       await site.pass(3000)
       await site.stop([3])
-      await expect(site.start([3])).rejects.toThrow('streams.version finalized at level 1')
+      await expect(site.start([3])).rejects.toThrow('streams.version finalized at level 2')
       await site.start([3], tolerant)
       const admin = new Admin({
         ...site.doors,
         bootstrap: [{ host: 'n1', port: 9092 }],
         clientId: 'test',
       })
-      await admin.updateFeatures([{ name: 'streams.version', level: 0, isDowngrade: true }])
+      await admin.updateFeatures([{ name: 'streams.version', level: 1, isDowngrade: true }])
       admin.close()
       await site.stop([3])
       await site.start([3])

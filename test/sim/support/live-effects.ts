@@ -425,6 +425,7 @@ const sasl = 'test/sim/security/sasl.test.ts'
 const elections = 'packages/metadata/test/controller/elections.test.ts'
 const consumerGroups = 'packages/broker/test/handlers/consumer-groups.test.ts'
 const shareState = 'packages/broker/test/share/share-state.test.ts'
+const streamsGroups = 'packages/coordinator/test/streams-groups.test.ts'
 const deadLetters = 'packages/broker/test/share/dead-letter-queues.test.ts'
 const followers = 'packages/replica/test/follower/followers.test.ts'
 const clientTelemetry = 'packages/broker/test/telemetry/client-telemetry.test.ts'
@@ -448,6 +449,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'follower.replication.throttled.replicas': 'test/sim/replication/throttles.test.ts',
   'group.consumer.assignment.interval.ms': consumerGroups,
   'group.share.assignment.interval.ms': shareState,
+  'group.streams.assignment.interval.ms': streamsGroups,
   'leader.replication.throttled.rate': 'test/sim/replication/throttles.test.ts',
   'leader.replication.throttled.replicas': 'test/sim/replication/throttles.test.ts',
   'listener.security.protocol.map': listeners,
@@ -496,5 +498,13 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'ssl.truststore.location': tls,
   'ssl.truststore.password': tls,
   'ssl.truststore.type': tls,
+  'streams.acceptable.recovery.lag': streamsGroups,
+  'streams.assignment.interval.ms': streamsGroups,
+  'streams.heartbeat.interval.ms': streamsGroups,
+  'streams.initial.rebalance.delay.ms': streamsGroups,
+  'streams.num.standby.replicas': streamsGroups,
+  'streams.rack.aware.assignment.tags': streamsGroups,
+  'streams.session.timeout.ms': streamsGroups,
+  'streams.task.offset.interval.ms': streamsGroups,
   'unclean.leader.election.enable': elections,
 }

@@ -178,6 +178,7 @@ const verifier = 'packages/broker/test/transactions/partition-verifier.test.ts'
 const consumerGroups = 'packages/coordinator/test/consumer-groups.test.ts'
 const migration = 'packages/coordinator/test/group-migration.test.ts'
 const consumerHandlers = 'packages/broker/test/handlers/consumer-groups.test.ts'
+const streamsGroups = 'packages/coordinator/test/streams-groups.test.ts'
 const shareState = 'packages/broker/test/share/share-state.test.ts'
 const shareCoordinator = 'packages/coordinator/test/share-coordinator.test.ts'
 const groupBench = 'packages/coordinator/test/support/group-bench.ts'
@@ -234,6 +235,22 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'group.share.partition.max.record.locks': shareState,
   'group.share.record.lock.duration.ms': shareState,
   'group.share.session.timeout.ms': shareState,
+  'group.streams.acceptable.recovery.lag': streamsGroups,
+  'group.streams.heartbeat.interval.ms': streamsGroups,
+  'group.streams.initial.rebalance.delay.ms': streamsGroups,
+  'group.streams.max.assignment.interval.ms': streamsGroups,
+  'group.streams.max.heartbeat.interval.ms': streamsGroups,
+  'group.streams.max.session.timeout.ms': streamsGroups,
+  'group.streams.max.size': streamsGroups,
+  'group.streams.max.standby.replicas': streamsGroups,
+  'group.streams.min.assignment.interval.ms': streamsGroups,
+  'group.streams.min.heartbeat.interval.ms': streamsGroups,
+  'group.streams.min.session.timeout.ms': streamsGroups,
+  'group.streams.min.task.offset.interval.ms': streamsGroups,
+  'group.streams.num.standby.replicas': streamsGroups,
+  'group.streams.rack.aware.assignment.tags': streamsGroups,
+  'group.streams.session.timeout.ms': streamsGroups,
+  'group.streams.task.offset.interval.ms': streamsGroups,
   'share.coordinator.cold.partition.snapshot.interval.ms': shareCoordinator,
   'share.coordinator.load.buffer.size': shareCoordinator,
   'share.coordinator.snapshot.update.records.per.snapshot': shareCoordinator,

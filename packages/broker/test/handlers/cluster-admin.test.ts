@@ -198,7 +198,7 @@ describe('UpdateFeatures', () => {
     for (const version of versions(updateFeaturesApi)) {
       const answer = await node.ask(updateFeaturesApi, version, features('metadata.version', 30))
       expect(codes(answer)).toEqual(version < 2 ? [0, 0] : [0])
-      const refused = await node.ask(updateFeaturesApi, version, features('streams.version', 1))
+      const refused = await node.ask(updateFeaturesApi, version, features('future.version', 1))
       expect(codes(refused)).toEqual([ErrorCode.INVALID_UPDATE_VERSION])
       expect(refused.errorMessage).toContain('Local controller 1 does not support this feature.')
     }

@@ -12,7 +12,6 @@ import {
 import { describe, expect, test } from 'vitest'
 import {
   emptyImage,
-  FeatureLevelError,
   imageRecords,
   ListInterner,
   type MetadataImage,
@@ -173,18 +172,10 @@ describe.each(samples().filter(({ sample }) => sample.startsWith('single')))(
     const { expected } = sample
     const clusterId = propertyOf(sample, 'cluster.id')
 
-    test('but fails while its feature levels are above those of this release', async () => {
+    test('and at its default feature levels leads its partitions again and keeps the rest', async () => {
       await using fixture = new MetadataFixture()
       copySample(sample, fixture.directory)
-      await expect(fixture.open({}, fixture.doors.disk, clusterId)).rejects.toThrow(
-        FeatureLevelError,
-      )
-    })
-
-    test('and with tolerated feature levels leads its partitions again and keeps the rest', async () => {
-      await using fixture = new MetadataFixture()
-      copySample(sample, fixture.directory)
-      const opened = await fixture.open({ toleratesFeatures: true }, fixture.doors.disk, clusterId)
+      const opened = await fixture.open({}, fixture.doors.disk, clusterId)
       const { metadata } = opened
       await fixture.register(opened)
       await opened.broker.unfence()

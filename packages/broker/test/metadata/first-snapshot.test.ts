@@ -72,15 +72,15 @@ test("the snapshot's levels and users have no effect on a log that began with ot
   await using fixture = new MetadataFixture()
   await fixture.format()
   await fixture.stop(await fixture.start())
-  await addRecords(fixture, 'streams.version')
+  await addRecords(fixture, 'future.version')
   const { features, scramCredentials } = (await fixture.open()).metadata.reader.image()
-  expect([features.levels.has('streams.version'), scramCredentials.size]).toEqual([false, 0])
+  expect([features.levels.has('future.version'), scramCredentials.size]).toEqual([false, 0])
 })
 
 test('an unsupported level in the snapshot fails the first start', async () => {
   await using fixture = new MetadataFixture()
   await fixture.format()
-  await addRecords(fixture, 'streams.version')
+  await addRecords(fixture, 'future.version')
   await expect(fixture.open()).rejects.toThrow(FeatureLevelError)
 })
 

@@ -96,8 +96,8 @@ describe('formatting rejects', () => {
     ],
     ['an empty cluster id', { clusterId: '' }, FormatOptionError],
     [
-      'a level that is not finished',
-      { features: new Map([['streams.version', 1]]) },
+      'a level above the highest supported',
+      { features: new Map([['streams.version', 2]]) },
       FeatureLevelError,
     ],
     ['an unknown feature', { features: new Map([['x.version', 1]]) }, FeatureLevelError],

@@ -238,7 +238,7 @@ test('a disk failure fails the node: no response is sent and no more writes are 
 })
 
 describe('feature levels', () => {
-  const higher = new Map([['streams.version', 1]])
+  const higher = new Map([['future.version', 1]])
 
   /** Writes a metadata log with a feature level that this release does not support. */
   async function withHigherLevel(fixture: MetadataFixture): Promise<void> {
@@ -259,7 +259,7 @@ describe('feature levels', () => {
     const refusal = await fixture.open().catch((error: unknown) => error)
     expect(refusal).toBeInstanceOf(FeatureLevelError)
     expect((refusal as Error).message).toContain(
-      'The metadata has streams.version finalized at level 1',
+      'The metadata has future.version finalized at level 1',
     )
     expect(metadataFiles(fixture)).toEqual(before)
   })
@@ -269,7 +269,7 @@ describe('feature levels', () => {
     await withHigherLevel(fixture)
     const opened = await fixture.start({ toleratesFeatures: true })
     const { features, topics } = opened.metadata.reader.image()
-    expect([features.levels.get('streams.version'), topics.size]).toEqual([1, 1])
+    expect([features.levels.get('future.version'), topics.size]).toEqual([1, 1])
     await expectReplayed(opened)
   })
 
@@ -281,7 +281,7 @@ describe('feature levels', () => {
     await expect(fixture.open()).rejects.toThrow(FeatureLevelError)
     expect(Object.keys(metadataFiles(fixture))).not.toContain('quorum-state')
     const opened = await fixture.open({ toleratesFeatures: true })
-    expect(opened.metadata.reader.image().features.levels.get('streams.version')).toBe(1)
+    expect(opened.metadata.reader.image().features.levels.get('future.version')).toBe(1)
   })
 
   test('fail the start for an unknown metadata.version, even if tolerated', async () => {

@@ -45,9 +45,9 @@ const levelOptions = {
 export const clusterUpgradeCommand: Command = command({
   options: levelOptions,
   notes: `Without --release-version or --feature, raises metadata.version to the highest level of the responding broker.
-In that case, or with --release-version, the command also raises group.version and transaction.version to Apache
-Kafka's defaults for that release. Every registered node must support the levels. Most upgrades cannot be undone, so
-on a terminal the command asks for confirmation.`,
+In that case, or with --release-version, the command also raises group.version, share.version, streams.version and
+transaction.version to Apache Kafka's defaults for that release. Every registered node must support the levels. Most
+upgrades cannot be undone, so on a terminal the command asks for confirmation.`,
   examples: [
     { line: 'samsa cluster upgrade' },
     { line: 'samsa cluster upgrade --feature kraft.version=1' },

@@ -142,6 +142,38 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'How long a record stays locked to one member of a share group. A group can override it.',
   'group.share.session.timeout.ms':
     'Time without a heartbeat after which a member is removed from a share group. A group can override it.',
+  'group.streams.acceptable.recovery.lag':
+    'Changelog lag at which a task counts as caught up. It is only sent to the members of a streams group, because Samsa assigns no warm-up tasks. A group can override it.',
+  'group.streams.assignment.interval.ms':
+    'Minimum time between assignment updates for a streams group. A group can override it.',
+  'group.streams.heartbeat.interval.ms':
+    'How often members of a streams group send heartbeats. A group can override it.',
+  'group.streams.initial.rebalance.delay.ms':
+    'How long an empty streams group waits for more members before its first assignment. A group can override it.',
+  'group.streams.max.assignment.interval.ms':
+    'Highest streams.assignment.interval.ms that a group may set.',
+  'group.streams.max.heartbeat.interval.ms':
+    'Highest streams.heartbeat.interval.ms that a group may set.',
+  'group.streams.max.session.timeout.ms':
+    'Highest streams.session.timeout.ms that a group may set.',
+  'group.streams.max.size': 'Maximum members of a streams group.',
+  'group.streams.max.standby.replicas':
+    'Highest streams.num.standby.replicas that a group may set.',
+  'group.streams.min.assignment.interval.ms':
+    'Lowest streams.assignment.interval.ms that a group may set.',
+  'group.streams.min.heartbeat.interval.ms':
+    'Lowest streams.heartbeat.interval.ms that a group may set.',
+  'group.streams.min.session.timeout.ms': 'Lowest streams.session.timeout.ms that a group may set.',
+  'group.streams.min.task.offset.interval.ms':
+    'Lowest streams.task.offset.interval.ms that a group may set.',
+  'group.streams.num.standby.replicas':
+    'Standby replicas of each stateful task in a streams group. A group can override it.',
+  'group.streams.rack.aware.assignment.tags':
+    'Client tags that members of a streams group should send. A member that lacks one gets the status MISSING_CLIENT_TAGS; tags do not affect the assignment. A group can override it.',
+  'group.streams.session.timeout.ms':
+    'Time without a heartbeat after which a member is removed from a streams group. A group can override it.',
+  'group.streams.task.offset.interval.ms':
+    'How often members of a streams group report the changelog offsets of their tasks. A group can override it.',
   'share.coordinator.cold.partition.snapshot.interval.ms':
     'How often idle share partitions get a new snapshot, so that __share_group_state can be pruned.',
   'share.coordinator.load.buffer.size': 'Bytes read at a time when loading __share_group_state.',
@@ -235,7 +267,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'group.consumer.session.timeout.ms':
     'Time without a heartbeat after which a member that uses the consumer protocol is removed. A group can override it.',
   'group.coordinator.rebalance.protocols':
-    'Enabled group protocols. "classic" is required, and "consumer" enables KIP-848. "share" and "streams" have no effect.',
+    'Enabled group protocols. "classic" is required, "consumer" enables KIP-848, and "streams" enables KIP-1071. "share" has no effect.',
   'group.initial.rebalance.delay.ms':
     'How long a new classic group waits for more members before completing its first rebalance.',
   'group.max.session.timeout.ms':
@@ -542,6 +574,19 @@ export const groupAbout: Readonly<Record<string, string>> = {
     'Whether members of a share group may extend the lock of a record.',
   'share.session.timeout.ms':
     'Time without a heartbeat after which a member is removed from a share group.',
+  'streams.acceptable.recovery.lag':
+    'Changelog lag at which a task counts as caught up. It is only sent to the members of a streams group, because Samsa assigns no warm-up tasks.',
+  'streams.assignment.interval.ms': 'Minimum time between assignment updates for a streams group.',
+  'streams.heartbeat.interval.ms': 'How often members of a streams group send heartbeats.',
+  'streams.initial.rebalance.delay.ms':
+    'How long an empty streams group waits for more members before its first assignment.',
+  'streams.num.standby.replicas': 'Standby replicas of each stateful task in a streams group.',
+  'streams.rack.aware.assignment.tags':
+    'Client tags that members of a streams group should send. A member that lacks one gets the status MISSING_CLIENT_TAGS; tags do not affect the assignment.',
+  'streams.session.timeout.ms':
+    'Time without a heartbeat after which a member is removed from a streams group.',
+  'streams.task.offset.interval.ms':
+    'How often members of a streams group report the changelog offsets of their tasks.',
 }
 
 /** Descriptions of the configs of a client metrics subscription. */

@@ -24,27 +24,10 @@ group.share.assignor.offload.enable | Whether the assignment of a share group is
 group.share.assignors | Partition assignor for share groups.
 group.share.dlq.manager.class.name | Class that writes the dead-letter records of share groups.
 group.share.persister.class.name | Class that persists the state of share groups.
-group.streams.acceptable.recovery.lag | Lag at which a warm-up task of a streams group counts as caught up.
-group.streams.assignment.interval.ms | Minimum time between assignment updates for a streams group. Groups can override it.
 group.streams.assignor.offload.enable | Whether the assignment of a streams group is computed in a background thread.
 group.streams.assignors | Task assignors that streams groups may use. The first is the default.
-group.streams.heartbeat.interval.ms | How often members of a streams group send heartbeats. Groups can override it.
-group.streams.initial.rebalance.delay.ms | How long a new streams group waits for more members.
-group.streams.max.assignment.interval.ms | Highest streams.assignment.interval.ms that a group may set.
-group.streams.max.heartbeat.interval.ms | Highest streams.heartbeat.interval.ms that a group may set.
-group.streams.max.session.timeout.ms | Highest streams.session.timeout.ms that a group may set.
-group.streams.max.size | Maximum members of a streams group.
-group.streams.max.standby.replicas | Maximum standby replicas in a streams group.
 group.streams.max.warmup.replicas | Highest streams.num.warmup.replicas that a group may set.
-group.streams.min.assignment.interval.ms | Lowest streams.assignment.interval.ms that a group may set.
-group.streams.min.heartbeat.interval.ms | Lowest streams.heartbeat.interval.ms that a group may set.
-group.streams.min.session.timeout.ms | Lowest streams.session.timeout.ms that a group may set.
-group.streams.min.task.offset.interval.ms | Lowest streams.task.offset.interval.ms that a group may set.
-group.streams.num.standby.replicas | Standby replicas per task in a streams group.
 group.streams.num.warmup.replicas | Maximum warm-up tasks in a streams group.
-group.streams.rack.aware.assignment.tags | Client tags across which a streams group spreads its standby tasks.
-group.streams.session.timeout.ms | Time without a heartbeat after which a member is removed from a streams group. Groups can override it.
-group.streams.task.offset.interval.ms | How often members of a streams group report their task offsets.
 group.streams.topology.description.plugin.class | Class that stores the topology descriptions of streams groups.
 internal.metadata.max.batch.size.in.bytes | Largest record batch in the metadata log.
 kafka.metrics.polling.interval.secs | How often Yammer metrics reporters run.
@@ -134,17 +117,9 @@ ssl.keymanager.algorithm | Algorithm of Java's key manager.
 ssl.provider | Java security provider for TLS.
 ssl.secure.random.implementation | Java's source of random numbers for TLS.
 ssl.trustmanager.algorithm | Algorithm of Java's trust manager.
-streams.acceptable.recovery.lag | Lag at which a warm-up task of a streams group counts as caught up.
-streams.assignment.interval.ms | Minimum time between assignment updates for a streams group.
 streams.assignor.name | Task assignor of a streams group.
 streams.assignor.offload.enable | Whether the assignment of a streams group is computed in a background thread.
-streams.heartbeat.interval.ms | How often members of a streams group send heartbeats.
-streams.initial.rebalance.delay.ms | How long a new streams group waits for more members.
-streams.num.standby.replicas | Standby replicas per task in a streams group.
 streams.num.warmup.replicas | Maximum warm-up tasks in a streams group.
-streams.rack.aware.assignment.tags | Client tags across which a streams group spreads its standby tasks.
-streams.session.timeout.ms | Time without a heartbeat after which a member is removed from a streams group.
-streams.task.offset.interval.ms | How often members of a streams group report their task offsets.
 transaction.two.phase.commit.enable | Whether transactions may take part in a two-phase commit.
 unstable.api.versions.enable | Whether unstable API versions are enabled.
 unstable.feature.versions.enable | Whether unstable feature levels can be set.

@@ -15,7 +15,7 @@ export function unsupportedTiering(parsed: ReadonlyMap<string, ConfigValue>): Co
 const KAFKA_OWN = 'org.apache.kafka.'
 /** Builds the same principals as Kafka's default, and attaches the token for Java authorizers. */
 const STRIMZI_PRINCIPAL_BUILDER = 'io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder'
-/** Accepted with any class: earlier releases started with it, and it affects only streams groups, which are not served. */
+/** Accepted with any class and reported as unused: earlier releases started with it, and streams groups work without it. */
 const TOPOLOGY_PLUGIN_KEY = 'group.streams.topology.description.plugin.class'
 
 /**

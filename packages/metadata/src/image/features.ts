@@ -4,6 +4,7 @@ import {
   optionalFeatures,
   GROUP_VERSION,
   SHARE_VERSION,
+  STREAMS_VERSION,
   TRANSACTION_VERSION,
 } from '@samsa/config'
 import { FeatureLevelError, MetadataVersionError } from './errors.ts'
@@ -53,7 +54,7 @@ export const knownFeatures: readonly string[] = [
   GROUP_VERSION,
   ELIGIBLE_LEADER_REPLICAS_VERSION,
   SHARE_VERSION,
-  'streams.version',
+  STREAMS_VERSION,
 ]
 
 /**

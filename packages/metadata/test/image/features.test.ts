@@ -28,6 +28,7 @@ describe('a directory', () => {
         'metadata.version': 30,
         'eligible.leader.replicas.version': 1,
         'group.version': 1,
+        'streams.version': 1,
         'transaction.version': 2,
       }),
       false,
@@ -38,32 +39,31 @@ describe('a directory', () => {
       'kraft.version',
       'metadata.version',
       'share.version',
+      'streams.version',
       'transaction.version',
     ])
   })
 
-  const unfinished = ['streams.version', 'never.heard.of.version']
-
-  test.each(unfinished)(
-    'with %s above 0 is rejected with a message that names the feature',
-    (name) => {
-      const given = features({ 'metadata.version': 30, [name]: 1 })
-      expect(() => checkFeatures(given, false)).toThrow(FeatureLevelError)
-      expect(() => checkFeatures(given, false)).toThrow(
-        `${name} finalized at level 1, which this release does not support`,
-      )
-      checkFeatures(given, true)
-    },
-  )
+  test.each([
+    ['streams.version', 2],
+    ['never.heard.of.version', 1],
+  ])('with %s at level %i is rejected with a message that names the feature', (name, level) => {
+    const given = features({ 'metadata.version': 30, [name]: level })
+    expect(() => checkFeatures(given, false)).toThrow(FeatureLevelError)
+    expect(() => checkFeatures(given, false)).toThrow(
+      `${name} finalized at level ${level}, which this release does not support`,
+    )
+    checkFeatures(given, true)
+  })
 
   test.each([
     [
-      { 'streams.version': 1, 'transaction.version': 2, 'share.version': 3, 'other.version': 0 },
-      '--feature share.version=2 --feature streams.version=0',
+      { 'streams.version': 2, 'transaction.version': 2, 'share.version': 3, 'other.version': 0 },
+      '--feature share.version=2 --feature streams.version=1',
     ],
     [
-      { 'transaction.version': 3, 'streams.version': 1 },
-      '--feature streams.version=0 --feature transaction.version=2',
+      { 'transaction.version': 3, 'future.version': 1 },
+      '--feature future.version=0 --feature transaction.version=2',
     ],
   ])('with the levels %j is rejected with the one command that lowers them', (levels, command) => {
     const given = features({ 'metadata.version': 30, 'kraft.version': 1, ...levels })
@@ -92,10 +92,13 @@ test("a new cluster gets Apache Kafka's default levels, and an upgrade leaves EL
   expect([...upgradeLevels(30)]).toEqual([
     ['group.version', 1],
     ['share.version', 1],
+    ['streams.version', 1],
     ['transaction.version', 2],
   ])
   const shareLevels = [27, 28, 30, 31].map((level) => defaultLevels(level).get('share.version'))
   expect(shareLevels).toEqual([undefined, 1, 1, 2])
+  const streamsLevels = [28, 29].map((level) => defaultLevels(level).get('streams.version'))
+  expect(streamsLevels).toEqual([undefined, 1])
 })
 
 test('record versions follow metadata.version, as in Apache Kafka 4.3', () => {

@@ -122,16 +122,16 @@ test("Strimzi's Kafka Exporter is replaced if the Kafka has one", async () => {
 test('unsupported feature levels block the takeover, and the status names the command that lowers them', async () => {
   const story = await strimziStory()
   const { features } = story.kafka.memoryOf(cluster)
-  const names = ['share.version', 'streams.version']
-  for (const name of names) features.set(name, { level: 1, levelMax: 1 })
+  features.set('share.version', { level: 1, levelMax: 1 })
+  features.set('streams.version', { level: 2, levelMax: 2 })
   expect(await requestTakeover(story)).toEqual(['status Kafka kafka/my'])
   expect(story.condition()).toMatchObject({
     reason: 'TakeoverBlocked',
     message: expect.stringContaining(
-      '"samsa cluster downgrade --bootstrap-server my-kafka-bootstrap:9092 --feature streams.version=0"',
+      '"samsa cluster downgrade --bootstrap-server my-kafka-bootstrap:9092 --feature streams.version=1"',
     ),
   })
-  features.get('streams.version')!.level = 0
+  features.get('streams.version')!.level = 1
   await story.pass(RECHECK_MS)
   expect(story.condition()?.type).toBe('Ready')
 })

@@ -116,7 +116,7 @@ test('transaction keys cause no warning', () => {
   expect(warningsOf({ kafka: { config } })).toEqual([])
 })
 
-test('consumer and share group keys cause no warning, but streams group keys do', () => {
+test('consumer, share and streams group keys cause no warning, unless they have no effect', () => {
   const config = {
     ...kafkaOf().spec?.kafka.config,
     'group.coordinator.rebalance.protocols': 'classic,consumer',
@@ -125,9 +125,10 @@ test('consumer and share group keys cause no warning, but streams group keys do'
     'group.consumer.session.timeout.ms': 50_000,
     'group.share.max.size': 100,
     'group.streams.max.size': 100,
+    'group.streams.assignors': 'sticky',
   }
   expect(warningsOf({ kafka: { config } })).toEqual([
-    expect.stringContaining('have no effect in this version of Samsa: group.streams.max.size.'),
+    expect.stringContaining('have no effect in this version of Samsa: group.streams.assignors.'),
   ])
 })
 
