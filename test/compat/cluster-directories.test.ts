@@ -104,11 +104,10 @@ async function runRoundTrip(
   const inspect = (): Promise<ClusterView> => viewCluster(shell, bootstrap, [GROUP, MANUAL_GROUP])
   const all: Phase[] = []
   for (const [phase, implementation] of phases.entries()) {
-    const tolerant = ['samsa.features.tolerate=true', 'samsa.http.address=']
     const cluster = await (implementation === 'apache'
       ? ThreeServers.apache(layout)
       : ThreeServers.samsa(
-          { ...layout, properties: [...layout.properties, ...tolerant] },
+          { ...layout, properties: [...layout.properties, 'samsa.http.address='] },
           phase === 0 ? origin.args : [],
         ))
     try {

@@ -35,8 +35,7 @@ async function runAllPhases(
   implementation: 'apache' | 'samsa',
 ): Promise<OutcomesByPhase> {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-cluster-tools-'))
-  const own =
-    implementation === 'samsa' ? ['samsa.features.tolerate=true', 'samsa.http.address='] : []
+  const own = implementation === 'samsa' ? ['samsa.http.address='] : []
   const layout = await copySampleLayout('quorum-clean', directory, [...properties, ...own])
   const cluster = await (implementation === 'apache'
     ? ThreeServers.apache(layout)

@@ -39,7 +39,7 @@ test.for([
         '--cluster-id=cvg9ezd6_9bYPfH-GOwyRQ',
         `--release-version=${kafka.version}`,
       ],
-      ...['streams.version=0', 'transaction.version=1'].map((level) => `--feature=${level}`),
+      '--feature=transaction.version=1',
       '--add-scram=SCRAM-SHA-256=[name=alice,password=secret]',
       ...(quorum === 'dynamic' ? ['--standalone'] : []),
     ]
@@ -60,6 +60,7 @@ test.for([
     expect(Object.fromEntries(features.map(({ name, level }) => [name, level]))).toMatchObject({
       'metadata.version': kafka.version.startsWith('4.3.') ? 30 : 33,
       'kraft.version': quorum === 'dynamic' ? 1 : 0,
+      'streams.version': 1,
       'transaction.version': 1,
     })
     expect(await admin.describeScramCredentials()).toMatchObject([{ user: 'alice' }])

@@ -78,7 +78,6 @@ async function copyOf(sample: string): Promise<AsyncDisposable & { data: string 
 }
 
 const overrides = [
-  'samsa.features.tolerate=true',
   'group.initial.rebalance.delay.ms=0',
   // Disable retention, because the records in the data directories recorded from Apache Kafka are old.
   'log.retention.ms=-1',

@@ -2,7 +2,7 @@ import { reassignPartitions, waitForInSync } from './cluster-admin.ts'
 import { changeTopicThrough } from './forwarding.ts'
 import type { MigrationLoad } from './load.ts'
 import type { MixedCluster, Implementation } from './mixed-cluster.ts'
-import { lowerFeatures, type Scenario, type ScenarioStep, switchNode, underLoad } from './steps.ts'
+import { type Scenario, type ScenarioStep, switchNode, underLoad } from './steps.ts'
 
 /**
  * An empty Samsa broker joins a cluster with Apache Kafka controllers. The controllers then switch to Samsa, and an
@@ -10,7 +10,6 @@ import { lowerFeatures, type Scenario, type ScenarioStep, switchNode, underLoad 
  */
 export const join: Scenario = (cluster, step) =>
   underLoad(cluster, step, async (load) => {
-    await lowerFeatures(cluster, step)
     await fillNewBroker(cluster, step, load, 'Samsa')
     for (const { id } of cluster.controllers) await switchNode(cluster, step, id, 'Samsa')
     await fillNewBroker(cluster, step, load, 'Apache')

@@ -11,17 +11,17 @@ import { type Columns, tableHead, tableRow } from '../../chaos/support/table-row
 import { refreshBundle } from '../support/bundled-node.ts'
 import { ServerClasses } from '../support/server-classes.ts'
 import { ToolShell } from '../support/tool-shell.ts'
+import { coordinators } from './coordinators.ts'
 import { join } from './join.ts'
 import { type Layout, MixedCluster } from './mixed-cluster.ts'
 import { roll } from './roll.ts'
 import type { Scenario, ScenarioStep } from './steps.ts'
-import { unserved } from './unserved.ts'
 
-const scenarios: Readonly<Record<string, Scenario>> = { roll, join, unserved }
+const scenarios: Readonly<Record<string, Scenario>> = { roll, join, coordinators }
 const options = ['--separate', '--dynamic', '--keep']
 
 const columns: Columns = [
-  ['scenario', 8],
+  ['scenario', 12],
   ['steps', 5],
   ['seconds', 7],
   ['outcome', 0],

@@ -216,6 +216,7 @@ export class MixedCluster {
       'auto.create.topics.enable=false',
       'auto.leader.rebalance.enable=false',
       'group.initial.rebalance.delay.ms=0',
+      'group.streams.initial.rebalance.delay.ms=0',
       'offsets.topic.num.partitions=3',
       'transaction.state.log.num.partitions=1',
       'share.coordinator.state.topic.num.partitions=1',

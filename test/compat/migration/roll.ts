@@ -2,14 +2,7 @@ import { waitForActiveController, moveLeadership, waitForInSync } from './cluste
 import { changeTopicThrough } from './forwarding.ts'
 import type { MigrationLoad } from './load.ts'
 import type { MixedCluster, Implementation, NodeSpec } from './mixed-cluster.ts'
-import {
-  lowerFeatures,
-  raiseFeatures,
-  type Scenario,
-  type ScenarioStep,
-  switchNode,
-  underLoad,
-} from './steps.ts'
+import { type Scenario, type ScenarioStep, switchNode, underLoad } from './steps.ts'
 
 /**
  * Limit on controller elections forced to make Samsa take over from Apache Kafka, or the reverse. The winner is
@@ -20,7 +13,6 @@ const ELECTIONS_MAX = 30
 /** Migration scenario that switches every node from Apache Kafka to Samsa, one at a time, and then back. */
 export const roll: Scenario = (cluster, step) =>
   underLoad(cluster, step, async (load) => {
-    await lowerFeatures(cluster, step)
     for (const program of ['Samsa', 'Apache'] as const) {
       for (;;) {
         const node = await nextNode(cluster, program)
@@ -29,7 +21,6 @@ export const roll: Scenario = (cluster, step) =>
         await exerciseCluster(cluster, step, load, node)
       }
     }
-    await raiseFeatures(cluster, step)
   })
 
 /**

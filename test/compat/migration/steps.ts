@@ -1,5 +1,5 @@
 import { eventually } from '../../support/eventually.ts'
-import { waitForMetadata, waitForEqualReplicas, waitForInSync } from './cluster-admin.ts'
+import { waitForEqualReplicas, waitForInSync } from './cluster-admin.ts'
 import { MigrationLoad } from './load.ts'
 import type { MixedCluster, Implementation } from './mixed-cluster.ts'
 
@@ -8,29 +8,6 @@ export type ScenarioStep = (what: string, work: () => Promise<string | void>) =>
 
 /** A migration scenario. It receives a running Apache Kafka cluster. */
 export type Scenario = (cluster: MixedCluster, step: ScenarioStep) => Promise<void>
-
-/** The feature that Apache Kafka enables by default, and that Samsa supports only at level 0. */
-const FEATURE = 'streams.version'
-
-export function lowerFeatures(cluster: MixedCluster, step: ScenarioStep): Promise<void> {
-  return step('kafka-features disable', async () => {
-    await cluster.tool('kafka-features', `disable --feature ${FEATURE}`)
-    await waitForMetadata(cluster)
-    return FEATURE
-  })
-}
-
-export function raiseFeatures(cluster: MixedCluster, step: ScenarioStep): Promise<void> {
-  return step('kafka-features upgrade', async () => {
-    // Retry, because the feature upgrade is rejected until the last restarted controller has registered again.
-    const upgrade = `upgrade --feature ${FEATURE}=1`
-    await eventually('the feature upgrade succeeds', () =>
-      cluster.tool('kafka-features', upgrade).catch(() => undefined),
-    )
-    await waitForMetadata(cluster)
-    return FEATURE
-  })
-}
 
 /** Stops a node, restarts it as Samsa or Apache Kafka, and waits until it is safe to stop the next node. */
 export function switchNode(

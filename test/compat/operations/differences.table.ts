@@ -11,13 +11,6 @@ export interface Difference {
 
 export const differences: readonly Difference[] = [
   {
-    command: /upgrade --release-version 4\.4/,
-    reason: 'Samsa does not support streams.version',
-    apache: /streams.version can be upgraded to 1/,
-    samsa: /for feature streams\.version\. Local controller \d does not support this feature/,
-    isRejectedBySamsa: true,
-  },
-  {
     command: /upgrade --dry-run --feature kraft\.version=1/,
     reason: 'kraft.version 1 needs registered controllers',
     apache: /can be upgraded/,

@@ -4,15 +4,14 @@ import { ToolShell } from './tool-shell.ts'
 
 const CLUSTER_ID = 'dHJhbnNhY3Rpb25zLW9wZQ'
 
-/** Formats a single node's directory with kafka-storage, at the feature levels that both brokers support. */
+/** Formats a single node's directory with kafka-storage, at Apache Kafka's default feature levels. */
 export async function formatWithApache(
   directory: string,
   properties: readonly string[],
 ): Promise<void> {
   const file = join(directory, 'server.properties')
   await writeFile(file, properties.join('\n'))
-  const unsupported = ['share', 'streams'].map((name) => `--feature=${name}.version=0`)
-  const argv = ['format', '--standalone', '-t', CLUSTER_ID, '-c', file, ...unsupported]
+  const argv = ['format', '--standalone', '-t', CLUSTER_ID, '-c', file]
   const shell = await ToolShell.start()
   const side = { bootstrap: '', controller: '', directory }
   const { exitCode, output } = await shell.run({ tool: 'kafka-storage', arguments: argv }, side)

@@ -1,7 +1,5 @@
 import { type ToolOutcome } from './apache-tools.ts'
 
-/** Features that Samsa does not support yet (docs/coverage.md). */
-const PLANNED = /^Feature: (share|streams)\.version /
 const STACK_FRAME = /^\s*at \S+\(/
 
 /**
@@ -24,7 +22,7 @@ interface LogDirsOutput {
 export function normalizeLines({ output }: ToolOutcome): readonly string[] {
   return output
     .split('\n')
-    .filter((line) => line.trim() !== '' && !PLANNED.test(line) && !STACK_FRAME.test(line))
+    .filter((line) => line.trim() !== '' && !STACK_FRAME.test(line))
     .flatMap((line) => (line.startsWith('{"brokers"') ? partitionsOf(line) : [masked(line)]))
     .toSorted()
 }

@@ -57,7 +57,6 @@ const TOPICS_MAX = 100
 
 const overrides: readonly string[] = [
   'listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,SASL://127.0.0.1:0',
-  'samsa.features.tolerate=true',
   // Disable expiry, because the records, offset commits and transactions in the data directories recorded from
   // Apache Kafka are old.
   'log.retention.ms=-1',

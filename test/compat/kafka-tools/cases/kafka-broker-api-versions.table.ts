@@ -5,7 +5,10 @@ export const cases: ToolCases = {
   overrides: ['broker.rack=east'],
   masks: [[/^\S+(?= \(id: )/gm, 'ADDRESS']],
   steps: [
-    { args: '--bootstrap-server {bootstrap}', dependsOnBroker: 'the brokers serve different APIs' },
+    {
+      args: '--bootstrap-server {bootstrap}',
+      dependsOnBroker: 'Apache Kafka serves the telemetry APIs only with a plug-in',
+    },
     {
       args: '--command-config {folder}/none',
       stderr: 'Missing required argument "[bootstrap-server]"',

@@ -1,26 +1,20 @@
 import type { ToolCases } from '../tool-cases.ts'
 
-const dependsOnBroker = 'Samsa has no streams groups'
-
 export const cases: ToolCases = {
   commonArgs: '--bootstrap-server {bootstrap}',
   masks: [[/Epoch: \d+/g, 'Epoch: N']],
   steps: [
-    { args: 'describe', dependsOnBroker },
-    {
-      args: '--bootstrap-controller {controller} describe --node-id 1',
-      isBare: true,
-      dependsOnBroker,
-    },
+    { args: 'describe' },
+    { args: '--bootstrap-controller {controller} describe --node-id 1', isBare: true },
     { args: 'describe --node-id -1', stderr: 'must be non-negative' },
     { args: 'describe', isBare: true, stderr: 'You must specify either --bootstrap-controller or' },
     { args: 'disable --feature group.version --dry-run' },
     { args: 'downgrade --feature transaction.version=1 --feature group.version=0' },
-    { args: 'describe --node-id 1', until: /transaction.*Level: 1/, dependsOnBroker },
+    { args: 'describe --node-id 1', until: /transaction.*Level: 1/ },
     { args: 'upgrade --feature transaction.version=2 --dry-run' },
     { args: 'upgrade --metadata 4.4 --feature group.version=1' },
     { args: 'disable --feature transaction.version --unsafe' },
-    { args: 'upgrade --release-version 4.4 --dry-run', dependsOnBroker },
+    { args: 'upgrade --release-version 4.4 --dry-run' },
     { args: 'upgrade --feature group.version=9', stderr: '1 out of 1 operation(s) failed.' },
     { args: 'downgrade --metadata 4.2 --unsafe', stderr: '1 out of 1 operation(s) failed.' },
     { args: 'upgrade', stderr: 'You must specify at least one feature to upgrade' },

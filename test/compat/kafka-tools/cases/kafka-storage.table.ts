@@ -17,7 +17,6 @@ export const cases: ToolCases = {
     joining: `${dynamic}log.dirs={folder}/joining-data\n`,
     mixed: `${dynamic}log.dirs={folder}/a,{folder}/alone-data,{folder}/static\n`,
   },
-  masks: [[/, ApiMessageAndVersion\(FeatureLevelRecord\(name='streams.*?version 0\)/g, '']],
   steps: [
     { args: 'random-uuid', masks: [randomId] },
     { args: 'info -c {folder}/static' },

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -20,20 +22,24 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
 
 /**
- * Clients for transactions and all group types: `Unserved BOOTSTRAP DIRECTORY`. Each input line is a command.
- * Each output line is its result: the values read, "done", or the exception. Group consumers read until they have seen
- * the value named in the command.
+ * Clients for transactions and all group types: `CoordinatorClients BOOTSTRAP DIRECTORY`. Each input line is a
+ * command. Each output line is its result: the values read, "done", or the exception. Group members read until they
+ * have seen the value named in the command.
  */
-public class Unserved {
+public class CoordinatorClients {
     private static final String TOPIC = "kept";
     private static final Duration POLL = Duration.ofMillis(100);
     private static String bootstrap;
+    private static Path stateDirectory;
     private static KafkaProducer<String, String> producer;
     /** A consumer-protocol member that stays in its group between commands. */
     private static KafkaConsumer<String, String> member;
+    /** The values processed by the Kafka Streams application that keeps running between commands. */
+    private static final BlockingQueue<String> processed = new LinkedBlockingQueue<>();
 
     public static void main(String[] arguments) throws Exception {
         bootstrap = arguments[0];
+        stateDirectory = Path.of(arguments[1], "streams");
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
             String[] words = line.split(" ");
@@ -49,7 +55,10 @@ public class Unserved {
                     case "poll" -> poll(member, words[1]);
                     case "identity" -> member.groupMetadata().memberId() + " at epoch " + member.groupMetadata().generationId();
                     case "share" -> share(words[1], words[2]);
-                    case "stream" -> stream(words[1], words[2], Path.of(arguments[1], "streams"));
+                    case "stream" -> stream(words[1], words[2]);
+                    case "start-streams" -> { startStreams(words[1], processed); yield "done"; }
+                    case "processed" -> takeUntil(processed, words[1]);
+                    case "streams-members" -> describeStreamsMembers(words[1]);
                     default -> throw new IllegalArgumentException(line);
                 });
             } catch (Exception e) {
@@ -134,16 +143,38 @@ public class Unserved {
         return String.join(" ", values);
     }
 
-    private static String stream(String group, String last, Path folder) throws Exception {
-        List<String> values = new CopyOnWriteArrayList<>();
+    private static String stream(String group, String last) throws Exception {
+        BlockingQueue<String> values = new LinkedBlockingQueue<>();
+        KafkaStreams streams = startStreams(group, values);
+        try {
+            return takeUntil(values, last);
+        } finally {
+            streams.close();
+        }
+    }
+
+    private static KafkaStreams startStreams(String group, BlockingQueue<String> values) {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(TOPIC, Consumed.with(Serdes.String(), Serdes.String())).foreach((key, value) -> values.add(value));
         Properties settings = settings("application.id", group, "group.protocol", "streams",
-            "state.dir", folder.toString(), "consumer.isolation.level", "read_committed");
-        try (var streams = new KafkaStreams(builder.build(), settings)) {
-            streams.start();
-            while (!values.contains(last)) Thread.sleep(POLL.toMillis());
-        }
+            "state.dir", stateDirectory.toString(), "consumer.isolation.level", "read_committed");
+        KafkaStreams streams = new KafkaStreams(builder.build(), settings);
+        streams.start();
+        return streams;
+    }
+
+    private static String takeUntil(BlockingQueue<String> queue, String last) throws Exception {
+        List<String> values = new ArrayList<>();
+        while (!values.contains(last)) values.add(queue.take());
         return String.join(" ", values);
+    }
+
+    private static String describeStreamsMembers(String group) throws Exception {
+        List<String> members = new ArrayList<>();
+        try (Admin admin = Admin.create(settings())) {
+            for (var it : admin.describeStreamsGroups(List.of(group)).all().get().get(group).members())
+                members.add(it.memberId() + " at epoch " + it.memberEpoch());
+        }
+        return String.join(", ", members);
     }
 }

@@ -8,10 +8,10 @@ import { ServerClasses } from '../support/server-classes.ts'
 import { WAIT_MS_MAX } from './cluster-admin.ts'
 import type { MixedCluster } from './mixed-cluster.ts'
 
-const source = fileURLToPath(new URL('Unserved.java', import.meta.url))
+const source = fileURLToPath(new URL('CoordinatorClients.java', import.meta.url))
 
-/** Java clients for transactions and for consumer, share and streams groups. See `Unserved.java` for the commands. */
-export class UnsupportedFeatureClients implements Disposable {
+/** Java clients for transactions and for consumer, share and streams groups. The Java source lists the commands. */
+export class CoordinatorClients implements Disposable {
   readonly #child: ChildProcessWithoutNullStreams
   readonly #responses: AsyncIterator<string>
 
@@ -20,12 +20,12 @@ export class UnsupportedFeatureClients implements Disposable {
     this.#responses = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   }
 
-  static async start({ bootstrap, directory }: MixedCluster): Promise<UnsupportedFeatureClients> {
+  static async start({ bootstrap, directory }: MixedCluster): Promise<CoordinatorClients> {
     const { options } = await ServerClasses.find()
     const kafka = await installKafka()
     const child = spawn(...kafka.java([...options, '-Xmx256m', source, bootstrap, directory]))
     child.stderr.pipe(createWriteStream(join(directory, 'clients.log')))
-    return new UnsupportedFeatureClients(child)
+    return new CoordinatorClients(child)
   }
 
   async send(command: string): Promise<string> {

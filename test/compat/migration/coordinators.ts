@@ -1,62 +1,60 @@
 import { eventually } from '../../support/eventually.ts'
-import { moveLeadership, waitForInSync, withAdmin } from './cluster-admin.ts'
+import { moveLeadership, withAdmin } from './cluster-admin.ts'
+import { CoordinatorClients } from './coordinator-clients.ts'
 import type { MixedCluster } from './mixed-cluster.ts'
-import {
-  compareReplicas,
-  lowerFeatures,
-  raiseFeatures,
-  type Scenario,
-  type ScenarioStep,
-  switchNode,
-} from './steps.ts'
-import { UnsupportedFeatureClients } from './unserved-clients.ts'
+import { compareReplicas, type Scenario, type ScenarioStep, switchNode } from './steps.ts'
 
 const TOPIC = 'kept'
 const COORDINATOR_TOPICS = ['__transaction_state', '__consumer_offsets']
 const SHARE_STATE_TOPIC = '__share_group_state'
-const TOLERANT = ['-o', 'samsa.features.tolerate=true']
 
 interface ScenarioContext {
   readonly cluster: MixedCluster
-  readonly clients: UnsupportedFeatureClients
+  readonly clients: CoordinatorClients
   readonly step: ScenarioStep
   /** The IDs of a broker that runs Apache Kafka and of one that runs Samsa while the cluster is mixed. */
   readonly apache: number
   readonly samsa: number
   /**
-   * Checks the consumer that stays in its group throughout the migration: it must read and commit the given value
-   * next, and keep its member epoch.
+   * Checks the consumer and the Kafka Streams application that stay in their groups throughout the migration: each
+   * must read the given value next, and keep its member epoch.
    */
-  readonly expectMemberToRead: (value: string) => Promise<string>
+  readonly expectMembersToRead: (value: string) => Promise<string>
 }
 
 /**
- * Migrates a cluster that uses transactions and every group type to Samsa and back. Checks that transactions,
- * consumer groups and share groups continue throughout, and that streams groups resume afterwards.
+ * Migrates a cluster that uses transactions and every group type to Samsa and back, at Apache Kafka's default
+ * feature levels. Checks that the transactions and the consumer, share and streams groups continue throughout.
  */
-export const unserved: Scenario = async (cluster, step) => {
-  using clients = await UnsupportedFeatureClients.start(cluster)
+export const coordinators: Scenario = async (cluster, step) => {
+  using clients = await CoordinatorClients.start(cluster)
   const [apache, , samsa] = cluster.brokers.map(({ id }) => id) as [number, number, number]
   let identity: string | undefined
-  const expectMemberToRead = async (value: string): Promise<string> => {
+  let streamsMembers: string | undefined
+  const expectMembersToRead = async (value: string): Promise<string> => {
     await clients.expect(`poll ${value}`, value)
+    await clients.expect(`processed ${value}`, value)
+    streamsMembers ??= expectMatch(
+      await clients.send('streams-members running'),
+      /^\S+ at epoch \d+$/,
+    )
+    await clients.expect('streams-members running', streamsMembers)
     identity ??= await clients.send('identity')
     return `member ${await clients.expect('identity', identity)}`
   }
-  const context = { cluster, clients, step, apache, samsa, expectMemberToRead }
+  const context = { cluster, clients, step, apache, samsa, expectMembersToRead }
   await useEverything(context)
-  await startAtDefaultLevels(context)
+  await switchNode(cluster, step, samsa, 'Samsa')
   await transactBesideSamsa(context)
   for (const { id } of cluster.nodes) if (id !== samsa) await switchNode(cluster, step, id, 'Samsa')
   await testSamsaOnly(context)
   for (const { id } of cluster.nodes) await switchNode(cluster, step, id, 'Apache')
-  await raiseFeatures(cluster, step)
   await verifyEverything(context)
   await compareReplicas(cluster, step)
 }
 
 async function useEverything(context: ScenarioContext): Promise<void> {
-  const { clients, cluster, expectMemberToRead, step } = context
+  const { clients, cluster, expectMembersToRead, step } = context
   await step('transactions and groups of every type', async () => {
     await withAdmin(cluster, (admin) =>
       admin.createTopic({ name: TOPIC, partitions: 1, replicationFactor: 3 }),
@@ -70,29 +68,28 @@ async function useEverything(context: ScenarioContext): Promise<void> {
     ]) {
       await clients.expect(`${reader} a`, 'a')
     }
-    await clients.do('join staying')
-    return expectMemberToRead('a')
+    await clients.do('join staying', 'start-streams running')
+    return expectMembersToRead('a')
   })
   await step('a classic member converts an empty group', async () => {
     await clients.do('begin b', 'commit')
     await clients.expect('consume classic converted b', 'b')
-    return expectMemberToRead('b')
+    return expectMembersToRead('b')
   })
-  await step('the pre-migration checks find them', async () => {
+  await step('the tools list them and their feature levels', async () => {
     const groups = await cluster.tool('kafka-groups', '--list')
     const kinds = ['converted +Classic', 'modern +Consumer', 'shared +Share', 'streamed +Streams']
     for (const kind of kinds) expectMatch(groups, new RegExp(kind))
-    expectMatch(
-      await cluster.tool('kafka-features', 'describe'),
-      /share\.version.*FinalizedVersionLevel: [12]/,
-    )
+    const features = await cluster.tool('kafka-features', 'describe')
+    expectMatch(features, /share\.version.*FinalizedVersionLevel: [12]/)
+    expectMatch(features, /streams\.version.*FinalizedVersionLevel: 1/)
   })
 }
 
 /** Creates a share group that accepts all committed records, and checks their values. */
 async function startShareGroup(
   cluster: MixedCluster,
-  clients: UnsupportedFeatureClients,
+  clients: CoordinatorClients,
   group: string,
   values: string,
 ): Promise<string> {
@@ -101,32 +98,11 @@ async function startShareGroup(
   return clients.expect(`share ${group} ${values.at(-1)!}`, values)
 }
 
-async function startAtDefaultLevels({ cluster, samsa, step }: ScenarioContext): Promise<void> {
-  const startError = (args: readonly string[]): Promise<string> =>
-    cluster.start(samsa, 'Samsa', args).then(() => 'the node started', String)
-  await cluster.stop(samsa)
-  await step('Samsa rejects the default feature levels', async () =>
-    expectMatch(await startError([]), / --feature streams.version=0"/),
-  )
-  await step('Apache rejects a Samsa that tolerates them', async () =>
-    expectMatch(await startError(TOLERANT), /cannot join the cluster: [^.]+/),
-  )
-  await lowerFeatures(cluster, step)
-  await step(`node ${samsa} missed that and switches to Samsa`, async () => {
-    await cluster.start(samsa, 'Samsa', TOLERANT)
-    await waitForInSync(cluster)
-    await cluster.stop(samsa)
-    await cluster.start(samsa, 'Samsa')
-    await waitForInSync(cluster)
-    return 'with samsa.features.tolerate for one start'
-  })
-}
-
 async function transactBesideSamsa({
   apache,
   clients,
   cluster,
-  expectMemberToRead,
+  expectMembersToRead,
   samsa,
   step,
 }: ScenarioContext): Promise<void> {
@@ -144,7 +120,7 @@ async function transactBesideSamsa({
     await clients.do('begin aborted', 'abort', 'begin c', 'commit')
     await waitForResponse(clients, 'read', 'a b c')
     await clients.expect('share shared c', 'b c')
-    return expectMemberToRead('c')
+    return expectMembersToRead('c')
   })
   await step("Samsa commits Apache's open transaction", async () => {
     await clients.do('begin d')
@@ -152,7 +128,11 @@ async function transactBesideSamsa({
     await clients.do('commit')
     await waitForResponse(clients, 'read', 'a b c d')
     await clients.expect('share shared d', 'd')
-    return expectMemberToRead('d')
+    return expectMembersToRead('d')
+  })
+  await step('Samsa continues a streams group, and creates one', async () => {
+    await clients.expect('stream streamed d', 'b c d')
+    return clients.expect('stream created-on-samsa d', 'a b c d')
   })
   await step("Samsa's group coordinator initializes share state on Apache", async () => {
     await assign(samsa, apache, apache)
@@ -163,8 +143,11 @@ async function transactBesideSamsa({
     await assign(apache, samsa)
     await clients.do('commit')
     await waitForResponse(clients, 'read', 'a b c d e')
-    return expectMemberToRead('e')
+    return expectMembersToRead('e')
   })
+  await step("Apache continues Samsa's streams group", () =>
+    clients.expect('stream created-on-samsa e', 'e'),
+  )
   await step("Apache's group coordinator initializes share state on Samsa", async () => {
     await assign(apache, samsa, samsa)
     return startShareGroup(cluster, clients, 'of-apache', 'a b c d e')
@@ -174,14 +157,14 @@ async function transactBesideSamsa({
 
 async function testSamsaOnly({
   clients,
-  expectMemberToRead,
+  expectMembersToRead,
   step,
 }: ScenarioContext): Promise<void> {
   await step('the open transaction commits on Samsa', async () => {
     await clients.expect('read', 'a b c d e')
     await clients.do('commit')
     await waitForResponse(clients, 'read', 'a b c d e f')
-    return expectMemberToRead('f')
+    return expectMembersToRead('f')
   })
   await step('a new member continues the consumer group', () =>
     clients.expect('consume consumer modern f', 'b c d e f'),
@@ -190,21 +173,23 @@ async function testSamsaOnly({
     clients.expect('consume classic converted f', 'c d e f'),
   )
   await step('the share group continues', () => clients.expect('share shared f', 'e f'))
+  await step('the streams group continues', () => clients.expect('stream streamed f', 'e f'))
   await step('a transaction stays open during the rollback', () => clients.do('begin g'))
 }
 
 async function verifyEverything({
   clients,
-  expectMemberToRead,
+  expectMembersToRead,
   step,
 }: ScenarioContext): Promise<void> {
   await step('the open transaction commits on Apache', async () => {
     await clients.do('commit')
     await waitForResponse(clients, 'read', 'a b c d e f g')
-    return expectMemberToRead('g')
+    return expectMembersToRead('g')
   })
   await step('all groups resume', async () => {
-    await clients.expect('stream streamed g', 'b c d e f g')
+    await clients.expect('stream streamed g', 'g')
+    await clients.expect('stream created-on-samsa g', 'f g')
     await clients.expect('share shared g', 'g')
     await clients.expect('share of-samsa g', 'e f g')
     await clients.expect('share of-apache g', 'f g')
@@ -219,7 +204,7 @@ async function verifyEverything({
  * because transaction markers are written after the commit returns.
  */
 function waitForResponse(
-  clients: UnsupportedFeatureClients,
+  clients: CoordinatorClients,
   command: string,
   response: string,
 ): Promise<string> {
