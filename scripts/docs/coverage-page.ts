@@ -34,6 +34,7 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 | Storage | Kafka's formats for segments, indexes, leader epochs, producer snapshots and checkpoints; retention by time and size; log compaction; crash recovery |
 | Metadata | KRaft: a \`__cluster_metadata\` log with Kafka's records and snapshots |
 | [Share groups](share-groups.md) | Both acquire modes, lock renewal, lag and dead-letter queues |
+| [Streams groups](streams-groups.md) | The streams protocol (KIP-1071), with the sticky assignor and standby tasks |
 | [Clusters](clusters.md) | Replication with acks=all, \`min.insync.replicas\` and eligible leader replicas (KIP-966); failover of partitions, groups and the active controller; rack-aware placement |
 | [Dynamic quorum](operations/voters.md) | Adding, removing and replacing voters at runtime (KIP-853) |
 | [Reassignment](operations/reassignment.md) | Reassigning partitions between brokers, and changing the replication factor |
@@ -44,7 +45,7 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 
 | Feature | Behavior |
 | --- | --- |
-| Streams groups | Planned. \`streams.version\` stays 0. |
+| Topology descriptions of streams groups | StreamsGroupTopologyDescriptionUpdate returns UNSUPPORTED_VERSION, as in Apache Kafka without a plug-in. |
 | Kerberos, tiered storage, custom Java classes (login modules, authorizers, principal builders) | The node does not start if they are configured. |
 | Message formats 0 and 1 (before Kafka 0.11) | Producers cannot write them. In existing segments they can be read but are not replicated, and [log recovery](formats/segment.md#recovery-after-an-unclean-shutdown) fails with \`LOG_OLD_FORMAT\` if it finds one. |
 
@@ -98,5 +99,6 @@ export function coveragePage(
     return [`${name} (${key})`, versions, described.join(', ')]
   })
   const plannedNames = planned.map(({ key, name }) => `${name} (${key})`).join(', ')
-  return `${head}\n${table(['API (key)', 'Versions', 'Listeners'], rows)}\n\nPlanned: ${plannedNames}.\n${tail}`
+  const plannedText = planned.length === 0 ? '' : `\nPlanned: ${plannedNames}.\n`
+  return `${head}\n${table(['API (key)', 'Versions', 'Listeners'], rows)}\n${plannedText}${tail}`
 }
