@@ -2,6 +2,7 @@ import { type Doors, type Logger, type Net, silentLogger, sleep } from '@samsa/b
 import {
   Admin,
   allOf,
+  ClientConnection,
   Consumer,
   Producer,
   type ProducerOptions,
@@ -20,6 +21,12 @@ import {
   type ListGroupsResponse,
   type ListOffsetsRequest,
   offsetFetchApi,
+  streamsGroupDescribeApi,
+  type StreamsGroupDescribeResponse,
+  streamsGroupHeartbeatApi,
+  streamsGroupHeartbeatRequest,
+  streamsGroupHeartbeatRequestTopology,
+  streamsGroupHeartbeatRequestTopologySubtopology,
 } from '@samsa/protocol'
 import { createServiceContext, readSettings } from '@samsa/service'
 import { expect, test } from 'vitest'
@@ -340,6 +347,61 @@ test(
     expect(Object.keys(select(await started.scrape(), /(_members|_lag_sum).*mixed/))).toEqual([
       'kafka_consumergroup_lag_sum{consumergroup="mixed",topic="orders"}',
     ])
+  }),
+)
+
+test(
+  'a streams group reports its members, or only its lag if the broker does not describe it',
+  withOrders(async (world) => {
+    await commit(world.admin, 'counter', 'orders', 4, 5)
+    const { net, clock, clientId, bootstrap } = world.options()
+    const options = { net, clock, clientId, requestMsMax: 30_000, responseBytesMax: 4096 }
+    const connection = await ClientConnection.open(bootstrap[0]!, options)
+    const subtopology = streamsGroupHeartbeatRequestTopologySubtopology({
+      subtopologyId: '0',
+      sourceTopics: ['orders'],
+    })
+    const join = streamsGroupHeartbeatRequest({
+      groupId: 'counter',
+      memberId: 'thread',
+      processId: 'process',
+      rebalanceTimeoutMs: 30_000,
+      topology: streamsGroupHeartbeatRequestTopology({ subtopologies: [subtopology] }),
+      activeTasks: [],
+      standbyTasks: [],
+      warmupTasks: [],
+    })
+    const { errorCode } = await connection.send(streamsGroupHeartbeatApi, 0, join)
+    connection.close()
+    expect(errorCode).toBe(ErrorCode.NONE)
+    const scrapeGroup = async (rules?: TamperingRules): Promise<Record<string, number>> => {
+      await using started = await exporterOf(world, [], rules)
+      const scrape = await started.scrape()
+      expect(started.warnings).toEqual([])
+      return select(scrape, /(_members|_lag_sum).*counter/)
+    }
+    const lag = { 'kafka_consumergroup_lag_sum{consumergroup="counter",topic="orders"}': 6 }
+    expect(await scrapeGroup()).toEqual({
+      ...lag,
+      'kafka_consumergroup_members{consumergroup="counter"}': 1,
+    })
+    const withoutApi: TamperingRules = {
+      onResponse({ api }, response) {
+        if (api.name !== 'ApiVersions') return
+        const versions = response as ApiVersionsResponse
+        const { key } = streamsGroupDescribeApi
+        versions.apiKeys = versions.apiKeys.filter(({ apiKey }) => apiKey !== key)
+      },
+    }
+    expect(await scrapeGroup(withoutApi)).toEqual(lag)
+    const withoutFeature: TamperingRules = {
+      onResponse({ api }, response) {
+        if (api.name !== 'StreamsGroupDescribe') return
+        for (const group of (response as StreamsGroupDescribeResponse).groups)
+          group.errorCode = ErrorCode.UNSUPPORTED_VERSION
+      },
+    }
+    expect(await scrapeGroup(withoutFeature)).toEqual(lag)
   }),
 )
 

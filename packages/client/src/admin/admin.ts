@@ -3,10 +3,8 @@ import type { ReplicaLogEnd } from '@samsa/protocol'
 import type { KnownTopic } from '../cluster/cluster-metadata.ts'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/options.ts'
-import { withRetries } from '../cluster/retry.ts'
 import { LATEST, offsetFor } from '../consumer/list-offsets.ts'
 import type { IsolationLevel } from '../consumer/options.ts'
-import { ClientError } from '../errors.ts'
 import type { OffsetToCommit } from '../group/group-offsets.ts'
 import { type Acl, type AclFilter, createAcls, deleteAcls, describeAcls } from './acls.ts'
 import {
@@ -123,6 +121,7 @@ import {
 } from './share-group-offsets.ts'
 import { describeShareGroups, type ShareGroupDescription } from './share-groups.ts'
 import { describeSharePartitions, type SharePartitionReports } from './share-partitions.ts'
+import { describeStreamsGroups, type StreamsGroupDescription } from './streams-groups.ts'
 import {
   type ChangeOptions,
   type CreatedTopic,
@@ -136,7 +135,7 @@ import {
   type RecordsToDelete,
 } from './topic-changes.ts'
 import { describeTopicPartitions } from './topic-partitions.ts'
-import { describeTopics, listTopics, type TopicDescription } from './topics.ts'
+import { describeTopics, listTopics, type TopicDescription, waitForLeaders } from './topics.ts'
 import {
   describeTransactions,
   type FencedProducer,
@@ -191,14 +190,8 @@ export class Admin {
   }
 
   /** Fetches fresh metadata for a topic. Waits until the topic exists and all its partitions have a leader. */
-  async describeTopic(name: string): Promise<KnownTopic> {
-    await this.#cluster.topic(name)
-    return withRetries(`Metadata for ${name}`, this.#cluster.settings, async () => {
-      await this.#cluster.refresh()
-      const topic = await this.#cluster.topic(name)
-      if (topic.partitions.every(({ leaderId }) => leaderId >= 0)) return topic
-      throw new ClientError('CLIENT_TIMED_OUT', `topic ${name} has a partition without a leader.`)
-    })
+  describeTopic(name: string): Promise<KnownTopic> {
+    return waitForLeaders(this.#cluster, name)
   }
 
   /**
@@ -395,6 +388,13 @@ export class Admin {
   /** Asks every broker which records and members hold back the start offsets of these share groups, or of all. */
   describeSharePartitions(groupIds: readonly string[] = []): Promise<SharePartitionReports> {
     return describeSharePartitions(this.#cluster, groupIds)
+  }
+
+  describeStreamsGroups(
+    groupIds: readonly string[],
+    includesTopologyDescription?: boolean,
+  ): Promise<Outcomes<StreamsGroupDescription>> {
+    return describeStreamsGroups(this.#cluster, groupIds, includesTopologyDescription)
   }
 
   /** Lists the transactional IDs that this client may describe. */

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '@samsa/base'
+import { success, type TopicPartition } from '@samsa/base'
 import {
   consumerGroupDescribeApi,
   consumerGroupDescribeRequest,
@@ -10,6 +10,7 @@ import {
   type DescribeGroupsResponseGroup,
   type DescribeGroupsResponseGroupMember,
   ErrorCode,
+  streamsGroupDescribeApi,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
@@ -19,11 +20,17 @@ import { matchByName, outcomesByName } from './response-parts.ts'
 import { sendToBrokers } from './send-to-brokers.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { atCoordinators } from './routing.ts'
+import {
+  describeStreamsGroupsAt,
+  listTaskPartitions,
+  type StreamsGroupDescription,
+} from './streams-groups.ts'
+import { describeTopics } from './topics.ts'
 
 /** ConsumerGroupDescribe's member type for a member that uses the classic protocol. */
 const CLASSIC_MEMBER = 0
-/** The error codes with which ConsumerGroupDescribe reports that there is no consumer group with the requested ID. */
-const noConsumerGroup: readonly number[] = [
+/** The error codes with which the API for one type of group reports that no such group has the requested ID. */
+const noGroupOfType: readonly number[] = [
   ErrorCode.GROUP_ID_NOT_FOUND,
   ErrorCode.UNSUPPORTED_VERSION,
 ]
@@ -34,10 +41,10 @@ export interface GroupMember {
   readonly groupInstanceId: string | null
   readonly clientId: string
   readonly host: string
-  /** The member's assigned partitions; empty if the member is not a consumer. */
+  /** The member's assigned partitions, or those of its active tasks in a streams group; empty if it reads none. */
   readonly assignment: readonly TopicPartition[]
   /** The protocol that this member uses. A group of type `consumer` can have `classic` members while it migrates. */
-  readonly groupProtocol: GroupProtocol
+  readonly groupProtocol: GroupProtocol | 'streams'
   /** The epoch of the last target assignment that the member has moved to; null in a classic group. */
   readonly memberEpoch: number | null
   /** The partitions that the member will own when the rebalance is complete; null in a classic group. */
@@ -46,7 +53,7 @@ export interface GroupMember {
 
 export interface GroupDescription {
   readonly groupId: string
-  readonly type: 'classic' | 'consumer'
+  readonly type: 'classic' | 'consumer' | 'streams'
   /** The group's state, such as `Stable`, `Empty`, `PreparingRebalance` or `Reconciling`. */
   readonly state: string
   readonly protocolType: string
@@ -65,8 +72,8 @@ export interface GroupDescription {
 }
 
 /**
- * Describes classic groups and, if the broker supports them, KIP-848 consumer groups, each at its coordinator. A
- * group that does not exist or has another type fails with GROUP_ID_NOT_FOUND.
+ * Describes classic groups and, if the broker supports them, KIP-848 consumer groups and streams groups, each at its
+ * coordinator. A group that does not exist or has another type fails with GROUP_ID_NOT_FOUND.
  */
 export async function describeGroups(
   cluster: Cluster,
@@ -81,7 +88,33 @@ export async function describeGroups(
     },
     groupIds,
   )
-  return outcomesByName(groupIds, outcomes)
+  return outcomesByName(groupIds, await dropAbsentPartitions(cluster, outcomes))
+}
+
+/** Removes the partitions that the tasks of streams groups would read, but that their topics do not have. */
+async function dropAbsentPartitions(
+  cluster: Cluster,
+  outcomes: readonly Outcome<GroupDescription>[],
+): Promise<readonly Outcome<GroupDescription>[]> {
+  const names = outcomes
+    .flatMap((it) => (it.ok && it.value.type === 'streams' ? it.value.members : []))
+    .flatMap(({ assignment, targetAssignment }) => [...assignment, ...(targetAssignment ?? [])])
+    .map(({ topic }) => topic)
+  if (names.length === 0) return outcomes
+  const topics = await describeTopics(cluster, [...new Set(names)])
+  const exists = ({ topic, partition }: TopicPartition): boolean => {
+    const found = topics.get(topic)
+    return found?.ok !== true || partition < found.value.partitions.length
+  }
+  return outcomes.map((outcome) => {
+    if (!outcome.ok || outcome.value.type !== 'streams') return outcome
+    const members = outcome.value.members.map((member) => ({
+      ...member,
+      assignment: member.assignment.filter(exists),
+      targetAssignment: member.targetAssignment?.filter(exists) ?? null,
+    }))
+    return success({ ...outcome.value, members })
+  })
 }
 
 /** Describes groups at one broker, without retries. Outcomes are in input order. */
@@ -93,8 +126,12 @@ export async function describeGroupsAt(
   const request = describeGroupsRequest({ groups: [...requested] })
   const { groups } = await connection.send(describeGroupsApi, version, request)
   const results = groups.map(withErrorOfMissing)
-  const found = matchByName('DescribeGroups', requested, results, groupIdOf, descriptionOf)
-  return addConsumerGroups(connection, requested, found)
+  let found = matchByName('DescribeGroups', requested, results, groupIdOf, descriptionOf)
+  if (connection.serves(consumerGroupDescribeApi))
+    found = await addMissingGroups(connection, requested, found, describeConsumerGroupsAt)
+  if (connection.serves(streamsGroupDescribeApi))
+    found = await addMissingGroups(connection, requested, found, describeStreamsMembersAt)
+  return found
 }
 
 /** Before version 6, DescribeGroups reports a group that does not exist as `Dead`. */
@@ -141,32 +178,71 @@ function assignmentOf(member: DescribeGroupsResponseGroupMember): readonly Topic
   }
 }
 
-/** Calls ConsumerGroupDescribe (KIP-848) for the groups that DescribeGroups did not find. */
-async function addConsumerGroups(
+/** Describes the groups that were not found so far with the API for another type of group. */
+async function addMissingGroups(
   connection: ClientConnection,
   requested: readonly string[],
   found: readonly Outcome<GroupDescription>[],
+  describe: typeof describeConsumerGroupsAt,
 ): Promise<readonly Outcome<GroupDescription>[]> {
   const isMissing = (outcome: Outcome<GroupDescription> | undefined): boolean =>
     outcome?.ok === false && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
   const missing = requested.filter((_, index) => isMissing(found[index]))
-  if (missing.length === 0 || !connection.serves(consumerGroupDescribeApi)) return found
+  if (missing.length === 0) return found
+  const newer = outcomesByName(missing, await describe(connection, missing))
+  return found.map((outcome, index) => {
+    const other = newer.get(requested[index] ?? '')
+    const isAbsent = other?.ok === false && noGroupOfType.includes(other.failure.errorCode)
+    return isAbsent ? outcome : (other ?? outcome)
+  })
+}
+
+async function describeConsumerGroupsAt(
+  connection: ClientConnection,
+  groupIds: readonly string[],
+): Promise<readonly Outcome<GroupDescription>[]> {
   const version = connection.versionOf(consumerGroupDescribeApi)
-  const request = consumerGroupDescribeRequest({ groupIds: missing })
+  const request = consumerGroupDescribeRequest({ groupIds: [...groupIds] })
   const { groups } = await connection.send(consumerGroupDescribeApi, version, request)
-  const outcomes = matchByName(
+  return matchByName(
     'ConsumerGroupDescribe',
-    missing,
+    groupIds,
     groups,
     groupIdOf,
     consumerGroupDescriptionOf,
   )
-  const newer = outcomesByName(missing, outcomes)
-  return found.map((outcome, index) => {
-    const other = newer.get(requested[index] ?? '')
-    const isAbsent = other?.ok === false && noConsumerGroup.includes(other.failure.errorCode)
-    return isAbsent ? outcome : (other ?? outcome)
-  })
+}
+
+/** Describes streams groups as consumers of partitions, without their tasks and topologies. */
+async function describeStreamsMembersAt(
+  connection: ClientConnection,
+  groupIds: readonly string[],
+): Promise<readonly Outcome<GroupDescription>[]> {
+  const outcomes = await describeStreamsGroupsAt(connection, groupIds)
+  return outcomes.map((it) => (it.ok ? success(streamsGroupDescriptionOf(it.value)) : it))
+}
+
+function streamsGroupDescriptionOf(group: StreamsGroupDescription): GroupDescription {
+  const { groupId, state, assignor, groupEpoch, assignmentEpoch, members } = group
+  return {
+    groupId,
+    type: 'streams',
+    state,
+    protocolType: 'streams',
+    protocol: members.length === 0 ? '' : assignor,
+    groupEpoch,
+    assignmentEpoch,
+    members: members.map((member) => ({
+      memberId: member.memberId,
+      groupInstanceId: member.groupInstanceId,
+      clientId: member.clientId,
+      host: member.host,
+      assignment: listTaskPartitions(group, member.assignment.activeTasks),
+      groupProtocol: member.isClassic ? 'classic' : 'streams',
+      memberEpoch: member.memberEpoch,
+      targetAssignment: listTaskPartitions(group, member.targetAssignment.activeTasks),
+    })),
+  }
 }
 
 function consumerGroupDescriptionOf(group: ConsumerGroupDescribeResponseGroup): GroupDescription {

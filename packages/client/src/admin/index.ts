@@ -52,6 +52,14 @@ export type { ScramChange, ScramCredentialInfo } from './scram-users.ts'
 export type { ShareGroupOffset } from './share-group-offsets.ts'
 export type { ShareGroupDescription, ShareGroupMember } from './share-groups.ts'
 export type { SharePartitionReports } from './share-partitions.ts'
+export {
+  listTaskPartitions,
+  type StreamsAssignment,
+  type StreamsGroupDescription,
+  type StreamsGroupMember,
+  type TopologyDescription,
+  type TopologyNode,
+} from './streams-groups.ts'
 export { isStuck } from './stuck-share-partition.ts'
 export type {
   ChangeOptions,

@@ -2,6 +2,7 @@ import type { MetadataResponseTopic } from '@samsa/protocol'
 import type { KnownPartition, KnownTopic } from '../cluster/cluster-metadata.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
+import { ClientError } from '../errors.ts'
 import { fetchMetadata } from './metadata.ts'
 import { toOutcome } from './response-parts.ts'
 import type { Outcomes } from './outcome.ts'
@@ -25,6 +26,17 @@ export function listTopics(cluster: Cluster): Promise<readonly TopicDescription[
   return withRetries('Metadata for all topics', cluster.settings, async () => {
     const { topics } = await fetchMetadata(cluster, 'all')
     return topics.map(topicDescriptionOf).sort((one, other) => (one.name < other.name ? -1 : 1))
+  })
+}
+
+/** Fetches fresh metadata for a topic until the topic exists and all its partitions have a leader. */
+export async function waitForLeaders(cluster: Cluster, name: string): Promise<KnownTopic> {
+  await cluster.topic(name)
+  return withRetries(`Metadata for ${name}`, cluster.settings, async () => {
+    await cluster.refresh()
+    const topic = await cluster.topic(name)
+    if (topic.partitions.every(({ leaderId }) => leaderId >= 0)) return topic
+    throw new ClientError('CLIENT_TIMED_OUT', `topic ${name} has a partition without a leader.`)
   })
 }
 

@@ -13,7 +13,7 @@ export interface TopicOffsets {
 }
 
 interface Membership {
-  /** The group's member count; undefined if the group cannot be described, as with a streams group. */
+  /** The group's member count; undefined if the group cannot be described. */
   readonly members: number | undefined
   /** The topics assigned to the group's members; undefined if the assignments are unknown. */
   readonly assignedTopics: ReadonlySet<string> | undefined
@@ -25,7 +25,7 @@ export interface KnownGroup extends Membership {
   readonly readMs: number
 }
 
-/** A consumer group to read, with its state and type if ListGroups returned it. */
+/** A consumer or streams group to read, with its state and type if ListGroups returned it. */
 type Target = Pick<GroupListing, 'groupId'> & Partial<GroupListing>
 
 const NO_MEMBERS: Membership = { members: 0, assignedTopics: new Set() }
@@ -121,12 +121,9 @@ export class KnownGroups {
   }
 }
 
-/**
- * Whether ListGroups shows a group as Empty, so that it can be reported with 0 members without describing it. Always
- * false for a streams group, for which the exporter never reports a member count.
- */
-function isListedEmpty({ state, type }: Target): boolean {
-  return state === 'Empty' && type !== 'streams'
+/** Whether ListGroups shows a group as Empty, so that it can be reported with 0 members without describing it. */
+function isListedEmpty({ state }: Target): boolean {
+  return state === 'Empty'
 }
 
 /** Extracts a group's member count and assigned topics; undefined if describing it failed, perhaps temporarily. */
@@ -134,11 +131,11 @@ function membershipOf(
   description: Outcome<GroupDescription> | undefined,
   before: Membership | undefined,
 ): Membership | undefined {
-  // ConsumerGroupDescribe fails for the whole group if the exporter may not describe one of the group's topics.
+  // Describing a consumer or streams group fails as a whole if the exporter may not describe one of its topics.
   // OffsetFetch still returns the other topics, so export the group's offsets without its members.
   if (failedWith(description, ErrorCode.TOPIC_AUTHORIZATION_FAILED)) return UNKNOWN_MEMBERS
-  // Describing an existing group returns GROUP_ID_NOT_FOUND if it is a streams group, or if it switched between the
-  // classic and consumer protocols between the DescribeGroups and ConsumerGroupDescribe requests.
+  // Describing an existing group returns GROUP_ID_NOT_FOUND if the broker has disabled or lacks the API for its type,
+  // or if the group changed its type between the requests for the different types.
   if (failedWith(description, ErrorCode.GROUP_ID_NOT_FOUND)) return before ?? UNKNOWN_MEMBERS
   if (description?.ok !== true) return undefined
   const { members, state } = description.value
