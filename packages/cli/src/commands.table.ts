@@ -101,7 +101,7 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     words: ['group', 'list'],
-    summary: 'list consumer and share groups with their lag',
+    summary: 'list consumer, share and streams groups with their lag',
     elsewhere: ['get group'],
     module: './commands/group-list.ts',
   },
@@ -113,7 +113,7 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     words: ['group', 'reset'],
-    summary: 'reset the offsets of a consumer or share group',
+    summary: 'reset the offsets of a consumer, share or streams group',
     elsewhere: ['group seek'],
     module: './commands/group-reset.ts',
   },

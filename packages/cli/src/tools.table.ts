@@ -31,6 +31,7 @@ export const tools: readonly ToolEntry[] = [
   { name: 'kafka-server-start', script: 'node', module: './kafka-tools/tools/server-start.ts' },
   { name: 'kafka-share-groups', module: './kafka-tools/tools/share-groups.ts' },
   { name: 'kafka-storage', script: 'node', module: './kafka-tools/tools/storage.ts' },
+  { name: 'kafka-streams-groups', module: './kafka-tools/tools/streams-groups.ts' },
   { name: 'kafka-topics', module: './kafka-tools/tools/topics.ts' },
   { name: 'kafka-transactions', module: './kafka-tools/tools/transactions.ts' },
 ]

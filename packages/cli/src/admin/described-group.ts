@@ -123,7 +123,7 @@ const memberShape = object('', {
   clientId: string('', 'billing'),
   host: string('', '/10.0.0.7'),
   partitions: number('number of partitions assigned to the group member', 3),
-  groupProtocol: string("the member's protocol: classic, consumer or share", 'consumer'),
+  groupProtocol: string("the member's protocol: classic, consumer, share or streams", 'consumer'),
   memberEpoch: nullable(
     number('the member epoch; -2 for a static member that has left; null in a classic group', 4),
   ),
@@ -139,7 +139,7 @@ export const describedGroupsShape: JsonShape<readonly DescribedGroup[]> = list(
   'the groups, in command-line order',
   object('', {
     groupId: string('', 'billing'),
-    type: string('the group type: classic, consumer or share', 'consumer'),
+    type: string('the group type: classic, consumer, share or streams', 'consumer'),
     state: string('the group state: Stable, Empty, PreparingRebalance, Reconciling, …', 'Stable'),
     protocolType: string('', 'consumer'),
     assignor: string("the group's partition assignor; empty if the group has no members", 'range'),

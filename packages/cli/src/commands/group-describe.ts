@@ -19,7 +19,7 @@ export const groupDescribeCommand: Command = command({
   words: { groups: groupWords },
   options: { ...outputOption, ...brokerOptions },
   notes: `For a share group, the command also shows the record and the member that hold back each start offset. Apache Kafka
-does not report those.`,
+does not report those. A member of a streams group has the partitions of its active tasks.`,
   json: describedGroupsShape,
 
   async run({ words, options, terminal }) {
@@ -35,8 +35,12 @@ does not report those.`,
   },
 })
 
-const notDescribed = 'groups of this type can be listed but not described yet'
-const shareDisabled = `share groups are disabled, because share.version is 0. ${UPGRADE_SHARE_VERSION}.`
+/** Why a group that ListGroups returns is not found by the API for its type. */
+const reasonsByType: Readonly<Record<string, string>> = {
+  share: `share groups are disabled, because share.version is 0. ${UPGRADE_SHARE_VERSION}.`,
+  streams:
+    'streams groups are disabled, because streams.version is 0. Run "samsa cluster upgrade --feature streams.version=1".',
+}
 
 async function describe(
   admin: Admin,
@@ -59,7 +63,7 @@ async function describe(
       const type = listed.find((group) => group.groupId === groupId)?.type
       failures.add(
         type !== undefined
-          ? `cannot describe group ${groupId}: ${type === 'share' ? shareDisabled : notDescribed}`
+          ? `cannot describe group ${groupId}: ${reasonsByType[type] ?? `the broker lists it with type ${type}, but does not describe it`}`
           : formatMissingGroup(groupId, known),
       )
     } else failures.take(`cannot describe group ${groupId}`, outcome)
@@ -187,7 +191,7 @@ function groupText(group: DescribedGroup): string {
 }
 
 function membersText({ type, members }: DescribedGroup): string {
-  const hasEpochs = type === 'consumer'
+  const hasEpochs = type !== 'classic'
   return table(
     [
       'MEMBER',
@@ -211,7 +215,7 @@ function membersText({ type, members }: DescribedGroup): string {
  * to the member in its target assignment.
  */
 function partitionsText({ type, partitions }: DescribedGroup): string {
-  const isMoving = type === 'consumer' && partitions.some((it) => it.targetMemberId !== it.memberId)
+  const isMoving = type !== 'classic' && partitions.some((it) => it.targetMemberId !== it.memberId)
   const titles = ['TOPIC', 'PARTITION', 'CURRENT-OFFSET', 'LOG-END-OFFSET', 'LAG', 'MEMBER']
   return table(
     [...titles, ...(isMoving ? ['TARGET-MEMBER'] : [])],

@@ -14,9 +14,7 @@ const json = list(
     type: string('the group type: classic, consumer, share or streams', 'classic'),
     state: string('the group state: Stable, Empty, PreparingRebalance, Reconciling, …', 'Stable'),
     protocolType: string('the protocol type: consumer, or another such as connect', 'consumer'),
-    members: nullable(
-      number('number of members; null for group types that cannot be described yet', 2),
-    ),
+    members: nullable(number('number of members; null if the group cannot be described', 2)),
     lag: nullable(
       number(
         'total lag of all partitions with a committed offset or start offset; null if there are none',

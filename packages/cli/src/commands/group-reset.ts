@@ -169,9 +169,11 @@ function parseTarget(given: TargetArgs): Target {
 
 /** Without this check, a dry run with `--share` would show a plan that the coordinator then rejects. */
 async function ensureNoConsumerGroup(admin: Admin, groupId: string): Promise<void> {
-  if (!(await admin.describeGroups([groupId])).get(groupId)!.ok) return
+  const outcome = (await admin.describeGroups([groupId])).get(groupId)!
+  if (!outcome.ok) return
+  const type = outcome.value.type === 'streams' ? 'streams' : 'consumer'
   throw new CommandError(
-    `group ${escapeUnprintable(groupId)} is a consumer group. Leave out --share, or choose another group ID.`,
+    `group ${escapeUnprintable(groupId)} is a ${type} group. Leave out --share, or choose another group ID.`,
   )
 }
 

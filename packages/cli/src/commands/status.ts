@@ -76,7 +76,7 @@ const json = object('', {
     }),
   ),
   groups: list(
-    'consumer and share groups, highest lag first',
+    'groups of all types, highest lag first',
     object('', {
       groupId: string('', 'billing'),
       type: string('the group type: classic, consumer, share or streams', 'classic'),

@@ -1,4 +1,4 @@
-import { BrokerError, partitionNameOf, type TopicPartition } from '@samsa/base'
+import { BrokerError, failure, partitionNameOf, type TopicPartition } from '@samsa/base'
 import {
   type Admin,
   allOf,
@@ -8,6 +8,8 @@ import {
   type GroupListing,
   type OffsetAt,
   type Outcome,
+  type Outcomes,
+  RejectedError,
   valueOf,
 } from '@samsa/client'
 import { UsageError } from '../../frame/usage-error.ts'
@@ -17,6 +19,8 @@ import type { ToolArgs } from '../tool-args.ts'
 
 /** The text of a table cell without a value. */
 export const MISSING = '-'
+
+const GROUP_ID_NOT_FOUND = 69
 
 /** Wraps a failure as a Java future does. Apache Kafka's tool prints the names of such wrappers to stdout. */
 export function asExecutionException(error: Error): JavaException {
@@ -47,10 +51,35 @@ export async function listConsumerGroups(
   return inHashOrder(ofConsumers, ({ groupId }) => hashString(groupId))
 }
 
+export async function listGroupsOfType(
+  admin: Admin,
+  type: 'share' | 'streams',
+  states: readonly string[] = [],
+): Promise<readonly GroupListing[]> {
+  // A broker that is too old for the filter ignores it.
+  const groups = await admin.listGroups({ types: [type], states })
+  const ofType = groups.filter((it) => it.type === type)
+  return inHashOrder(ofType, ({ groupId }) => hashString(groupId))
+}
+
 /** The groups that `--group` or `--all-groups` selects. */
 export async function selectGroups(args: ToolArgs, admin: Admin): Promise<readonly string[]> {
   if (!args.has('all-groups')) return inHashOrder([...new Set(args.all('group'))], hashString)
   return (await listConsumerGroups(admin)).map(({ groupId }) => groupId)
+}
+
+/** Describes the selected groups. A streams group is not found, as with Java's `describeConsumerGroups`. */
+export async function describeSelectedGroups(
+  args: ToolArgs,
+  admin: Admin,
+): Promise<Outcomes<GroupDescription>> {
+  const outcomes = new Map(await admin.describeGroups(await selectGroups(args, admin)))
+  for (const [groupId, outcome] of outcomes) {
+    if (!outcome.ok || outcome.value.type !== 'streams') continue
+    const message = `Group ${groupId} is not a consumer group.`
+    outcomes.set(groupId, failure(new RejectedError('DescribeGroups', GROUP_ID_NOT_FOUND, message)))
+  }
+  return outcomes
 }
 
 /** Returns a group's description. Throws if the call failed, or if the group's members are not consumers. */
@@ -104,12 +133,15 @@ export async function fetchLeaders(
   )
 }
 
-/** Splits the values of `--topic` into whole topics and the partitions given as `TOPIC:0,1`. */
-export function parseTopics(args: ToolArgs): {
+export interface SelectedTopics {
+  /** The topics whose partitions are all selected. */
   readonly topics: readonly string[]
   readonly partitions: readonly TopicPartition[]
-} {
-  const texts = args.all('topic')
+}
+
+/** Splits the values of an option such as `--topic` into whole topics and the partitions given as `TOPIC:0,1`. */
+export function parseTopics(args: ToolArgs, option: string = 'topic'): SelectedTopics {
+  const texts = args.all(option)
   const topics = new Set(texts.filter((text) => !text.includes(':')))
   const partitions = texts.filter((text) => text.includes(':')).flatMap(parsePartitions)
   return { topics: inHashOrder([...topics], hashString), partitions }

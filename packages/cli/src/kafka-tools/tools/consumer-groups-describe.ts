@@ -2,11 +2,11 @@ import { comparePartitions, partitionNameOf, type TopicPartition } from '@samsa/
 import type { Admin, GroupDescription, GroupMember } from '@samsa/client'
 import type { ToolContext } from '../tool.ts'
 import {
+  describeSelectedGroups,
   fetchCommitted,
   fetchLeaders,
   fetchOffsets,
   MISSING,
-  selectGroups,
   takeConsumerGroup,
 } from './consumer-groups-calls.ts'
 import { type Column, formatAssignment, formatCoordinator, formatTable } from './group-tables.ts'
@@ -16,7 +16,7 @@ export async function describeGroups(
   { args, print, warn }: ToolContext,
   admin: Admin,
 ): Promise<void> {
-  const outcomes = await admin.describeGroups(await selectGroups(args, admin))
+  const outcomes = await describeSelectedGroups(args, admin)
   const groups = [...outcomes.values()]
     .map(takeConsumerGroup)
     .sort((one, other) => (one.groupId < other.groupId ? -1 : 1))

@@ -4,22 +4,22 @@ import { failedWith } from '../../admin/failures.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import { JavaException, toJavaException } from '../java-exception.ts'
 import { inPartitionHashOrder } from '../partition-lists.ts'
-import type { ToolArgs } from '../tool-args.ts'
+import type { ToolArgs, ToolOptions } from '../tool-args.ts'
 import type { ToolContext } from '../tool.ts'
 import {
   columnWidth,
+  describeSelectedGroups,
   fetchCommitted,
   fetchLeaders,
   fetchOffsets,
   formatRow,
   parseTopics,
-  selectGroups,
   takeConsumerGroup,
 } from './consumer-groups-calls.ts'
 import { formatPlan, type NewOffset, readPlan, type ResetPlan } from './consumer-groups-plan.ts'
 import { parseDateTime, parseDuration } from './consumer-groups-times.ts'
 
-/** The reset of one consumer or share group. */
+/** The reset of one group of any type. */
 export interface Reset extends ToolContext {
   readonly admin: Admin
   readonly groupId: string
@@ -52,29 +52,52 @@ const scenarios: Readonly<Record<string, (reset: Reset) => Promise<readonly NewO
 /** The options that choose the new offsets. A reset takes exactly one. */
 export const resetScenarios: readonly string[] = Object.keys(scenarios)
 
+export const resetScenarioOptions: ToolOptions = {
+  'to-earliest': { about: 'reset to the log start offset' },
+  'to-latest': { about: 'reset to the log end offset' },
+  'to-current': { about: 'reset to the committed offset, or else to the log end offset' },
+  'to-offset': { value: 'OFFSET', type: 'Long', about: 'reset to an offset' },
+  'shift-by': {
+    value: 'N',
+    type: 'Long',
+    about: 'add a positive or negative number to the offsets',
+  },
+  'to-datetime': { value: 'TIME', about: 'reset to a time such as 2026-01-31T12:00:00.000' },
+  'by-duration': { value: 'DURATION', about: 'reset to a time this long ago, such as PT1H30M' },
+  'from-file': { value: 'FILE', about: 'reset to the offsets in a CSV file' },
+}
+
 export async function resetOffsets(context: ToolContext, admin: Admin): Promise<void> {
   const { args, print } = context
   const plan = new Map<string, readonly NewOffset[]>()
-  for (const [groupId, outcome] of await admin.describeGroups(await selectGroups(args, admin))) {
+  for (const [groupId, outcome] of await describeSelectedGroups(args, admin)) {
     const state = failedWith('GROUP_ID_NOT_FOUND', outcome)
       ? 'Dead'
       : takeConsumerGroup(outcome).state
     if (state === 'Empty' || state === 'Dead') {
       plan.set(groupId, await resetGroup(context, admin, groupId))
     } else {
-      print(
-        `\nError: Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`,
-      )
+      print(formatActiveGroupError(groupId, state))
       plan.set(groupId, [])
     }
   }
   printPlan(context, plan)
 }
 
-export function printPlan({ args, print }: ToolContext, plan: ResetPlan): void {
+export function formatActiveGroupError(groupId: string, state: string): string {
+  return `\nError: Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`
+}
+
+/** Prints the new offsets as CSV or as a table. Without `fixedWidths`, the columns widen to fit. */
+export function printPlan(
+  { args, print }: ToolContext,
+  plan: ResetPlan,
+  fixedWidths?: readonly number[],
+): void {
   if (args.has('export')) return print(formatPlan(plan, args.all('group').length !== 1))
   const rows = [...plan].flatMap(([groupId, offsets]) => offsets.map((it) => ({ groupId, ...it })))
-  const widths = [columnWidth([...plan.keys()]), columnWidth(rows.map(({ topic }) => topic)), 10]
+  const topics = rows.map(({ topic }) => topic)
+  const widths = fixedWidths ?? [columnWidth([...plan.keys()]), columnWidth(topics), 10]
   print(
     plan.size === 0 ? '' : `\n${formatRow(widths, ['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'])}`,
   )
@@ -91,10 +114,18 @@ async function resetGroup(
   const partitions = await selectPartitions(context, admin, groupId)
   const fetchCurrent = () => fetchCommitted(admin, groupId)
   const offsets = await findNewOffsets({ ...context, admin, groupId, partitions, fetchCurrent })
-  if (!args.has('execute')) return offsets
+  if (args.has('execute')) await commitOffsets(admin, groupId, offsets)
+  return offsets
+}
+
+export async function commitOffsets(
+  admin: Admin,
+  groupId: string,
+  offsets: readonly NewOffset[],
+): Promise<void> {
   const outcomes = await admin.alterGroupOffsets(groupId, offsets)
   const first = outcomes.find((outcome) => !outcome.ok)
-  if (first === undefined) return offsets
+  if (first === undefined) return
   const failed = offsets.filter((_, at) => !outcomes[at]!.ok).map(partitionNameOf)
   throw new JavaException(
     toJavaException(first.failure).className,
@@ -128,12 +159,13 @@ async function selectPartitions(
   return selectTopicPartitions(args, admin)
 }
 
-/** The partitions that `--topic` selects. */
+/** The partitions that an option such as `--topic` selects. */
 export async function selectTopicPartitions(
   args: ToolArgs,
   admin: Admin,
+  option: string = 'topic',
 ): Promise<readonly TopicPartition[]> {
-  const { topics, partitions } = parseTopics(args)
+  const { topics, partitions } = parseTopics(args, option)
   const described = allOf(await admin.describeTopics(topics))
   const ofTopics = topics.flatMap((topic) =>
     (described.get(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })),
@@ -141,7 +173,11 @@ export async function selectTopicPartitions(
   return [...partitions, ...ofTopics]
 }
 
-async function checkPartitions(admin: Admin, partitions: readonly TopicPartition[]): Promise<void> {
+/** Throws unless each partition exists, has a leader and is listed once. */
+export async function checkPartitions(
+  admin: Admin,
+  partitions: readonly TopicPartition[],
+): Promise<void> {
   const leaders = await fetchLeaders(admin, partitions)
   const names = partitions.map(partitionNameOf)
   const unknown = names.filter((name) => !leaders.has(name))

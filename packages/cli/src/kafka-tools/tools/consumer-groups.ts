@@ -1,22 +1,20 @@
-import { partitionNameOf, type TopicPartition } from '@samsa/base'
-import { type Admin, type ClientError, RejectedError } from '@samsa/client'
+import type { Admin } from '@samsa/client'
 import { UsageError } from '../../frame/usage-error.ts'
 import { connectionOptions } from '../connect-tool.ts'
-import { describeException, exceptionForCode } from '../java-exception.ts'
+import { describeException } from '../java-exception.ts'
 import type { ToolOptions } from '../tool-args.ts'
 import type { Tool, ToolContext } from '../tool.ts'
 import {
-  asExecutionException,
   columnWidth,
   formatRow,
   listConsumerGroups,
-  MISSING,
   parseTopics,
   selectGroups,
 } from './consumer-groups-calls.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
-import { resetOffsets, resetScenarios } from './consumer-groups-reset.ts'
+import { resetOffsets, resetScenarioOptions, resetScenarios } from './consumer-groups-reset.ts'
 import { checkDescribeArgs, findName, parseAction, parseNames, runAction } from './group-actions.ts'
+import { deleteOffsets } from './group-deletion.ts'
 
 const options: ToolOptions = {
   ...connectionOptions,
@@ -46,18 +44,7 @@ const options: ToolOptions = {
   'dry-run': { about: 'only print the new offsets (the default)' },
   execute: { about: 'commit the new offsets' },
   export: { about: 'print the new offsets as CSV for --from-file' },
-  'to-earliest': { about: 'reset to the log start offset' },
-  'to-latest': { about: 'reset to the log end offset' },
-  'to-current': { about: 'reset to the committed offset, or else to the log end offset' },
-  'to-offset': { value: 'OFFSET', type: 'Long', about: 'reset to an offset' },
-  'shift-by': {
-    value: 'N',
-    type: 'Long',
-    about: 'add a positive or negative number to the offsets',
-  },
-  'to-datetime': { value: 'TIME', about: 'reset to a time such as 2026-01-31T12:00:00.000' },
-  'by-duration': { value: 'DURATION', about: 'reset to a time this long ago, such as PT1H30M' },
-  'from-file': { value: 'FILE', about: 'reset to the offsets in a CSV file' },
+  ...resetScenarioOptions,
   'validate-regex': {
     value: 'REGEX',
     about: '',
@@ -70,7 +57,7 @@ const actions: Readonly<Record<string, (context: ToolContext, admin: Admin) => P
   describe: describeGroups,
   delete: deleteGroups,
   'reset-offsets': resetOffsets,
-  'delete-offsets': deleteOffsets,
+  'delete-offsets': (context, admin) => deleteOffsets(context, admin, parseTopics(context.args)),
 }
 
 const groupStates = [
@@ -155,57 +142,4 @@ async function deleteGroups({ args, print }: ToolContext, admin: Admin): Promise
   }
   if (deleted.length > 0)
     print(`\nThese consumer groups were deleted successfully: ${deleted.join(', ')}`)
-}
-
-interface Deletion extends TopicPartition {
-  readonly error: ClientError | undefined
-}
-
-async function deleteOffsets({ args, print }: ToolContext, admin: Admin): Promise<void> {
-  const groupId = args.text('group')!
-  const { topics, partitions: given } = parseTopics(args)
-  const selected = new Map(given.map((it) => [partitionNameOf(it), it]))
-  const unknown: Deletion[] = []
-  for (const [topic, outcome] of await admin.describeTopics(topics)) {
-    if (!outcome.ok) unknown.push({ topic, partition: -1, error: outcome.failure })
-    for (const { partition } of outcome.ok ? outcome.value.partitions : []) {
-      selected.set(partitionNameOf({ topic, partition }), { topic, partition })
-    }
-  }
-  const partitions = [...selected.values()]
-  const outcomes = await admin.deleteGroupOffsets(groupId, partitions)
-  const errors = outcomes.map((outcome) => (outcome.ok ? undefined : outcome.failure))
-  // No request is sent without partitions, but a missing group must still be reported.
-  const group =
-    partitions.length > 0 ? undefined : (await admin.describeGroups([groupId])).get(groupId)
-  print(summarizeDeletion(groupId, group?.ok === false ? group.failure : errors.find(Boolean)))
-  const rows = [...unknown, ...partitions.map((it, at) => ({ ...it, error: errors[at] }))]
-  const widths = [columnWidth(rows.map(({ topic }) => topic)), 10, 15]
-  print(`\n${formatRow(widths, ['TOPIC', 'PARTITION', 'STATUS'])}`)
-  const keyOf = ({ topic, partition }: Deletion): string => `${topic}${partition}`
-  for (const { topic, partition, error } of rows.sort((one, other) =>
-    keyOf(one) < keyOf(other) ? -1 : 1,
-  )) {
-    const status =
-      error === undefined ? 'Successful' : `Error: ${asExecutionException(error).message}`
-    print(formatRow(widths, [topic, partition < 0 ? MISSING : partition, status]))
-  }
-}
-
-function summarizeDeletion(groupId: string, error: ClientError | undefined): string {
-  if (error === undefined) return `Request succeeded for deleting offsets from group ${groupId}.`
-  const name = error instanceof RejectedError ? error.errorName : error.message
-  switch (name) {
-    case 'INVALID_GROUP_ID':
-    case 'GROUP_ID_NOT_FOUND':
-    case 'GROUP_AUTHORIZATION_FAILED':
-    case 'NON_EMPTY_GROUP':
-      return `\nError: ${exceptionForCode(error.errorCode).message}`
-    case 'GROUP_SUBSCRIBED_TO_TOPIC':
-    case 'TOPIC_AUTHORIZATION_FAILED':
-    case 'UNKNOWN_TOPIC_OR_PARTITION':
-      return '\nError: Encountered some partition-level error, see the follow-up details.'
-    default:
-      return `\nError: Encountered some unknown error: ${name}`
-  }
 }

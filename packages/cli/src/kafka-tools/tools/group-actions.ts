@@ -1,4 +1,4 @@
-/** How kafka-consumer-groups and kafka-share-groups choose their action, and report its failure. */
+/** How the tools for consumer, share and streams groups choose their action, and report its failure. */
 import { BrokerError } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { ExitCode } from '../../frame/exit-code.ts'
@@ -8,7 +8,12 @@ import { describeException, JavaException, toJavaException } from '../java-excep
 import { splitAsJava } from '../java-text.ts'
 import type { ToolArgs } from '../tool-args.ts'
 import type { ToolContext } from '../tool.ts'
-import { asRuntimeException } from './consumer-groups-calls.ts'
+import {
+  asRuntimeException,
+  columnWidth,
+  formatRow,
+  listGroupsOfType,
+} from './consumer-groups-calls.ts'
 
 const actionNames = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets']
 
@@ -17,6 +22,7 @@ const actionsByOption: Readonly<Record<string, readonly string[]>> = {
   members: ['describe'],
   verbose: ['describe'],
   offsets: ['describe'],
+  topology: ['describe'],
   state: ['describe', 'list'],
   type: ['list'],
 }
@@ -39,21 +45,26 @@ export function parseAction(args: ToolArgs): string {
   return action
 }
 
-export function checkDescribeArgs(args: ToolArgs): void {
-  if (['members', 'offsets', 'state'].filter((name) => args.has(name)).length > 1) {
-    throw new UsageError(
-      'Option [describe] takes at most one of these options: [members], [offsets], [state]',
-    )
+export function checkDescribeArgs(
+  args: ToolArgs,
+  views: readonly string[] = ['members', 'offsets', 'state'],
+): void {
+  if (views.filter((name) => args.has(name)).length > 1) {
+    const names = views.map((name) => `[${name}]`).join(', ')
+    throw new UsageError(`Option [describe] takes at most one of these options: ${names}`)
   }
   if (args.text('state') !== undefined) {
     throw new UsageError('Option [describe] does not take a value for [state]')
   }
 }
 
-/** Resolves with the exit code. Apache Kafka's tools exit with 0 after every failure except a usage error. */
+/**
+ * Resolves with the exit code. Apache Kafka's tools for consumer and share groups exit with 0 after every failure
+ * except a usage error.
+ */
 export async function runAction(
   context: ToolContext,
-  groupType: 'consumer' | 'share',
+  groupType: 'consumer' | 'share' | 'streams',
   name: string,
   action: (context: ToolContext, admin: Admin) => Promise<number | void>,
 ): Promise<number> {
@@ -70,7 +81,7 @@ export async function runAction(
     const { message } = toJavaException(error)
     print(`\nError: Executing ${groupType} group command failed due to ${message}`)
     warn(describeException(error))
-    return ExitCode.done
+    return groupType === 'streams' ? ExitCode.failed : ExitCode.done
   }
 }
 
@@ -82,6 +93,21 @@ async function readProperties(args: ToolArgs): Promise<ReadonlyMap<string, strin
   } catch (error) {
     throw error instanceof JavaException ? asRuntimeException(error) : error
   }
+}
+
+/** The action `--list` for share and streams groups. */
+export async function printGroupList(
+  { args, print }: ToolContext,
+  admin: Admin,
+  type: 'share' | 'streams',
+  validStates: readonly string[],
+): Promise<void> {
+  const states = parseNames(args.text('state'), validStates, 'state', 'states')
+  const groups = await listGroupsOfType(admin, type, states)
+  if (!args.has('state')) return groups.forEach(({ groupId }) => print(groupId))
+  const widths = [columnWidth(groups.map(({ groupId }) => groupId))]
+  print(formatRow(widths, ['GROUP', 'STATE']))
+  for (const { groupId, state } of groups) print(formatRow(widths, [groupId, state]))
 }
 
 export function findName(names: readonly string[], text: string): string | undefined {

@@ -1,4 +1,4 @@
-/** The tables that kafka-consumer-groups and kafka-share-groups print for `--describe`. */
+/** The tables that the tools for consumer, share and streams groups print for `--describe`. */
 import { comparePartitions, type TopicPartition } from '@samsa/base'
 import { type Admin, valueOf } from '@samsa/client'
 import { columnWidth, formatRow, MISSING } from './consumer-groups-calls.ts'
@@ -38,9 +38,13 @@ export function formatAssignment(partitions: readonly TopicPartition[]): string 
 }
 
 /** Formats a group's coordinator as `host:9092  (1)`. */
-export async function formatCoordinator(admin: Admin, groupId: string): Promise<string> {
+export async function formatCoordinator(
+  admin: Admin,
+  groupId: string,
+  separator: string = '  ',
+): Promise<string> {
   const { host, port } = valueOf((await admin.findGroupCoordinators([groupId])).get(groupId)!)
   const { brokers } = await admin.describeCluster()
   const nodeId = brokers.find((it) => it.host === host && it.port === port)?.nodeId ?? MISSING
-  return `${host}:${port}  (${nodeId})`
+  return `${host}:${port}${separator}(${nodeId})`
 }

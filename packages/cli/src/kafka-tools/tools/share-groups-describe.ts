@@ -1,7 +1,6 @@
 import { partitionNameOf } from '@samsa/base'
 import {
   type Admin,
-  type GroupListing,
   type ShareGroupDescription,
   type ShareGroupMember,
   type ShareGroupOffset,
@@ -10,24 +9,14 @@ import {
 import { describeException } from '../java-exception.ts'
 import { hashString, inHashOrder } from '../java-text.ts'
 import type { ToolContext } from '../tool.ts'
-import { asExecutionException } from './consumer-groups-calls.ts'
+import { asExecutionException, listGroupsOfType } from './consumer-groups-calls.ts'
 import { formatAssignment, formatCoordinator, formatTable } from './group-tables.ts'
-
-export async function listShareGroups(
-  admin: Admin,
-  states: readonly string[] = [],
-): Promise<readonly GroupListing[]> {
-  // A broker that is too old for the filter ignores it.
-  const groups = await admin.listGroups({ types: ['share'], states })
-  const ofShares = groups.filter(({ type }) => type === 'share')
-  return inHashOrder(ofShares, ({ groupId }) => hashString(groupId))
-}
 
 /** Describes groups in the order of their IDs. Prints nothing if any group fails, as Apache Kafka's tool does. */
 export async function describeShareGroups(context: ToolContext, admin: Admin): Promise<void> {
   const { args, print, warn } = context
   const groupIds = args.has('all-groups')
-    ? (await listShareGroups(admin)).map(({ groupId }) => groupId)
+    ? (await listGroupsOfType(admin, 'share')).map(({ groupId }) => groupId)
     : inHashOrder([...new Set(args.all('group'))], hashString)
   const groups = [...(await admin.describeShareGroups(groupIds)).values()].map((outcome) => {
     if (outcome.ok) return outcome.value

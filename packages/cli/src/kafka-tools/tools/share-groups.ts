@@ -11,8 +11,9 @@ import type { Tool, ToolContext } from '../tool.ts'
 import { columnWidth, formatRow } from './consumer-groups-calls.ts'
 import type { NewOffset } from './consumer-groups-plan.ts'
 import { findNewOffsets, printPlan, selectTopicPartitions } from './consumer-groups-reset.ts'
-import { checkDescribeArgs, parseAction, parseNames, runAction } from './group-actions.ts'
-import { describeShareGroups, listShareGroups } from './share-groups-describe.ts'
+import { checkDescribeArgs, parseAction, printGroupList, runAction } from './group-actions.ts'
+import { checkGroupDeletion, deleteCheckedGroups, printGroupDeletion } from './group-deletion.ts'
+import { describeShareGroups } from './share-groups-describe.ts'
 
 const options: ToolOptions = {
   ...connectionOptions,
@@ -51,7 +52,7 @@ const options: ToolOptions = {
 const actions: Readonly<
   Record<string, (context: ToolContext, admin: Admin) => Promise<number | void>>
 > = {
-  list: listGroups,
+  list: (context, admin) => printGroupList(context, admin, 'share', groupStates),
   describe: describeShareGroups,
   delete: deleteGroups,
   'reset-offsets': resetOffsets,
@@ -116,50 +117,11 @@ function checkArgs(args: ToolArgs): string {
   return action
 }
 
-async function listGroups({ args, print }: ToolContext, admin: Admin): Promise<void> {
-  const states = parseNames(args.text('state'), groupStates, 'state', 'states')
-  const groups = await listShareGroups(admin, states)
-  if (!args.has('state')) return groups.forEach(({ groupId }) => print(groupId))
-  const widths = [columnWidth(groups.map(({ groupId }) => groupId))]
-  print(formatRow(widths, ['GROUP', 'STATE']))
-  for (const { groupId, state } of groups) print(formatRow(widths, [groupId, state]))
-}
-
-async function deleteGroups({ args, print }: ToolContext, admin: Admin): Promise<void> {
-  const states = new Map((await listShareGroups(admin)).map((it) => [it.groupId, it.state]))
-  const groupIds = [...new Set(args.has('all-groups') ? states.keys() : args.all('group'))]
-  const failed = new Map<string, Error>()
-  for (const groupId of groupIds) {
-    const state = states.get(groupId)
-    if (state === undefined)
-      failed.set(
-        groupId,
-        new JavaException('GroupIdNotFoundException', `Group '${groupId}' is not a share group.`),
-      )
-    else if (state !== 'Empty')
-      failed.set(
-        groupId,
-        new JavaException('GroupNotEmptyException', `Share group '${groupId}' is not EMPTY.`),
-      )
-  }
-  const outcomes = await admin.deleteGroups(groupIds.filter((it) => !failed.has(it)))
-  for (const [groupId, outcome] of outcomes) if (!outcome.ok) failed.set(groupId, outcome.failure)
-  const deleted = inHashOrder(
-    groupIds.filter((it) => !failed.has(it)),
-    hashString,
-  )
-    .map((groupId) => `'${groupId}'`)
-    .join(', ')
-  if (failed.size === 0)
-    return print(`Deletion of requested share groups (${deleted}) was successful.`)
-  print('\nError: Deletion of some share groups failed:')
-  for (const [groupId, error] of inHashOrder(
-    [...failed],
-    ([id]) => hashString(id),
-    failed.size / 0.75,
-  ))
-    print(`* Group '${groupId}' could not be deleted due to: ${describeException(error)}`)
-  if (deleted !== '') print(`\nThese share groups were deleted successfully: ${deleted}`)
+async function deleteGroups(context: ToolContext, admin: Admin): Promise<void> {
+  const createMissingError = (groupId: string): Error =>
+    new JavaException('GroupIdNotFoundException', `Group '${groupId}' is not a share group.`)
+  const checked = await checkGroupDeletion(context.args, admin, 'share', createMissingError)
+  printGroupDeletion(context, 'share', await deleteCheckedGroups(admin, checked))
 }
 
 async function resetOffsets(context: ToolContext, admin: Admin): Promise<number> {

@@ -1,0 +1,113 @@
+/** Resets and deletes the offsets of streams groups. */
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import type { Admin, CommittedOffset, Outcome, StreamsGroupDescription } from '@samsa/client'
+import { failedWith } from '../../admin/failures.ts'
+import { UsageError } from '../../frame/usage-error.ts'
+import { hashString, inHashOrder } from '../java-text.ts'
+import type { ToolContext } from '../tool.ts'
+import {
+  asExecutionException,
+  asRuntimeException,
+  fetchCommitted,
+  parseTopics,
+} from './consumer-groups-calls.ts'
+import type { NewOffset } from './consumer-groups-plan.ts'
+import {
+  checkPartitions,
+  commitOffsets,
+  findNewOffsets,
+  formatActiveGroupError,
+  printPlan,
+  selectTopicPartitions,
+} from './consumer-groups-reset.ts'
+import { deleteOffsets } from './group-deletion.ts'
+import { deleteSelectedInternalTopics } from './streams-groups-delete.ts'
+import { selectStreamsGroups } from './streams-groups-describe.ts'
+
+type Described = Outcome<StreamsGroupDescription>
+
+const PLAN_WIDTHS: readonly number[] = [30, 30, 10, 15]
+
+export async function resetStreamsOffsets(context: ToolContext, admin: Admin): Promise<void> {
+  const { args, print } = context
+  const groupIds = inHashOrder([...new Set(await selectStreamsGroups(args, admin))], hashString)
+  const plan = new Map<string, readonly NewOffset[]>()
+  for (const [groupId, outcome] of await admin.describeStreamsGroups(groupIds)) {
+    const state = failedWith('GROUP_ID_NOT_FOUND', outcome) ? 'Dead' : takeGroup(outcome).state
+    if (state === 'Empty' || state === 'Dead') {
+      plan.set(groupId, await resetGroup(context, admin, groupId, outcome))
+    } else {
+      print(formatActiveGroupError(groupId, state))
+      plan.set(groupId, [])
+    }
+  }
+  printPlan(context, plan, PLAN_WIDTHS)
+}
+
+export async function deleteStreamsOffsets(context: ToolContext, admin: Admin): Promise<void> {
+  const { args } = context
+  if (!args.has('all-input-topics'))
+    return deleteOffsets(context, admin, parseTopics(args, 'input-topic'))
+  const groupId = args.text('group')!
+  const group = takeGroup((await admin.describeStreamsGroups([groupId])).get(groupId)!)
+  const partitions = await fetchInputOffsets(admin, group)
+  return deleteOffsets(context, admin, { topics: [], partitions })
+}
+
+async function resetGroup(
+  context: ToolContext,
+  admin: Admin,
+  groupId: string,
+  described: Described,
+): Promise<readonly NewOffset[]> {
+  const { args, print } = context
+  const partitions = args.has('all-input-topics')
+    ? await fetchInputOffsets(admin, takeGroup(described))
+    : await selectNamedPartitions(context, admin, groupId)
+  const fetchCurrent = () => fetchCommitted(admin, groupId)
+  const offsets = await findNewOffsets({ ...context, admin, groupId, partitions, fetchCurrent })
+  if (!args.has('execute')) return offsets
+  await commitOffsets(admin, groupId, offsets)
+  const deletesTopics = args.has('delete-all-internal-topics') || args.has('delete-internal-topic')
+  if (!deletesTopics || !described.ok) return offsets
+  // After a rejected --input-topic or --from-file, the application would resume at its old offsets without its state.
+  if (offsets.length === 0 && !args.has('all-input-topics'))
+    print(`\nError: No offset of the group '${groupId}' was reset, so no topic will be deleted.`)
+  else await deleteSelectedInternalTopics(context, admin, described.value)
+  return offsets
+}
+
+/** The partitions that `--input-topic` selects, or none if the group lacks an offset for one of them. */
+async function selectNamedPartitions(
+  { args, print }: ToolContext,
+  admin: Admin,
+  groupId: string,
+): Promise<readonly TopicPartition[]> {
+  if (!args.has('input-topic')) {
+    if (args.has('from-file')) return []
+    throw new UsageError(
+      'One of the reset scopes should be defined: --all-input-topics, --input-topic.',
+    )
+  }
+  const partitions = await selectTopicPartitions(args, admin, 'input-topic')
+  await checkPartitions(admin, partitions)
+  const committed = await fetchCommitted(admin, groupId)
+  if (partitions.every((it) => committed.has(partitionNameOf(it)))) return partitions
+  print(`\nError: One or more topics are not part of the group '${groupId}'.`)
+  return []
+}
+
+/** A group's committed offsets, without those of its repartition topics and of topics that it no longer reads. */
+async function fetchInputOffsets(
+  admin: Admin,
+  { groupId, subtopologies }: StreamsGroupDescription,
+): Promise<readonly CommittedOffset[]> {
+  const inputTopics = new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics))
+  const committed = await fetchCommitted(admin, groupId)
+  return [...committed.values()].filter(({ topic }) => inputTopics.has(topic))
+}
+
+function takeGroup(outcome: Described): StreamsGroupDescription {
+  if (outcome.ok) return outcome.value
+  throw asRuntimeException(asExecutionException(outcome.failure))
+}
