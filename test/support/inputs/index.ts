@@ -8,8 +8,10 @@ import { nameInputs } from './name-inputs.ts'
 import { produceInputs } from './produce-inputs.ts'
 import { rawConsumerConfigs } from './raw-consumer.ts'
 import { rawShareConsumerConfigs } from './raw-share-consumer.ts'
+import { rawStreamsMemberConfigs } from './raw-streams-member.ts'
 import { readInputs } from './read-inputs.ts'
 import { shareGroupInputs } from './share-group-inputs.ts'
+import { streamsGroupInputs } from './streams-group-inputs.ts'
 import { transactionInputs } from './transaction-inputs.ts'
 import { voterInputs } from './voter-inputs.ts'
 
@@ -20,8 +22,10 @@ export { TargetBroker } from './target-broker.ts'
 export const inputConfigs: readonly string[] = [
   ...rawConsumerConfigs,
   ...rawShareConsumerConfigs,
+  ...rawStreamsMemberConfigs,
   'group.consumer.max.size=2',
   'group.share.max.size=2',
+  'group.streams.max.size=2',
   'group.max.size=2',
   'transaction.state.log.num.partitions=2',
 ]
@@ -37,6 +41,7 @@ export const inputs: Readonly<Record<string, readonly Input[]>> = {
   'invalid coordinator requests': groupInputs,
   'invalid consumer group requests': consumerGroupInputs,
   'invalid share group requests': shareGroupInputs,
+  'invalid streams group requests': streamsGroupInputs,
   'invalid transaction requests': transactionInputs,
   'unusual topic and header names': nameInputs,
   'invalid admin requests': adminInputs,

@@ -13,7 +13,7 @@ import { RawProducer, untilAccepted } from './raw-producer.ts'
 import type { Target, TargetBroker } from './target-broker.ts'
 
 /** Long enough that no member times out during a test, although it sends no heartbeats on its own. */
-const TIMEOUT_MS = 1_800_000
+export const TIMEOUT_MS = 1_800_000
 
 /** Broker configs with which group epochs and assignments depend only on the requests, not on their timing. */
 export const rawConsumerConfigs: readonly string[] = [

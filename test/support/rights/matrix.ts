@@ -92,7 +92,10 @@ function blockOf(cells: readonly string[]): string {
   return [cells[0], ...others.map(([cell, same]) => `  ${cell}: ${same.join(' ')}`)].join('\n')
 }
 
-/** Summarizes a response: its errors, its authorized operations, and whether it names an existing resource. */
+/**
+ * Summarizes a response: its errors, its authorized operations, whether it names an existing resource, and whether a
+ * streams group's status denies the creation of internal topics.
+ */
 function summaryOf(response: ResponseOrClosed): string {
   if (response === CLOSED) return CLOSED
   const errors = errorCodesOf(response).map(errorName).join(' ')
@@ -102,10 +105,14 @@ function summaryOf(response: ResponseOrClosed): string {
   const isNamed = valuesOf(response, /(name|^topic|^groupId|^transactionalId)$/i).some(
     (name) => name === KNOWN || name === FRESH,
   )
+  const deniesCreation = valuesOf(response, /^statusDetail$/).some((detail) =>
+    (detail as string).includes('Unauthorized to CREATE'),
+  )
   return [
     errors || 'ok',
     ...operations.map((bits) => `operations=${bits}`),
     ...(isNamed ? ['named'] : []),
+    ...(deniesCreation ? ['creation denied'] : []),
   ].join(' ')
 }
 

@@ -2,6 +2,7 @@ import { ZERO_UUID } from '@samsa/base'
 import { CLUSTER_METADATA } from '@samsa/protocol'
 import type { JsonObject } from '@samsa/protocol/schema'
 import { batch } from '../inputs/batches.ts'
+import { buildTopology, NO_TASKS } from '../inputs/raw-streams-member.ts'
 import { frameOf } from '../schema-client.ts'
 import type { Names } from '../versions/requests.ts'
 
@@ -18,6 +19,8 @@ export const MEMBERS = 'members'
 export const SHARE_MEMBERS = 'share-members'
 /** ID of a test share group without members, which has a start offset in the test topic. */
 export const EMPTY_SHARE_GROUP = 'share-empty'
+/** ID of a test streams group with one member, whose topology reads the test topic. */
+export const STREAMS_MEMBERS = 'streams-members'
 /** A name and a topic ID that do not exist. */
 export const ABSENT: Names = { text: 'absent', topicId: 'AAAAAAAAAAAAAAAAAAAAYw' }
 
@@ -65,6 +68,12 @@ const sharePartition = ({ topicId }: Names): JsonObject => ({
   maxRecords: 0,
   topics: [{ topicId, partitions: [{ partitionIndex: 0 }] }],
   forgottenTopicsData: [],
+})
+
+/** A streams heartbeat that is invalid once it is authorized, because only a join may have a topology. */
+const lateTopology = (subtopology: JsonObject): JsonObject => ({
+  memberEpoch: 1,
+  topology: buildTopology([subtopology]),
 })
 
 const configResources: readonly (readonly [label: string, type: number, name?: string])[] = [
@@ -391,6 +400,51 @@ export const rows: readonly Row[] = [
     label: 'with a member',
     fields: () => ({ groupId: SHARE_MEMBERS }),
   },
+  { api: 'StreamsGroupHeartbeat', fields: () => ({ groupId: 'absent', memberEpoch: 1 }) },
+  {
+    api: 'StreamsGroupHeartbeat',
+    label: 'source topic',
+    targets: both,
+    fields: ({ text }) => lateTopology({ sourceTopics: [text] }),
+  },
+  {
+    api: 'StreamsGroupHeartbeat',
+    label: 'repartition sink',
+    fields: ({ text }) => lateTopology({ repartitionSinkTopics: [text] }),
+  },
+  {
+    api: 'StreamsGroupHeartbeat',
+    label: 'repartition source',
+    fields: ({ text }) => lateTopology({ repartitionSourceTopics: [{ name: text }] }),
+  },
+  {
+    api: 'StreamsGroupHeartbeat',
+    label: 'internal topic of Kafka',
+    fields: () => lateTopology({ sourceTopics: ['__consumer_offsets'] }),
+  },
+  // The changelog has more replicas than there are brokers, so it stays missing even if its creation is authorized.
+  {
+    api: 'StreamsGroupHeartbeat',
+    label: 'missing changelog',
+    fields: ({ text }) => ({
+      ...NO_TASKS,
+      groupId: 'streams-not-ready',
+      rebalanceTimeoutMs: 60_000,
+      taskOffsets: null,
+      taskEndOffsets: null,
+      topology: buildTopology([
+        { sourceTopics: [text], stateChangelogTopics: [{ name: 'absent', replicationFactor: 9 }] },
+      ]),
+    }),
+  },
+  { api: 'StreamsGroupDescribe', targets: both },
+  {
+    api: 'StreamsGroupDescribe',
+    label: 'with a member',
+    fields: () => ({ groupIds: [STREAMS_MEMBERS], includeAuthorizedOperations: true }),
+  },
+  { api: 'StreamsGroupTopologyDescriptionUpdate' },
+  { api: 'OffsetDelete', label: 'streams group', fields: () => ({ groupId: STREAMS_MEMBERS }) },
   { api: 'AddRaftVoter', fields: otherCluster },
   { api: 'RemoveRaftVoter', fields: otherCluster },
   { api: 'UpdateRaftVoter', fields: otherCluster },

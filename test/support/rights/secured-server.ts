@@ -4,11 +4,19 @@ import { eventually } from '../eventually.ts'
 import { RawConsumer } from '../inputs/raw-consumer.ts'
 import { RawProducer } from '../inputs/raw-producer.ts'
 import { RawShareConsumer } from '../inputs/raw-share-consumer.ts'
+import { RawStreamsMember } from '../inputs/raw-streams-member.ts'
 import { TargetBroker } from '../inputs/target-broker.ts'
 import { RawConnection } from '../raw-connection.ts'
 import { type ResponseOrClosed, sendRequest, sendRequestOn } from '../schema-client.ts'
 import { filledRequest, type Names } from '../versions/requests.ts'
-import { EMPTY_SHARE_GROUP, KNOWN, MEMBERS, OPEN, SHARE_MEMBERS } from './rows.table.ts'
+import {
+  EMPTY_SHARE_GROUP,
+  KNOWN,
+  MEMBERS,
+  OPEN,
+  SHARE_MEMBERS,
+  STREAMS_MEMBERS,
+} from './rows.table.ts'
 import { aclsOf, type ListenerName, PASSWORD, TOKEN_OWNER, users } from './users.ts'
 
 export type ListenerType = 'broker' | 'controller'
@@ -96,6 +104,7 @@ export class SecuredServer implements Disposable {
     await RawProducer.init(broker, KNOWN, { name, topicId })
     await (await RawProducer.init(broker, OPEN, { name, topicId })).begin()
     await new RawConsumer(broker, MEMBERS, { name, topicId }).heartbeat()
+    await new RawStreamsMember(broker, STREAMS_MEMBERS, { name, topicId }).heartbeat()
     await broker.shareCoordinatorReady()
     await (
       await new RawShareConsumer(broker, EMPTY_SHARE_GROUP, { name, topicId }).createGroup()

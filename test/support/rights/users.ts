@@ -2,6 +2,7 @@ import { aclOperations, aclPatternTypes, aclPermissions, aclResourceTypes } from
 import type { JsonObject } from '@samsa/protocol/schema'
 import { rawConsumerConfigs } from '../inputs/raw-consumer.ts'
 import { rawShareConsumerConfigs } from '../inputs/raw-share-consumer.ts'
+import { rawStreamsMemberConfigs } from '../inputs/raw-streams-member.ts'
 
 type ResourceType = keyof typeof aclResourceTypes
 type Operation = keyof typeof aclOperations
@@ -45,6 +46,8 @@ export const users: readonly string[] = [
   'group_read-topic_read',
   'group_describe-topic_describe',
   'group_read-topic_describe',
+  'group_read-topic_create-topic_describe',
+  'group_read-cluster_create-topic_describe',
   'group_delete-topic_read',
   'topic_create-topic_describe',
   'cluster_create-topic_describe',
@@ -107,6 +110,7 @@ export function authorizationProperties(portOf: (listener: ListenerName) => numb
     'controller.quorum.append.linger.ms=0',
     ...rawConsumerConfigs,
     ...rawShareConsumerConfigs,
+    ...rawStreamsMemberConfigs,
     'offsets.topic.num.partitions=1',
     'transaction.state.log.num.partitions=1',
   ]

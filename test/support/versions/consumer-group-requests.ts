@@ -1,6 +1,7 @@
 import type { JsonObject } from '@samsa/protocol/schema'
 import { RawConsumer } from '../inputs/raw-consumer.ts'
 import type { TargetBroker } from '../inputs/target-broker.ts'
+import { type GroupState, listStreamsGroupStates } from './streams-group-states.ts'
 
 /**
  * The group states in which requests are tested. Each function takes a new member of a new group, brings the group into
@@ -87,8 +88,8 @@ const statesByApi: Readonly<Record<string, readonly State[]>> = {
 const keepsMembers = /Describe|^List|OffsetCommit|OffsetFetch/
 
 /**
- * Yields a request builder for each consumer group state in which the API is tested, and nothing for APIs unrelated
- * to groups. The last argument is a prefix for the group IDs. Removes all members from the groups at the end.
+ * Yields a request builder for each state of a consumer or streams group in which the API is tested, and nothing for
+ * other APIs. The last argument is a prefix for the group IDs. Removes all members from the groups at the end.
  */
 export async function* consumerGroupRequests(
   peer: TargetBroker,
@@ -96,11 +97,15 @@ export async function* consumerGroupRequests(
   own: string,
 ): AsyncGenerator<readonly [state: string, build: (version: number) => Promise<JsonObject>]> {
   const members = new Map<string, RawConsumer>()
-  for (const [index, state] of (statesByApi[api] ?? []).entries()) {
+  const tested = [
+    ...(statesByApi[api] ?? []).map((state): GroupState => [state, states[state]]),
+    ...listStreamsGroupStates(api),
+  ]
+  for (const [index, [state, setUp]] of tested.entries()) {
     const topic = await peer.topic(own)
     const build = async (version: number): Promise<JsonObject> => {
       const id = `${own} group ${index}${keepsMembers.test(api) ? '' : ` v${version}`}`
-      const member = members.get(id) ?? (await states[state](new RawConsumer(peer, id, topic)))
+      const member = members.get(id) ?? (await setUp(new RawConsumer(peer, id, topic)))
       members.set(id, member)
       const producer =
         api === 'TxnOffsetCommit' ? await member.beginTransaction(`${id} v${version}`) : {}

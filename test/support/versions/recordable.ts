@@ -1,10 +1,10 @@
 import { apis, type AnyApi } from '@samsa/protocol'
 
 /**
- * APIs that cannot be tested with just a single node and a topic: those for SASL authentication, telemetry
- * and streams groups. They have separate tests.
+ * APIs that cannot be tested with just a single node and a topic: those for SASL authentication and telemetry.
+ * They have separate tests.
  */
-const testedSeparately = /^SaslAuth|Telemetry|^StreamsGroup/
+const testedSeparately = /^SaslAuth|Telemetry/
 /**
  * Controller APIs that are left out of the responses recorded from Apache Kafka, because they change the quorum,
  * wrap another request or register a controller permanently. AddRaftVoter and RemoveRaftVoter are left out for

@@ -26,6 +26,8 @@ const WAITING_INTERVAL = /"heartbeatIntervalMs":500\b/
 const SHARE_WAITING_INTERVAL = /"heartbeatIntervalMs":100\b/
 /** Samsa words the error messages of share groups differently from Apache Kafka. */
 const SHARE_MESSAGES = /,"(acknowledgeE|e)rrorMessage":(null|"(\\.|[^"\\])*")/g
+/** Samsa numbers the endpoint information of a streams group differently (docs/differences.md). */
+const ENDPOINT_EPOCH = /,"endpointInformationEpoch":-?\d+/
 const nameFields = ['name', 'groupId', 'topicName', 'resourceName', 'transactionalId']
 const UUIDS = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 
@@ -101,6 +103,12 @@ async function responseLines(
 function textOf(api: string, response: ResponseOrClosed, own: string): string {
   if (response === CLOSED) return CLOSED
   const text = jsonText(masked(response, own)).replace(UUIDS, 'UUID')
+  if (api === 'StreamsGroupHeartbeat') {
+    return text
+      .replace(ENDPOINT_EPOCH, '')
+      .replace('"partitionsByUserEndpoint":[]', '"partitionsByUserEndpoint":null')
+      .replace(WAITING_INTERVAL, '"heartbeatIntervalMs":5000')
+  }
   if (!api.includes('Share')) return text
   // Batches contain the time, so only their size is compared.
   return text
