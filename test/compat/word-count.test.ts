@@ -2,11 +2,13 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Admin, Consumer, Producer } from '@samsa/client'
+import type { JsonObject } from '@samsa/protocol/schema'
 import { expect, test } from 'vitest'
 import { installKafka } from '../peers/kafka.ts'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { endProcess } from '../support/end-process.ts'
 import { eventually } from '../support/eventually.ts'
+import { CLOSED, sendRequest } from '../support/schema-client.ts'
 import { ServerClasses } from './support/server-classes.ts'
 import { clientOptions, readValues } from './support/stored-transactions.ts'
 
@@ -19,6 +21,9 @@ const WORDS = Array.from({ length: 20 }, (_, index) => `word${index}`)
  */
 const LINES_AHEAD = 200
 const WAIT_MS_MAX = 120_000
+const GROUP_ID = 'word-count'
+
+type GroupProtocol = 'classic' | 'streams'
 
 /**
  * Runs the Kafka Streams application `WordCount.java`, writes its input, and checks that each word's committed
@@ -26,17 +31,19 @@ const WAIT_MS_MAX = 120_000
  */
 class WordCount implements AsyncDisposable {
   readonly #cluster: ClusterProcesses
+  readonly #protocol: GroupProtocol
   readonly #producer: Producer
   readonly #consumer: Consumer
   readonly #counts: Map<string, number> = new Map(WORDS.map((word) => [word, 0]))
-  #child: ChildProcess | undefined
+  readonly #instances: Map<number, ChildProcess> = new Map()
   #stderr = ''
   /** The number of lines written to the input topic. Each line contains every test word once. */
   lines = 0
 
-  constructor(cluster: ClusterProcesses) {
+  constructor(cluster: ClusterProcesses, protocol: GroupProtocol) {
     const options = clientOptions(cluster.bootstrap)
     this.#cluster = cluster
+    this.#protocol = protocol
     this.#producer = new Producer(options)
     this.#consumer = new Consumer({
       ...options,
@@ -45,19 +52,21 @@ class WordCount implements AsyncDisposable {
     })
   }
 
-  /** Starts the Kafka Streams application. If it is already running, kills it first. */
-  async start(): Promise<void> {
+  /** Starts an instance of the Kafka Streams application. If that instance is already running, kills it first. */
+  async start(instance: number): Promise<void> {
     const { bootstrap, folder } = this.#cluster
-    if (this.#child === undefined) await this.#consumer.assignTopics(['counts'])
-    else await endProcess(this.#child, 'SIGKILL')
+    if (this.#instances.size === 0) await this.#consumer.assignTopics(['counts'])
+    const running = this.#instances.get(instance)
+    if (running !== undefined) await endProcess(running, 'SIGKILL')
     const { options } = await ServerClasses.find()
     // Give the JVM a temporary directory that the test removes, because a killed JVM leaves RocksDB's unpacked
     // library there.
     const jvm = [...options, '-Xmx256m', `-Djava.io.tmpdir=${folder}`]
-    const argv = [...jvm, source, bootstrap, join(folder, 'streams')]
+    const argv = [...jvm, source, bootstrap, join(folder, `streams-${instance}`), this.#protocol]
     const kafka = await installKafka()
-    this.#child = spawn(...kafka.java(argv), { stdio: ['pipe', 'ignore', 'pipe'] })
-    this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => (this.#stderr += text))
+    const child = spawn(...kafka.java(argv), { stdio: ['pipe', 'ignore', 'pipe'] })
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => (this.#stderr += text))
+    this.#instances.set(instance, child)
   }
 
   /**
@@ -73,13 +82,13 @@ class WordCount implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#child !== undefined) await endProcess(this.#child, 'SIGKILL')
+    for (const child of this.#instances.values()) await endProcess(child, 'SIGKILL')
     await Promise.all([this.#producer.close(), this.#consumer.close()])
   }
 
   async #countUpTo(lines: number, ahead: number): Promise<void> {
     const isCounted = async (): Promise<true | undefined> => {
-      expect(this.#child?.exitCode, this.#stderr).toBeNull()
+      for (const { exitCode } of this.#instances.values()) expect(exitCode, this.#stderr).toBeNull()
       for (const { value } of await this.#consumer.poll(20)) {
         const [word = '', count] = Buffer.from(value!).toString().split(' ')
         expect(Number(count), word).toBe(this.#counts.get(word)! + 1)
@@ -100,12 +109,24 @@ class WordCount implements AsyncDisposable {
   }
 }
 
-test('a Kafka Streams word count with exactly_once_v2 stays exact while brokers are killed', async () => {
+test.for(['classic', 'streams'] as const)(
+  'a Kafka Streams word count with exactly_once_v2 and group.protocol=%s stays exact while brokers are killed',
+  { timeout: 900_000 },
+  countWordsUnderKills,
+)
+
+async function countWordsUnderKills(protocol: GroupProtocol): Promise<void> {
   await using started = new AsyncDisposableStack()
   const cluster = await ClusterProcesses.start([
     'offsets.topic.num.partitions=3',
     'transaction.state.log.num.partitions=3',
     'group.initial.rebalance.delay.ms=0',
+    'group.streams.num.standby.replicas=1',
+    // The tasks of a killed instance move only when its session expires.
+    'group.streams.min.session.timeout.ms=10000',
+    'group.streams.session.timeout.ms=10000',
+    'group.streams.min.heartbeat.interval.ms=1000',
+    'group.streams.heartbeat.interval.ms=1000',
   ])
   started.defer(() => cluster.remove())
   started.defer(() => cluster.stop())
@@ -113,12 +134,18 @@ test('a Kafka Streams word count with exactly_once_v2 stays exact while brokers 
   started.defer(() => admin.close())
   for (const name of ['lines', 'counts'])
     await admin.createTopic({ name, partitions: 3, replicationFactor: 3 })
-  const wordCount = started.use(new WordCount(cluster))
+  const wordCount = started.use(new WordCount(cluster, protocol))
+  // The second instance is never killed, so it can take over from its standby tasks.
+  if (protocol === 'streams') await wordCount.start(1)
 
   // Kill every broker in turn, so that the group coordinator, the transaction coordinator and every partition leader
   // fail at least once.
   for (let round = 0; round < 2; round++) {
-    await wordCount.start()
+    await wordCount.start(0)
+    if (protocol === 'streams' && round === 0) {
+      await wordCount.advance()
+      await waitForStandbyTasks(cluster)
+    }
     for (const id of cluster.ids) {
       await wordCount.advance()
       await cluster.kill(id)
@@ -135,7 +162,29 @@ test('a Kafka Streams word count with exactly_once_v2 stays exact while brokers 
   )
   const counts = await readValues(cluster.bootstrap, 'counts', 'read_committed')
   expect(counts.toSorted()).toEqual(expected.toSorted())
-})
+  expect(await admin.listGroups()).toMatchObject([{ groupId: GROUP_ID, type: protocol }])
+  if (protocol === 'streams') await waitForStandbyTasks(cluster)
+}
+
+/** Waits until the streams group is stable with two members, and each of the three counting tasks has a standby. */
+function waitForStandbyTasks({ nodes }: ClusterProcesses): Promise<true> {
+  const hasStandbyTasks = async (): Promise<true | undefined> => {
+    // Only the group's coordinator describes it.
+    for (const { port } of nodes) {
+      const node = { host: '127.0.0.1', port }
+      const response = await sendRequest(node, 'StreamsGroupDescribe', 0, { groupIds: [GROUP_ID] })
+      if (response === CLOSED) continue
+      const [{ groupState, members }] = response['groups'] as [JsonObject]
+      const described = members as { assignment: { standbyTasks: { partitions: number[] }[] } }[]
+      const standbys = described
+        .flatMap(({ assignment }) => assignment.standbyTasks)
+        .flatMap(({ partitions }) => partitions)
+      if (groupState === 'Stable' && described.length === 2 && standbys.length === 3) return true
+    }
+    return undefined
+  }
+  return eventually('two members have three standby tasks', hasStandbyTasks, WAIT_MS_MAX)
+}
 
 function waitForInSync(admin: Admin): Promise<true> {
   const isInSync = async (): Promise<true | undefined> => {
