@@ -19,6 +19,7 @@ import { operationsMutants, RATES_SUITE } from './operations-mutants.ts'
 import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { shareMutants } from './share-mutants.ts'
+import { streamsMutants } from './streams-mutants.ts'
 import { MARKERS_SUITE, transactionMutants } from './transaction-mutants.ts'
 import { workerMutants } from './worker-mutants.ts'
 
@@ -198,6 +199,8 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
   if (recoveryMutants.includes(mutant)) return recoverySuites
   if (networkThreadMutants.includes(mutant)) return threadSuites
   if (shareMutants.includes(mutant)) return shareSuites
+  if (streamsMutants.includes(mutant))
+    return [{ name: 'streams groups', args: vitest('packages/coordinator/test/streams-group') }]
   if (mirrorMutants.includes(mutant)) return [simulatedMirror]
   if (groupMutants.includes(mutant))
     return [likeliestSuite === groupModel.name ? groupModel : transactingCluster]
@@ -266,6 +269,7 @@ const parts = new Map([
   ['worker', workerMutants],
   ['groups', groupMutants],
   ['shares', shareMutants],
+  ['streams', streamsMutants],
   ['threads', networkThreadMutants],
   ['mirror', mirrorMutants],
 ])

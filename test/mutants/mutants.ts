@@ -11,6 +11,7 @@ import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { storageMutants } from './storage-mutants.ts'
 import { shareMutants } from './share-mutants.ts'
+import { streamsMutants } from './streams-mutants.ts'
 import { transactionMutants } from './transaction-mutants.ts'
 import { workerMutants } from './worker-mutants.ts'
 
@@ -27,6 +28,7 @@ export const mutants: readonly Mutant[] = [
   ...workerMutants,
   ...groupMutants,
   ...shareMutants,
+  ...streamsMutants,
   ...networkThreadMutants,
   ...mirrorMutants,
 ]

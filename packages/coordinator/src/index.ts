@@ -18,6 +18,10 @@ export type {
   StateCaller,
 } from './group/share/share-state-admin.ts'
 export { describeShareGroupError } from './group/share/describe.ts'
+export { describeStreamsGroupError } from './group/streams/describe.ts'
+export type { StreamsHeartbeatResult } from './group/streams/heartbeat-response.ts'
+export { StreamsStatus } from './group/streams/status.ts'
+export { listTopologyTopics } from './group/streams/topology.ts'
 export {
   allCompletions,
   chainCompletion,

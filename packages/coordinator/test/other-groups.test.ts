@@ -1,11 +1,4 @@
-import {
-  ErrorCode,
-  buildBatch,
-  buildEndMarker,
-  groupRecords,
-  offsetCommitValue,
-  streamsGroupMetadataValue,
-} from '@samsa/protocol'
+import { buildBatch, buildEndMarker, groupRecords, offsetCommitValue } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { GroupBench, tools } from './support/group-bench.ts'
 import { MemoryPartition } from './support/memory-partition.ts'
@@ -61,25 +54,4 @@ test('offsets of an open transaction are reported as unstable and do not expire'
   const { response: deleted } = bench.coordinator.deleteGroups(['g'])
   if ('toPromise' in deleted) await deleted.toPromise()
   expect(bench.groups()).toEqual([])
-})
-
-test('streams groups are left unchanged, and only their offsets are served', async () => {
-  const key = groupRecords.encodeKey(17, { groupId: 'modern' })
-  const value = groupRecords.encodeValue(17, 0, streamsGroupMetadataValue({ epoch: 4 }))
-  const bench = await benchOn(
-    batchOf({ key, value, timestamp: 1 }, offsetOf('modern', 3)),
-    batchOf(offsetOf('plain', 4)),
-  )
-  expect(bench.groups()).toEqual(['plain'])
-  expect(bench.state('modern')).toBe(`error ${ErrorCode.GROUP_ID_NOT_FOUND}`)
-  expect(bench.offsets('modern').now).toEqual({ 't-0': 3 })
-  expect(bench.join('modern').now.errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
-  expect(bench.commit('modern').now).toEqual([ErrorCode.UNKNOWN_MEMBER_ID])
-  expect(bench.forget('modern', 't').now).toEqual([ErrorCode.NON_EMPTY_GROUP])
-  const { length } = bench.partition.batches
-  await bench.clock.advance(DAY_MS)
-  expect(bench.groups()).toEqual([])
-  expect(bench.offsets('modern').now).toEqual({ 't-0': 3 })
-  // Check that offset expiry wrote only one batch, which holds the tombstones for the classic group.
-  expect(bench.partition.batches).toHaveLength(length + 1)
 })

@@ -40,7 +40,7 @@ class Transactions {
           logger: silentLogger,
           settings: { initialRebalanceDelayMs: 0, groupSizeMax: 10 },
           writer: this.#writer,
-          rebalances: { classic: 0, consumer: 0, share: 0 },
+          rebalances: { classic: 0, consumer: 0, share: 0, streams: 0 },
           shareState: new MemoryShareState(),
           topicsCleaner: { forgetTopics: () => {} },
           environment: new GroupEnvironment(configOf({}), silentLogger),

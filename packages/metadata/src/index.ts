@@ -18,6 +18,7 @@ export { INVALID_REQUEST_MESSAGE, invalidConfig, invalidRequest } from './config
 export { validateTopicConfigs } from './configs/alter/validate-topic-configs.ts'
 export { describeResources } from './configs/describe/describe-resources.ts'
 export { createdTopicConfigs } from './configs/describe/describe-topic.ts'
+export { STREAMS_ASSIGNOR } from './configs/streams-assignor.ts'
 export { ActiveController } from './controller/active-controller.ts'
 export type { Controller, ControllerOperation } from './controller/controller.ts'
 export type { ControllerChannel } from './controller/controller-channel.ts'

@@ -14,10 +14,10 @@ import { sendForClient } from '../quorum/forward-request.ts'
 import { type CoordinatorTopic, coordinatorTopics } from './coordinator-topics.ts'
 import { pollUntil } from './poll-until.ts'
 
-const CREATION_MS_MAX = 30_000
+export const CREATION_MS_MAX = 30_000
 const LEADER_POLL_MS = 5
 /** CreateTopics version used for auto-creation. Every controller since Kafka 2.8 supports it. */
-const CREATION_VERSION = 7
+export const CREATION_VERSION = 7
 
 export type TopicCreationServices = Pick<
   NodeServices,
@@ -38,7 +38,7 @@ export function autoCreateTopics(
   const existing = new Completion<readonly string[]>()
   const { logger, topicCreationFailures, toController } = services
   const topics = names
-    .filter((name) => coordinatorTopicOf(name) !== undefined || !isReserved(name))
+    .filter((name) => coordinatorTopicOf(name) !== undefined || !isReservedTopic(name))
     .map((name) => newTopic(name, services))
   if (topics.length === 0) {
     existing.resolve([])
@@ -97,7 +97,8 @@ export function whenTopicsHaveLeaders(
   )
 }
 
-const isReserved = (name: string): boolean => name === CLUSTER_METADATA || isInternalTopic(name)
+export const isReservedTopic = (name: string): boolean =>
+  name === CLUSTER_METADATA || isInternalTopic(name)
 
 const coordinatorTopicOf = (name: string): CoordinatorTopic | undefined =>
   coordinatorTopics.find((topic) => topic.name === name)

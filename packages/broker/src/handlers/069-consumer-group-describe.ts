@@ -8,14 +8,13 @@ import {
   type ConsumerGroupDescribeResponseGroup,
   ErrorCode,
 } from '@samsa/protocol'
-import { groupAuthorizedOperations } from '../handler-support/authorized-operations.ts'
+import { describeEachGroup } from '../handler-support/describe-each-group.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 
 /**
  * ConsumerGroupDescribe, v0-1 (KIP-848). A classic group gets GROUP_ID_NOT_FOUND, upon which clients send
- * DescribeGroups. The client needs Describe on every topic that is assigned in the group. To bound the response
- * size, a repeated group id gets INVALID_REQUEST.
+ * DescribeGroups. The client needs Describe on every topic that is assigned in the group.
  */
 export const consumerGroupDescribeHandler: NodeHandler<
   ConsumerGroupDescribeRequest,
@@ -25,16 +24,7 @@ export const consumerGroupDescribeHandler: NodeHandler<
   versions: [0, 1],
 
   admit(request, context) {
-    const seen = new Set<string>()
-    const groups = request.groupIds.map((groupId) => {
-      if (seen.has(groupId)) return describeConsumerGroupError(groupId, ErrorCode.INVALID_REQUEST)
-      seen.add(groupId)
-      const group = describe(groupId, context)
-      if (request.includeAuthorizedOperations && group.errorCode === ErrorCode.NONE) {
-        group.authorizedOperations = groupAuthorizedOperations(context, groupId)
-      }
-      return group
-    })
+    const groups = describeEachGroup(request, context, describe, describeConsumerGroupError)
     return respondWith(consumerGroupDescribeResponse({ groups }))
   },
 }

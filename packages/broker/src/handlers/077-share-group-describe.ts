@@ -8,7 +8,7 @@ import {
   shareGroupDescribeResponse,
   type ShareGroupDescribeResponseGroup,
 } from '@samsa/protocol'
-import { groupAuthorizedOperations } from '../handler-support/authorized-operations.ts'
+import { describeEachGroup } from '../handler-support/describe-each-group.ts'
 import { SHARE_DISABLED } from '../handler-support/share-disabled.ts'
 import { isShareEnabled } from '../handler-support/share-enabled.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
@@ -16,7 +16,7 @@ import type { NodeContext, NodeHandler } from './services.ts'
 
 /**
  * ShareGroupDescribe, v1 (KIP-932). A group of another type gets GROUP_ID_NOT_FOUND. The client needs Describe on
- * every topic that is assigned in the group. To bound the response size, a repeated group id gets INVALID_REQUEST.
+ * every topic that is assigned in the group.
  */
 export const shareGroupDescribeHandler: NodeHandler<
   ShareGroupDescribeRequest,
@@ -26,16 +26,7 @@ export const shareGroupDescribeHandler: NodeHandler<
   versions: [1, 1],
 
   admit(request, context) {
-    const seen = new Set<string>()
-    const groups = request.groupIds.map((groupId) => {
-      if (seen.has(groupId)) return describeShareGroupError(groupId, ErrorCode.INVALID_REQUEST)
-      seen.add(groupId)
-      const group = describe(groupId, context)
-      if (request.includeAuthorizedOperations && group.errorCode === ErrorCode.NONE) {
-        group.authorizedOperations = groupAuthorizedOperations(context, groupId)
-      }
-      return group
-    })
+    const groups = describeEachGroup(request, context, describe, describeShareGroupError)
     return respondWith(shareGroupDescribeResponse({ groups }))
   },
 }

@@ -30,6 +30,7 @@ import type {
   TransactionVerifier,
   TruncatedRecords,
 } from '@samsa/replica'
+import type { StreamsTopicCreator } from '../handler-support/streams-topic-creator.ts'
 import type { TopicCreationFailureLog } from '../handler-support/topic-creation-failure-log.ts'
 import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
@@ -109,6 +110,7 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly telemetry: Pick<ClientTelemetry, 'push' | 'subscribe'>
   readonly verifier: TransactionVerifier
   readonly topicCreationFailures: TopicCreationFailureLog
+  readonly streamsTopics: Pick<StreamsTopicCreator, 'create'>
   readonly isStarting?: () => boolean
   readonly toController: ControllerChannel
 }

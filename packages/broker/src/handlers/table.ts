@@ -86,9 +86,12 @@ import { readShareGroupStateHandler } from './084-read-share-group-state.ts'
 import { writeShareGroupStateHandler } from './085-write-share-group-state.ts'
 import { deleteShareGroupStateHandler } from './086-delete-share-group-state.ts'
 import { readShareGroupStateSummaryHandler } from './087-read-share-group-state-summary.ts'
+import { streamsGroupHeartbeatHandler } from './088-streams-group-heartbeat.ts'
+import { streamsGroupDescribeHandler } from './089-streams-group-describe.ts'
 import { describeShareGroupOffsetsHandler } from './090-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsHandler } from './091-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsHandler } from './092-delete-share-group-offsets.ts'
+import { streamsGroupTopologyDescriptionUpdateHandler } from './093-streams-group-topology-description-update.ts'
 import { unregisterControllerHandler } from './094-unregister-controller.ts'
 import type { QuorumServices } from './quorum-handler.ts'
 
@@ -174,9 +177,12 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   writeShareGroupStateHandler,
   deleteShareGroupStateHandler,
   readShareGroupStateSummaryHandler,
+  streamsGroupHeartbeatHandler,
+  streamsGroupDescribeHandler,
   describeShareGroupOffsetsHandler,
   alterShareGroupOffsetsHandler,
   deleteShareGroupOffsetsHandler,
+  streamsGroupTopologyDescriptionUpdateHandler,
   unregisterControllerHandler,
 ]
 

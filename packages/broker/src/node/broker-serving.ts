@@ -20,6 +20,7 @@ import {
   type LocalReplicaManager,
   type RunningFollowers,
 } from '@samsa/replica'
+import { StreamsTopicCreator } from '../handler-support/streams-topic-creator.ts'
 import { TopicCreationFailureLog } from '../handler-support/topic-creation-failure-log.ts'
 import { controllerOfBroker } from '../handler-support/remote-controller.ts'
 import type { NodeServices } from '../handlers/services.ts'
@@ -352,6 +353,7 @@ export class BrokerServing {
       telemetry: this.#telemetry,
       verifier: abortingEarlierTransactions(this.#verifier, this.#markerServices),
       isStarting: this.#options.isStarting,
+      streamsTopics: new StreamsTopicCreator(parts.doors.clock, parts.loggers.get('kafka.server')),
       topicCreationFailures: this.#topicCreationFailures,
       toController,
     }

@@ -17,16 +17,18 @@ export function countGroups(shards: readonly GroupShard[]): Omit<GroupCounts, 'r
   }
   const consumerByState = { Empty: 0, Assigning: 0, Reconciling: 0, Stable: 0 }
   const shareByState = { Empty: 0, Stable: 0 }
+  const streamsByState = { Empty: 0, NotReady: 0, Assigning: 0, Reconciling: 0, Stable: 0 }
   let offsets = 0
   for (const { groups, live, offsets: committed } of shards) {
     for (const { group } of live.all()) byState[group.state]++
     for (const [groupId, group] of groups.entries()) {
       if (group.type === 'consumer') consumerByState[group.stateAt(LATEST)]++
       else if (group.type === 'share') shareByState[group.stateAt(LATEST)]++
-      else if (group.type === 'classic' && live.get(groupId) === undefined) byState.Empty++
+      else if (group.type === 'streams') streamsByState[group.stateAt(LATEST)]++
+      else if (live.get(groupId) === undefined) byState.Empty++
     }
     offsets += committed.size
   }
   const total = Object.values(byState).reduce((sum, count) => sum + count, 0)
-  return { groups: total, byState, consumerByState, shareByState, offsets }
+  return { groups: total, byState, consumerByState, shareByState, streamsByState, offsets }
 }

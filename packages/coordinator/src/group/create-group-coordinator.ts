@@ -25,6 +25,7 @@ import {
   routeDescribeShareOffsets,
   routeShareGroupHeartbeat,
 } from './router/share-routes.ts'
+import { routeDescribeStreamsGroup, routeStreamsGroupHeartbeat } from './router/streams-routes.ts'
 
 /**
  * Creates the node's group coordinator. The caller must subscribe it to metadata and to leadership changes of
@@ -41,7 +42,7 @@ export function createGroupCoordinator(options: GroupCoordinatorOptions): Runnin
     counts: () => router.counts(),
     close: () => router.close(),
     partitionFor: (groupId) => router.partitionFor(groupId),
-    whyConsumerProtocolIsDisabled: () => router.environment.whyDisabled(),
+    whyConsumerProtocolIsDisabled: () => router.environment.whyDisabled('consumer'),
 
     joinGroup: (request, client) => routeJoinGroup(router, request, client),
     syncGroup: (request) => routeSyncGroup(router, request),
@@ -57,6 +58,10 @@ export function createGroupCoordinator(options: GroupCoordinatorOptions): Runnin
     describeShareOffsets: (group, access) => routeDescribeShareOffsets(router, group, access),
     alterShareOffsets: (request) => routeAlterShareOffsets(router, request),
     deleteShareOffsets: (request) => routeDeleteShareOffsets(router, request),
+
+    whyStreamsProtocolIsDisabled: () => router.environment.whyDisabled('streams'),
+    streamsGroupHeartbeat: (request, client) => routeStreamsGroupHeartbeat(router, request, client),
+    describeStreamsGroup: (groupId) => routeDescribeStreamsGroup(router, groupId),
 
     commitOffsets: (request, client) => routeCommitOffsets(router, request, client),
     commitTransactionalOffsets: (request, verify) =>

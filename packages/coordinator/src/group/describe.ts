@@ -67,11 +67,12 @@ export function listGroups(
 ): ListGroupsResponseGroup[] {
   const types = typesFilter.map((type) => type.toLowerCase())
   const states = new Set(statesFilter.map((state) => state.trim().toLowerCase()))
+  // Apache Kafka spells this state of a streams group with an underscore, but only in filters.
+  if (states.has('not_ready')) states.add('notready')
   const listed: ListGroupsResponseGroup[] = []
   for (const [groupId, stored] of shard.groups.entriesAt(committedEpoch)) {
     if (types.length > 0 && !types.includes(stored.type)) continue
     const summary = groupTypeOf(stored).summarize(shard, groupId, stored, committedEpoch)
-    if (summary === undefined) continue
     if (states.size > 0 && !states.has(summary.groupState.toLowerCase())) continue
     listed.push(listGroupsResponseGroup({ groupId, ...summary, groupType: stored.type }))
   }

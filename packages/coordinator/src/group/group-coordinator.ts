@@ -30,6 +30,8 @@ import type {
   ShareGroupDescribeResponseGroup,
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
+  StreamsGroupDescribeResponseGroup,
+  StreamsGroupHeartbeatRequest,
   SyncGroupRequest,
   SyncGroupResponse,
   TxnOffsetCommitRequest,
@@ -42,6 +44,8 @@ import type { GroupState } from './classic/group-state.ts'
 import type { ConsumerGroupState } from './consumer/consumer-group.ts'
 import type { ShareGroupState } from './share/share-group.ts'
 import type { ShareStateAdmin } from './share/share-state-admin.ts'
+import type { StreamsHeartbeatResult } from './streams/heartbeat-response.ts'
+import type { StreamsGroupState } from './streams/streams-group.ts'
 
 /** The client that sent a group request. */
 export interface GroupClient {
@@ -70,8 +74,8 @@ export interface ShareOffsetsAccess {
 }
 
 /**
- * Coordinates the groups whose `__consumer_offsets` partition this node leads: the members of classic, consumer and
- * share groups, and committed offsets. Handlers authorize the client before calling. Every failure is an error code in
+ * Coordinates the groups whose `__consumer_offsets` partition this node leads: the members of all types of groups, and
+ * committed offsets. Handlers authorize the client before calling. Every failure is an error code in
  * the response. Methods run synchronously, in call order, except that changes to a group's share state are queued.
  */
 export interface GroupCoordinator extends MetadataPublisher {
@@ -115,6 +119,15 @@ export interface GroupCoordinator extends MetadataPublisher {
   deleteShareOffsets(
     request: DeleteShareGroupOffsetsRequest,
   ): Admission<DeleteShareGroupOffsetsResponse>
+
+  /** Returns why this cluster does not serve streams groups (KIP-1071), or undefined if it does. */
+  whyStreamsProtocolIsDisabled(): string | undefined
+  /** Handles StreamsGroupHeartbeat. The caller checks the topology's topic names, and creates the missing topics. */
+  streamsGroupHeartbeat(
+    request: StreamsGroupHeartbeatRequest,
+    client: GroupClient,
+  ): Admission<StreamsHeartbeatResult>
+  describeStreamsGroup(groupId: string): StreamsGroupDescribeResponseGroup
 
   /**
    * Commits a group's offsets. Each topic in the request must exist and have both a name and an ID (the zero ID
@@ -168,6 +181,7 @@ export interface GroupCounts {
   readonly byState: Readonly<Record<GroupState, number>>
   readonly consumerByState: Readonly<Record<ConsumerGroupState, number>>
   readonly shareByState: Readonly<Record<ShareGroupState, number>>
+  readonly streamsByState: Readonly<Record<StreamsGroupState, number>>
   readonly offsets: number
   readonly rebalances: Readonly<RebalanceCounts>
 }
@@ -180,6 +194,8 @@ export interface RebalanceCounts {
   consumer: number
   /** Share group rebalances, counted as group epoch bumps. */
   share: number
+  /** Streams group rebalances, counted as group epoch bumps. */
+  streams: number
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Logger } from '@samsa/base'
-import { GROUP_VERSION, type NodeConfig, resourceType } from '@samsa/config'
+import { GROUP_VERSION, type NodeConfig, resourceType, STREAMS_VERSION } from '@samsa/config'
 import {
   emptyImage,
   type MetadataDelta,
@@ -15,7 +15,7 @@ import type { Steps } from './modern/steps.ts'
 const HASH_COST = 40
 
 /** The group types whose assignment the coordinator computes. Each is also the prefix of its configs. */
-export type ModernType = 'consumer' | 'share'
+export type ModernType = 'consumer' | 'share' | 'streams'
 
 /** The broker configs that a group can override. Each name below, prefixed with the group type, is a group config. */
 const brokerKeys = {
@@ -53,7 +53,51 @@ const brokerKeys = {
       max: 'group.share.max.session.timeout.ms',
     },
   },
+  streams: {
+    'assignment.interval.ms': {
+      key: 'group.streams.assignment.interval.ms',
+      min: 'group.streams.min.assignment.interval.ms',
+      max: 'group.streams.max.assignment.interval.ms',
+    },
+    'heartbeat.interval.ms': {
+      key: 'group.streams.heartbeat.interval.ms',
+      min: 'group.streams.min.heartbeat.interval.ms',
+      max: 'group.streams.max.heartbeat.interval.ms',
+    },
+    'session.timeout.ms': {
+      key: 'group.streams.session.timeout.ms',
+      min: 'group.streams.min.session.timeout.ms',
+      max: 'group.streams.max.session.timeout.ms',
+    },
+  },
 } as const
+
+/** The overridable configs that only streams groups have. */
+const streamsKeys = {
+  'acceptable.recovery.lag': { key: 'group.streams.acceptable.recovery.lag' },
+  'initial.rebalance.delay.ms': { key: 'group.streams.initial.rebalance.delay.ms' },
+  'num.standby.replicas': {
+    key: 'group.streams.num.standby.replicas',
+    max: 'group.streams.max.standby.replicas',
+  },
+  'task.offset.interval.ms': {
+    key: 'group.streams.task.offset.interval.ms',
+    min: 'group.streams.min.task.offset.interval.ms',
+  },
+} as const
+
+const sizeKeys = {
+  consumer: 'group.consumer.max.size',
+  share: 'group.share.max.size',
+  streams: 'group.streams.max.size',
+} as const
+
+/** The broker configs that hold the default and the bounds of a group config. */
+interface BrokerKeys {
+  readonly key: string
+  readonly min?: string
+  readonly max?: string
+}
 
 export type GroupSetting = 'assignment.interval.ms' | 'heartbeat.interval.ms' | 'session.timeout.ms'
 
@@ -86,21 +130,20 @@ export class GroupEnvironment {
     }
   }
 
-  /** Returns why the consumer protocol cannot be used in this cluster, or undefined if it can. */
-  whyDisabled(): string | undefined {
-    if ((this.image.features.levels.get(GROUP_VERSION) ?? 0) < 1) {
-      return `The consumer group protocol needs ${GROUP_VERSION} 1. Run "samsa cluster upgrade --feature ${GROUP_VERSION}=1", or use group.protocol=classic.`
+  /** Returns why a group protocol cannot be used in this cluster, or undefined if it can. */
+  whyDisabled(type: 'consumer' | 'streams'): string | undefined {
+    const feature = type === 'consumer' ? GROUP_VERSION : STREAMS_VERSION
+    if ((this.image.features.levels.get(feature) ?? 0) < 1) {
+      return `The ${type} group protocol needs ${feature} 1. Run "samsa cluster upgrade --feature ${feature}=1", or use group.protocol=classic.`
     }
     const protocols = this.#config.list('group.coordinator.rebalance.protocols')
-    return protocols.some((protocol) => protocol.toLowerCase() === 'consumer')
+    return protocols.some((protocol) => protocol.toLowerCase() === type)
       ? undefined
-      : "The broker's group.coordinator.rebalance.protocols does not include consumer. Use group.protocol=classic."
+      : `The broker's group.coordinator.rebalance.protocols does not include ${type}. Use group.protocol=classic.`
   }
 
   groupSizeMax(type: ModernType): number {
-    return this.#config.number(
-      type === 'share' ? 'group.share.max.size' : 'group.consumer.max.size',
-    )
+    return this.#config.number(sizeKeys[type])
   }
 
   /** The longest backoff between attempts to initialize share state. */
@@ -123,11 +166,31 @@ export class GroupEnvironment {
    * broker's default.
    */
   setting(type: ModernType, groupId: string, name: GroupSetting): number {
+    return this.#readSetting(groupId, `${type}.${name}`, brokerKeys[type][name])
+  }
+
+  streamsSetting(groupId: string, name: keyof typeof streamsKeys): number {
+    return this.#readSetting(groupId, `streams.${name}`, streamsKeys[name])
+  }
+
+  /** Returns the client tags that each member of a streams group is expected to have. */
+  streamsRackTags(groupId: string): string[] {
+    const own = this.#findOverride(groupId, 'streams.rack.aware.assignment.tags')
+    const tags = own?.split(',') ?? this.#config.list('group.streams.rack.aware.assignment.tags')
+    return tags.map((tag) => tag.trim()).filter((tag) => tag !== '')
+  }
+
+  #readSetting(groupId: string, name: string, { key, min, max }: BrokerKeys): number {
     const config = this.#config
-    const own = this.image.configs.of(resourceType.group, groupId).get(`${type}.${name}`)
-    const { key, min, max } = brokerKeys[type][name]
+    const own = this.#findOverride(groupId, name)
     if (own === undefined) return config.number(key)
-    return Math.min(Math.max(Number(own), config.number(min)), config.number(max))
+    const lowest = min === undefined ? 0 : config.number(min)
+    const highest = max === undefined ? Number.MAX_SAFE_INTEGER : config.number(max)
+    return Math.min(Math.max(Number(own), lowest), highest)
+  }
+
+  #findOverride(groupId: string, name: string): string | undefined {
+    return this.image.configs.of(resourceType.group, groupId).get(name)
   }
 
   metadataHash(names: Iterable<string>): bigint {

@@ -1,4 +1,4 @@
-/** Models the checks that Apache Kafka 4.3 makes when it loads consumer and share group records from `__consumer_offsets`. */
+/** Models the checks that Apache Kafka 4.3 makes when it loads the records of consumer, share and streams groups from `__consumer_offsets`. */
 import { ok } from 'node:assert/strict'
 import {
   BatchView,
@@ -8,6 +8,7 @@ import {
   groupRecords,
   records,
   type ShareGroupCurrentMemberAssignmentValue,
+  type StreamsGroupCurrentMemberAssignmentValue,
 } from '@samsa/protocol'
 import type { CoordinatorRecord } from '../../src/runtime/operation.ts'
 import { tools } from './group-bench.ts'
@@ -60,6 +61,10 @@ class LoadedGroup {
         .message as ShareGroupCurrentMemberAssignmentValue
       // The members of a share group may have the same partitions.
       this.setCurrent(key.message.memberId, current.memberEpoch, [])
+    } else if (key.type === 22) {
+      const current = groupRecords.decodeValue(22, value)
+        .message as StreamsGroupCurrentMemberAssignmentValue
+      this.setCurrent(key.message.memberId, current.memberEpoch, [])
     } else if (key.type === 8) {
       const current = groupRecords.decodeValue(8, value)
         .message as ConsumerGroupCurrentMemberAssignmentValue
@@ -73,7 +78,10 @@ class LoadedGroup {
   replayTombstone(key: GroupCoordinatorKey): void {
     const { members, targets } = this
     if (key.type === 7) targets.delete(key.message.memberId)
-    else if ((key.type === 8 || key.type === 14) && members.has(key.message.memberId)) {
+    else if (
+      (key.type === 8 || key.type === 14 || key.type === 22) &&
+      members.has(key.message.memberId)
+    ) {
       this.setCurrent(key.message.memberId, -1, [])
     } else if (key.type === 5 && members.has(key.message.memberId)) {
       const { memberId } = key.message
@@ -90,12 +98,16 @@ class LoadedGroup {
   }
 }
 
-/** The share group key types that get the same checks as a consumer group's. */
+/** The share and streams group key types that get the same checks as a consumer group's. */
 const CONSUMER_TYPES: ReadonlyMap<number, number> = new Map([
   [10, 5],
   [11, 3],
   [12, 6],
   [13, 7],
+  [17, 3],
+  [19, 5],
+  [20, 6],
+  [21, 7],
 ])
 
 /** Throws if Apache Kafka would fail to load these `__consumer_offsets` records. They must all belong to one group. */

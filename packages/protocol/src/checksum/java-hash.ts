@@ -1,9 +1,4 @@
-/** Java's `String.hashCode`: a signed 32-bit hash over UTF-16 code units. */
-export function javaHash(text: string): number {
-  let hash = 0
-  for (let at = 0; at < text.length; at++) hash = (Math.imul(hash, 31) + text.charCodeAt(at)) | 0
-  return hash
-}
+import { javaHash } from '@samsa/base'
 
 /**
  * Returns the partition of `__consumer_offsets`, `__transaction_state` or `__share_group_state` that owns a group

@@ -40,7 +40,7 @@ export interface StreamsGroupHeartbeatRequest {
 export interface StreamsGroupHeartbeatRequestTaskOffset {
   subtopologyId: string
   partition: number
-  offset: number
+  offset: bigint
   unknownTaggedFields: UnknownTaggedField[] | null
 }
 
@@ -125,7 +125,7 @@ export function streamsGroupHeartbeatRequestTaskOffset(
   return {
     subtopologyId: init.subtopologyId ?? '',
     partition: init.partition ?? 0,
-    offset: init.offset ?? 0,
+    offset: init.offset ?? 0n,
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
 }
@@ -284,7 +284,7 @@ function decodeStreamsGroupHeartbeatRequestTaskOffset(
 ): StreamsGroupHeartbeatRequestTaskOffset {
   const subtopologyId = reader.compactString()
   const partition = reader.int32()
-  const offset = reader.int64()
+  const offset = reader.int64Wide()
   const unknownTaggedFields = reader.unknownTags()
   return { subtopologyId, partition, offset, unknownTaggedFields }
 }
@@ -548,7 +548,7 @@ function encodeStreamsGroupHeartbeatRequestTaskOffset(
 ): void {
   writer.compactString(message.subtopologyId)
   writer.int32(message.partition)
-  writer.int64(message.offset)
+  writer.int64Wide(message.offset)
   writer.onlyUnknownTags(message.unknownTaggedFields)
 }
 

@@ -145,7 +145,7 @@ export interface StreamsGroupDescribeResponseTaskIds {
 export interface StreamsGroupDescribeResponseTaskOffset {
   subtopologyId: string
   partition: number
-  offset: number
+  offset: bigint
   unknownTaggedFields: UnknownTaggedField[] | null
 }
 
@@ -308,7 +308,7 @@ export function streamsGroupDescribeResponseTaskOffset(
   return {
     subtopologyId: init.subtopologyId ?? '',
     partition: init.partition ?? 0,
-    offset: init.offset ?? 0,
+    offset: init.offset ?? 0n,
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
 }
@@ -680,7 +680,7 @@ function decodeStreamsGroupDescribeResponseTaskOffset(
 ): StreamsGroupDescribeResponseTaskOffset {
   const subtopologyId = reader.compactString()
   const partition = reader.int32()
-  const offset = reader.int64()
+  const offset = reader.int64Wide()
   const unknownTaggedFields = reader.unknownTags()
   return { subtopologyId, partition, offset, unknownTaggedFields }
 }
@@ -1130,7 +1130,7 @@ function encodeStreamsGroupDescribeResponseTaskOffset(
 ): void {
   writer.compactString(message.subtopologyId)
   writer.int32(message.partition)
-  writer.int64(message.offset)
+  writer.int64Wide(message.offset)
   writer.onlyUnknownTags(message.unknownTaggedFields)
 }
 

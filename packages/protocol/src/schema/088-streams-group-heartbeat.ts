@@ -4,7 +4,6 @@ import {
   bool,
   int16,
   int32,
-  int64,
   int64Wide,
   int8,
   shape,
@@ -44,7 +43,7 @@ const requestEndpoint = shape('Endpoint', {
 const requestTaskOffset = shape('TaskOffset', {
   subtopologyId: string({ about: 'Id of the subtopology.' }),
   partition: int32({ about: 'Number of the partition.' }),
-  offset: int64({ about: 'Offset in the changelog.' }),
+  offset: int64Wide({ about: 'Offset in the changelog.' }),
 })
 
 const responseStatus = shape('Status', {

@@ -4,7 +4,7 @@ import {
   bool,
   int16,
   int32,
-  int64,
+  int64Wide,
   int8,
   shape,
   string,
@@ -39,7 +39,7 @@ const endpoint = shape('Endpoint', {
 const taskOffset = shape('TaskOffset', {
   subtopologyId: string({ about: 'Id of the subtopology.' }),
   partition: int32({ about: 'Number of the partition.' }),
-  offset: int64({ about: 'Offset in the changelog.' }),
+  offset: int64Wide({ about: 'Offset in the changelog.' }),
 })
 
 const taskIds = shape('TaskIds', {

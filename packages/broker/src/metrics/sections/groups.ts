@@ -67,6 +67,12 @@ const totalsSection: MetricsSection = unlabeledSection(countsOf, [
     help: 'Rebalances of share groups.',
     read: ({ rebalances }) => rebalances.share,
   },
+  {
+    name: `${COORDINATOR}_streams_group_rebalance_count`,
+    type: 'counter',
+    help: 'Rebalances of streams groups.',
+    read: ({ rebalances }) => rebalances.streams,
+  },
 ])
 
 function countByLabel(
@@ -92,11 +98,12 @@ export const groupSections: readonly MetricsSection[] = [
   countByLabel(
     'group_count',
     'protocol',
-    'Groups on this coordinator, by protocol: classic, consumer or share.',
-    ({ groups, consumerByState, shareByState }) => ({
+    'Groups on this coordinator, by protocol: classic, consumer, share or streams.',
+    ({ groups, consumerByState, shareByState, streamsByState }) => ({
       classic: groups,
       consumer: Object.values(consumerByState).reduce((sum, count) => sum + count),
       share: Object.values(shareByState).reduce((sum, count) => sum + count),
+      streams: Object.values(streamsByState).reduce((sum, count) => sum + count),
     }),
   ),
   countByLabel(
@@ -116,5 +123,11 @@ export const groupSections: readonly MetricsSection[] = [
     'state',
     'Share groups on this coordinator, by state: Empty or Stable.',
     ({ shareByState }) => shareByState,
+  ),
+  countByLabel(
+    'streams_group_count',
+    'state',
+    'Streams groups on this coordinator, by state: Empty, NotReady, Assigning, Reconciling or Stable.',
+    ({ streamsByState }) => streamsByState,
   ),
 ]

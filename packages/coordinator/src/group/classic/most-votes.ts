@@ -1,7 +1,4 @@
-import { javaHash } from '@samsa/protocol'
-
-/** Bucket count of a Java HashMap with up to twelve entries, needed to break ties as Apache Kafka does. */
-const BUCKETS = 16
+import { inHashOrder, javaHash } from '@samsa/base'
 
 /**
  * Returns the name with the most votes; undefined if there are no votes. Ties are broken as in Apache Kafka, by the
@@ -10,17 +7,10 @@ const BUCKETS = 16
 export function mostVotes(votes: ReadonlyMap<string, number>): string | undefined {
   let best: string | undefined
   let most = 0
-  for (const [name, count] of votes) {
-    const isAhead = best === undefined || bucketOf(name) < bucketOf(best)
-    if (count > most || (count === most && isAhead)) {
-      best = name
-      most = count
-    }
+  for (const [name, count] of inHashOrder([...votes], ([name]) => javaHash(name))) {
+    if (count <= most) continue
+    best = name
+    most = count
   }
   return best
-}
-
-function bucketOf(text: string): number {
-  const hash = javaHash(text)
-  return (hash ^ (hash >>> 16)) & (BUCKETS - 1)
 }

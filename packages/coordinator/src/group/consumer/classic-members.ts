@@ -30,7 +30,7 @@ import { ConsumerDraft } from './consumer-draft.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { decodeSubscription, encodeAssignment, withTopicIds } from './embedded-protocol.ts'
 import { type ConsumerMember, newMember } from './member.ts'
-import { downgrade, findMember, removeMembers, startTimer, stopTimer } from './membership.ts'
+import { downgrade, removeMembers, startTimer, stopTimer } from './membership.ts'
 
 export function joinAsClassic(
   shard: GroupShard,
@@ -106,7 +106,7 @@ function joiningMember(draft: ConsumerDraft, command: JoinCommand): ConsumerMemb
   const { group } = draft
   const { memberId, newMemberId, groupInstanceId } = command
   if (groupInstanceId !== null) {
-    if (memberId !== '') return findMember(group, memberId, groupInstanceId)
+    if (memberId !== '') return group.findMember(memberId, groupInstanceId)
     const previous = group.staticMember(groupInstanceId)
     if (previous !== undefined) return draft.replaceMember(previous, newMemberId)
   }
@@ -188,7 +188,7 @@ function findClassicMember(
   group: ConsumerGroup,
   { memberId, groupInstanceId, generationId }: Omit<HeartbeatRequest, 'unknownTaggedFields'>,
 ): ConsumerMember | Rejection {
-  const member = findMember(group, memberId, groupInstanceId)
+  const member = group.findMember(memberId, groupInstanceId)
   if (member instanceof Rejection) return member
   if (member.metadata.classic === null) return new Rejection(ErrorCode.UNKNOWN_MEMBER_ID)
   return member.current.epoch === generationId
@@ -211,7 +211,7 @@ export function leaveAsClassic(
     const results = members.map(({ memberId, groupInstanceId }) => {
       const isByInstance = memberId === '' && groupInstanceId !== null
       const id = isByInstance ? (group.staticMember(groupInstanceId)?.id ?? '') : memberId
-      const member = findMember(group, id, groupInstanceId)
+      const member = group.findMember(id, groupInstanceId)
       const errorCode = member instanceof Rejection ? member.errorCode : ErrorCode.NONE
       if (errorCode === ErrorCode.NONE) leaving.add(id)
       return leaveGroupResponseMember({ memberId, groupInstanceId, errorCode })

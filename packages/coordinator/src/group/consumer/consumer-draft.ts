@@ -1,7 +1,13 @@
-import type { TopicPartitions } from '../modern/assignment.ts'
+import type { CoordinatorRecord } from '../../runtime/operation.ts'
+import type { Assignment, TopicPartitions } from '../modern/assignment.ts'
 import { GroupDraft } from '../modern/group-draft.ts'
 import { hasSameTopics, JOIN_EPOCH } from '../modern/member.ts'
-import type { AssignorSpec } from '../modern/target-assignment.ts'
+import type { Steps } from '../modern/steps.ts'
+import {
+  type AssignorSpec,
+  assignPartitions,
+  type MemberTarget,
+} from '../modern/target-assignment.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { preferredAssignor } from './assignors/assignors.ts'
 import { ConsumerGroup } from './consumer-group.ts'
@@ -10,7 +16,7 @@ import { reconcile } from './reconcile.ts'
 import { ConsumerRecords } from './records.ts'
 
 /** A consumer group change that is being prepared. */
-export class ConsumerDraft extends GroupDraft<ConsumerMember> {
+export class ConsumerDraft extends GroupDraft<ConsumerMember, Assignment> {
   readonly type = 'consumer'
   readonly records: ConsumerRecords
   /** A member that is still reconciling must not see a part of the next target assignment. */
@@ -66,10 +72,14 @@ export class ConsumerDraft extends GroupDraft<ConsumerMember> {
     this.#dropUnusedRegexes()
   }
 
-  protected chooseAssignor(): AssignorSpec<ConsumerMember> {
+  protected groupEpochRecord(epoch: number, metadataHash: bigint): CoordinatorRecord {
+    return this.records.groupEpoch(epoch, metadataHash)
+  }
+
+  protected computeTargets(): Steps<MemberTarget<ConsumerMember, Assignment>[]> {
     const { group } = this
-    const { assignors, assignorNames } = this.shard.environment
-    return {
+    const { assignors, assignorNames, image } = this.shard.environment
+    const spec: AssignorSpec<ConsumerMember> = {
       assign: assignors.get(preferredAssignor(group.members.values(), assignorNames))!,
       detailsOf: ({ metadata: { instanceId, regex } }) => ({
         instanceId,
@@ -77,6 +87,7 @@ export class ConsumerDraft extends GroupDraft<ConsumerMember> {
         matched: group.resolvedRegexes.get(regex)?.topics ?? [],
       }),
     }
+    return assignPartitions(group, image, spec, this.records)
   }
 
   /** Moves a member one step toward its target assignment, and returns it. */

@@ -1,9 +1,11 @@
 import type { Uuid } from '@samsa/base'
 import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
 import { TimelineMap } from '../../runtime/timeline-map.ts'
-import { partitionsOf } from '../modern/assignment.ts'
+import { type Assignment, NO_PARTITIONS, partitionsOf } from '../modern/assignment.ts'
+import { ExclusiveGroup } from '../modern/exclusive-group.ts'
 import { includesSorted } from '../modern/member.ts'
-import { changeCount, ModernGroup } from '../modern/modern-group.ts'
+import { changeCount } from '../modern/modern-group.ts'
+import type { CommitTopic } from '../offsets/commit-attempt.ts'
 import {
   type ConsumerMember,
   type CurrentAssignment,
@@ -35,21 +37,18 @@ export interface ResolvedRegex {
  * | Reconciling | a member has not reached its target assignment |
  * | Stable | otherwise |
  */
-export class ConsumerGroup extends ModernGroup<ConsumerMember> {
+export class ConsumerGroup extends ExclusiveGroup<ConsumerMember, Assignment> {
   readonly type = 'consumer'
   readonly resolvedRegexes: TimelineMap<string, ResolvedRegex>
   /** Number of members that subscribe to each regular expression. */
   readonly regexCounts: TimelineMap<string, number>
-  /** Member ids by instance id. */
-  readonly #staticMembers: TimelineMap<string, string>
   /** The member that owns each partition or is still revoking it. */
   readonly #owners: TimelineMap<string, string>
 
   constructor(registry: SnapshotRegistry, groupId: string) {
-    super(registry, groupId)
+    super(registry, groupId, NO_PARTITIONS)
     this.resolvedRegexes = new TimelineMap(registry)
     this.regexCounts = new TimelineMap(registry)
-    this.#staticMembers = new TimelineMap(registry)
     this.#owners = new TimelineMap(registry)
   }
 
@@ -65,15 +64,21 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     return state
   }
 
-  staticMember(instanceId: string): ConsumerMember | undefined {
-    const memberId = this.#staticMembers.get(instanceId)
-    return memberId === undefined ? undefined : this.members.get(memberId)
+  ownedSince(
+    { current }: ConsumerMember,
+    { topicId }: CommitTopic,
+    partition: number,
+  ): number | undefined {
+    const { assigned, revoking } = current
+    return assigned.get(topicId)?.get(partition) ?? revoking.get(topicId)?.get(partition)
   }
 
-  /** A static member that has restarted has another member ID in the same group epoch. */
-  override findSuccessor({ id, metadata }: ConsumerMember): ConsumerMember | undefined {
-    const { instanceId } = metadata
-    return this.members.get(id) ?? (instanceId === null ? undefined : this.staticMember(instanceId))
+  isClassic({ metadata }: ConsumerMember): boolean {
+    return metadata.classic !== null
+  }
+
+  consumedTopics(): ReadonlySet<string> {
+    return this.subscribedTopics()
   }
 
   ownerOf(topicId: Uuid, partition: number): string | undefined {
@@ -127,9 +132,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   #index({ id, metadata }: Pick<ConsumerMember, 'id' | 'metadata'>, change: 1 | -1): void {
     const { regex, instanceId } = metadata
     if (regex !== '') changeCount(this.regexCounts, regex, change)
-    if (instanceId === null) return
-    if (change === 1) this.#staticMembers.set(instanceId, id)
-    else if (this.#staticMembers.get(instanceId) === id) this.#staticMembers.delete(instanceId)
+    this.indexInstance(id, instanceId, change)
   }
 }
 

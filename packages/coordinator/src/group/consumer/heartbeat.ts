@@ -13,26 +13,25 @@ import {
   NO_PARTITIONS,
   toTopicPartitions,
 } from '../modern/assignment.ts'
+import { rejectFencedEpoch, rejectUnreleasedInstance } from '../modern/exclusive-group.ts'
 import { draftWrite } from '../modern/group-draft.ts'
-import { JOIN_EPOCH, LEAVE_EPOCH, sortTopics } from '../modern/member.ts'
+import {
+  JOIN_EPOCH,
+  LEAVE_EPOCH,
+  sortTopics,
+  STATIC_LEAVE_EPOCH,
+  WAITING_INTERVAL_MS,
+} from '../modern/member.ts'
 import { Rejection } from '../modern/rejection.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { ConsumerDraft } from './consumer-draft.ts'
-import {
-  type ConsumerMember,
-  type MemberMetadata,
-  newMember,
-  STATIC_LEAVE_EPOCH,
-  withEpoch,
-} from './member.ts'
-import { findMember, removeMembers, resetTimers, startTimer } from './membership.ts'
+import { type ConsumerMember, type MemberMetadata, newMember, withEpoch } from './member.ts'
+import { removeMembers, resetTimers, startTimer } from './membership.ts'
 import { upgradeGroup } from './migration.ts'
 import { checkRegexSize, refreshRegexes } from './regexes.ts'
 
 /** From this version on, the client generates its member id (KIP-1082). */
 const CLIENT_MEMBER_ID_SINCE = 1
-/** A shorter heartbeat interval for a member that is waiting for partitions, so that it gets them sooner. */
-const WAITING_INTERVAL_MS = 500
 
 /** The client that sent a ConsumerGroupHeartbeat. */
 export interface HeartbeatSender {
@@ -214,17 +213,14 @@ function join(
   // The member that already holds the instance ID may join again, for example after it was fenced or missed its
   // join response.
   if (previous.id === memberId) return previous
-  return new Rejection(
-    ErrorCode.UNRELEASED_INSTANCE_ID,
-    `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${previous.id} member.`,
-  )
+  return rejectUnreleasedInstance(memberId, previous)
 }
 
 function identify(
   { group }: ConsumerDraft,
   { memberId, instanceId, memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest,
 ): ConsumerMember | Rejection {
-  const member = findMember(group, memberId, instanceId)
+  const member = group.findMember(memberId, instanceId)
   if (member instanceof Rejection) return member
   const { epoch, previousEpoch, assigned } = member.current
   if (memberEpoch === epoch) return member
@@ -235,10 +231,7 @@ function identify(
   )
   if (memberEpoch < epoch && memberEpoch === previousEpoch && ownsOnlyAssigned === true)
     return member
-  return new Rejection(
-    ErrorCode.FENCED_MEMBER_EPOCH,
-    `The consumer group member has a ${memberEpoch > epoch ? 'greater' : 'smaller'} member epoch (${memberEpoch}) than the one known by the group coordinator (${epoch}). The member must abandon all its partitions and rejoin.`,
-  )
+  return rejectFencedEpoch('consumer', memberEpoch, epoch)
 }
 
 /** Merges a heartbeat into the member's metadata. A heartbeat omits the fields that have not changed. */
@@ -273,7 +266,7 @@ function leave(
   draft: ConsumerDraft,
   { memberId, instanceId, memberEpoch }: ConsumerGroupHeartbeatRequest,
 ): ConsumerGroupHeartbeatResponse | Rejection {
-  const member = findMember(draft.group, memberId, instanceId)
+  const member = draft.group.findMember(memberId, instanceId)
   if (member instanceof Rejection) return member
   if (memberEpoch === LEAVE_EPOCH) removeMembers(draft, new Set([memberId]))
   else {

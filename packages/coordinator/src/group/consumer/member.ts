@@ -6,9 +6,6 @@ import { hasSameTopics, JOIN_EPOCH } from '../modern/member.ts'
 /** Like `Assignment`, with the member epoch in which the member got each partition (KIP-1251). */
 export type EpochAssignment = ReadonlyMap<Uuid, ReadonlyMap<number, number>>
 
-/** The member epoch of a static member that has left and keeps its partitions until its session ends. */
-export const STATIC_LEAVE_EPOCH = -2
-
 /** The details that a consumer group member has sent to the coordinator. */
 export interface MemberMetadata {
   /** Set for a static member (KIP-345). */

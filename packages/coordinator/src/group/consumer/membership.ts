@@ -1,8 +1,6 @@
-/** Finds, times out and removes the members of a consumer group. */
-import { ErrorCode } from '@samsa/protocol'
+/** Times out and removes the members of a consumer group. */
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import { memberTimerKey, startMemberTimer } from '../modern/member-timers.ts'
-import { Rejection } from '../modern/rejection.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { ConsumerDraft } from './consumer-draft.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
@@ -22,28 +20,6 @@ import { downgradeIfAllClassic } from './migration.ts'
 const memberTimers = ['session', 'revoke', 'rejoin', 'sync'] as const
 
 type MemberTimer = (typeof memberTimers)[number]
-
-/**
- * Finds the member that sent a request. A static member is looked up by its instance ID, and is rejected if a newer
- * member has taken over that ID.
- */
-export function findMember(
-  group: ConsumerGroup,
-  memberId: string,
-  instanceId: string | null,
-): ConsumerMember | Rejection {
-  if (instanceId === null) {
-    const message = `Member ${memberId} is not a member of group ${group.groupId}.`
-    return group.members.get(memberId) ?? new Rejection(ErrorCode.UNKNOWN_MEMBER_ID, message)
-  }
-  const member = group.staticMember(instanceId)
-  if (member === undefined) {
-    return new Rejection(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`)
-  }
-  if (member.id === memberId) return member
-  const message = `Static member ${memberId} with instance id ${instanceId} was fenced by member ${member.id}.`
-  return new Rejection(ErrorCode.FENCED_INSTANCE_ID, message)
-}
 
 /** Removes members, which frees their partitions for the next target assignment. */
 export function removeMembers(draft: ConsumerDraft, memberIds: ReadonlySet<string>): void {

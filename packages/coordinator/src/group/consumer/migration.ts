@@ -9,10 +9,11 @@ import { ClassicGroup, CONSUMER_PROTOCOL_TYPE, NO_ASSIGNMENT } from '../classic/
 import { Member } from '../classic/member.ts'
 import { groupRecord } from '../group-records.ts'
 import type { Assignment, TopicPartitions } from '../modern/assignment.ts'
+import { changeType } from '../modern/change-type.ts'
 import { sortTopics } from '../modern/member.ts'
 import { Rejection } from '../modern/rejection.ts'
 import { LATEST } from '../offsets/offset-store.ts'
-import { restoreClassicGroup, startClassicGroup } from '../shard/classic-operations.ts'
+import { startClassicGroup } from '../shard/classic-operations.ts'
 import type { ConsumerDraft } from './consumer-draft.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import {
@@ -65,26 +66,6 @@ export function upgradeGroup(draft: ConsumerDraft): ConsumerMember[] | Rejection
   // Force a new group epoch, because the classic group's assignment is incomplete if it was rebalancing.
   draft.needsNewEpoch = true
   return members
-}
-
-/**
- * Runs the callback once the records that change a group's type (classic or consumer) are applied. If those records
- * are rolled back, the in-memory classic group is rebuilt from its stored record, as after a failover.
- */
-function changeType(draft: ConsumerDraft, type: 'classic' | 'consumer', apply: () => void): void {
-  const { shard, groupId } = draft
-  let isApplied = false
-  draft.onDecided.push(() => {
-    // The group's type may not have changed after all: the records that change it are dropped if they are too large
-    // to write.
-    isApplied = shard.groups.get(groupId)?.type === type
-    if (isApplied) apply()
-  })
-  draft.onRolledBack.push(() => {
-    if (!isApplied) return
-    shard.live.dissolve(groupId)
-    restoreClassicGroup(shard, groupId)
-  })
 }
 
 function whyNotUpgradable({ shard }: ConsumerDraft, classic: ClassicGroup): string | undefined {

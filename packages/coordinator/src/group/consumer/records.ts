@@ -44,7 +44,7 @@ export function isConsumerGroupKey(key: GroupCoordinatorKey): key is ConsumerGro
 }
 
 /** Encodes the records of one consumer group. */
-export class ConsumerRecords extends ModernRecords {
+export class ConsumerRecords extends ModernRecords<Assignment> {
   groupEpoch(epoch: number, metadataHash: bigint): CoordinatorRecord {
     return this.encode(GROUP_EPOCH_KEY, {}, consumerGroupMetadataValue({ epoch, metadataHash }))
   }

@@ -7,12 +7,7 @@ import type { ModernGroup } from './modern-group.ts'
 import type { ModernRecords } from './records.ts'
 import { Rejection } from './rejection.ts'
 import { runLater, runTurn, type Steps } from './steps.ts'
-import {
-  type AssignorSpec,
-  computeTargets,
-  listTargetRecords,
-  type MemberTarget,
-} from './target-assignment.ts'
+import { listTargetRecords, type MemberTarget } from './target-assignment.ts'
 
 const NO_POSITION = { offset: -1, producerId: -1 }
 /** Stands for a metadata hash that is not computed yet. The real one differs, and so causes another group epoch. */
@@ -26,7 +21,7 @@ const assignmentKey = (groupId: string): string => `assign ${groupId}`
  * step sees the result of the earlier ones. At the end these changes are undone, and the coordinator runtime applies
  * and writes all the records atomically.
  */
-export function draftWrite<Response, Draft extends GroupDraft<ModernMember>>(
+export function draftWrite<Response, Draft extends GroupDraft<ModernMember, object>>(
   draft: Draft,
   build: (draft: Draft) => Response | Rejection,
   toResponse: (rejection: Rejection) => Response,
@@ -75,9 +70,9 @@ function watchRollback(shard: GroupShard, onRolledBack: () => void): (errorCode:
  * A group change that is being prepared. Its methods are the steps from which group operations are built.
  * State that is not stored in records must be changed only in callbacks such as `onCommitted`.
  */
-export abstract class GroupDraft<Member extends ModernMember> {
+export abstract class GroupDraft<Member extends ModernMember, Target extends object> {
   abstract readonly type: ModernType
-  abstract readonly records: ModernRecords
+  abstract readonly records: ModernRecords<Target>
   /** Maximum number of members whose targets are written in one turn of the event loop. */
   protected abstract readonly turnMembersMax: number
   readonly shard: GroupShard
@@ -101,9 +96,12 @@ export abstract class GroupDraft<Member extends ModernMember> {
   }
 
   /** The group as it is with the records prepared so far. A group that does not exist yet appears empty. */
-  abstract get group(): ModernGroup<Member>
+  abstract get group(): ModernGroup<Member, Target>
 
-  protected abstract chooseAssignor(): AssignorSpec<Member>
+  /** Takes a snapshot of the group at once. The steps may run in later turns of the event loop. */
+  protected abstract computeTargets(): Steps<MemberTarget<Member, Target>[]>
+
+  protected abstract groupEpochRecord(epoch: number, metadataHash: bigint): CoordinatorRecord
 
   add(records: CoordinatorRecord | readonly CoordinatorRecord[]): void {
     const { registry } = this.shard.context
@@ -136,7 +134,7 @@ export abstract class GroupDraft<Member extends ModernMember> {
     const { groupEpoch, metadataHash } = this.group.epochs.get()
     const hash = this.#findMetadataHash()
     if ((hash ?? metadataHash) === metadataHash && !this.needsNewEpoch) return
-    this.add(this.records.groupEpoch(groupEpoch + 1, hash ?? UNKNOWN_HASH))
+    this.add(this.groupEpochRecord(groupEpoch + 1, hash ?? UNKNOWN_HASH))
     this.needsNewEpoch = false
     this.onCommitted.push(() => this.shard.rebalances[this.type]++)
   }
@@ -162,21 +160,24 @@ export abstract class GroupDraft<Member extends ModernMember> {
     return group.lastHash.hash
   }
 
+  /** Whether the target assignment is out of date, but the last one is too recent to compute the next. */
+  isAssignmentDelayed(intervalMs: number = this.setting('assignment.interval.ms')): boolean {
+    const { groupEpoch, assignmentEpoch, assignedMs } = this.group.epochs.get()
+    // Take the absolute value of the age, so that setting the clock back does not delay the next target assignment.
+    return assignmentEpoch < groupEpoch && Math.abs(this.nowMs - assignedMs) < intervalMs
+  }
+
   /**
    * Computes a new target assignment if the group epoch has advanced, but at most once per assignment interval, so that
    * many joins in a row do not each cause one.
    */
   updateTargetAssignment(intervalMs: number = this.setting('assignment.interval.ms')): void {
     const { group, groupId, nowMs, records } = this
-    const { environment } = this.shard
-    const { groupEpoch, assignmentEpoch, assignedMs } = group.epochs.get()
-    if (assignmentEpoch >= groupEpoch) return
-    // Take the absolute value of the age, so that setting the clock back does not delay the next target assignment.
-    const ageMs = Math.abs(nowMs - assignedMs)
-    if (ageMs < intervalMs) return
+    const { groupEpoch, assignmentEpoch } = group.epochs.get()
+    if (assignmentEpoch >= groupEpoch || this.isAssignmentDelayed(intervalMs)) return
     const key = assignmentKey(groupId)
     if (this.shard.context.timers.has(key)) return
-    const steps = computeTargets(group, environment.image, this.chooseAssignor(), records)
+    const steps = this.computeTargets()
     const first = group.members.size > this.turnMembersMax ? undefined : runTurn(steps)
     if (first?.done !== true) return this.#assignLater(key, steps, groupEpoch)
     this.add(listTargetRecords(group, first.value, records))
@@ -193,11 +194,18 @@ export abstract class GroupDraft<Member extends ModernMember> {
     this.onDecided.push(() => this.shard.context.timers.cancel(assignmentKey(this.groupId)))
   }
 
-  #assignLater(key: string, steps: Steps<MemberTarget<Member>[]>, groupEpoch: number): void {
+  #assignLater(
+    key: string,
+    steps: Steps<MemberTarget<Member, Target>[]>,
+    groupEpoch: number,
+  ): void {
     const { records, shard, turnMembersMax } = this
     const { context } = shard
     const cancel = (): void => context.timers.cancel(key)
-    const store = (group: ModernGroup<Member>, targets: readonly MemberTarget<Member>[]): void => {
+    const store = (
+      group: ModernGroup<Member, Target>,
+      targets: readonly MemberTarget<Member, Target>[],
+    ): void => {
       if (group !== this.group) return
       const rest = targets.slice(turnMembersMax)
       const isLast = rest.length === 0

@@ -10,7 +10,7 @@ export function memberTimerKey(timer: string, groupId: string, memberId: string)
 }
 
 /** Starts or restarts a timer at whose end `expire` removes a member, if the timeout still applies. */
-export function startMemberTimer<Draft extends GroupDraft<ModernMember>>(
+export function startMemberTimer<Draft extends GroupDraft<ModernMember, object>>(
   { context }: GroupShard,
   key: string,
   delayMs: number,

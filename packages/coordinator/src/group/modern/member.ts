@@ -1,6 +1,11 @@
 /** The member epoch with which a member joins or rejoins. */
 export const JOIN_EPOCH = 0
 export const LEAVE_EPOCH = -1
+/** The member epoch of a static member that has left and keeps its assignment until its session ends. */
+export const STATIC_LEAVE_EPOCH = -2
+
+/** A shorter heartbeat interval for a member that is waiting for its assignment, so that it gets it sooner. */
+export const WAITING_INTERVAL_MS = 500
 
 export interface TopicSubscription {
   /** The subscribed topic names, sorted and without duplicates. */
@@ -9,6 +14,9 @@ export interface TopicSubscription {
 
 export interface ModernMember {
   readonly id: string
+}
+
+export interface SubscribedMember extends ModernMember {
   readonly metadata: TopicSubscription
 }
 

@@ -1,7 +1,6 @@
 import { murmur2 } from '@samsa/protocol'
 import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
 import { TimelineMap, TimelineValue } from '../../runtime/timeline-map.ts'
-import { type Assignment, NO_PARTITIONS } from './assignment.ts'
 import { hasSameTopics, type ModernMember } from './member.ts'
 
 export interface GroupEpochs {
@@ -34,13 +33,13 @@ const FIRST_EPOCHS: GroupEpochs = {
  * The durable state that all groups with a server-side assignment (KIP-848) have: epochs, members, their subscribed
  * topics and the target assignment. Only the replay of records calls the methods that change it.
  */
-export abstract class ModernGroup<Member extends ModernMember> {
+export abstract class ModernGroup<Member extends ModernMember, Target extends object> {
   abstract readonly type: string
   readonly groupId: string
   readonly epochs: TimelineValue<GroupEpochs>
   readonly members: TimelineMap<string, Member>
   /** The target assignment, by member id. */
-  readonly targets: TimelineMap<string, Assignment>
+  readonly targets: TimelineMap<string, Target>
   /** Replaced whenever the set of subscribed topics changes. A counter would repeat its values after a rollback. */
   readonly subscriptionVersion: TimelineValue<object>
   /** The metadata hash that was computed last, with the versions of its inputs. */
@@ -51,9 +50,11 @@ export abstract class ModernGroup<Member extends ModernMember> {
   readonly #topicCounts: TimelineMap<string, number>
   /** The distinct lists of subscribed topic names, by their hash. Members with equal lists share one array. */
   readonly #nameLists: TimelineMap<number, readonly NameList[]>
+  readonly #noTarget: Target
 
-  constructor(registry: SnapshotRegistry, groupId: string) {
+  constructor(registry: SnapshotRegistry, groupId: string, noTarget: Target) {
     this.groupId = groupId
+    this.#noTarget = noTarget
     this.epochs = new TimelineValue(registry, FIRST_EPOCHS)
     this.members = new TimelineMap(registry)
     this.targets = new TimelineMap(registry)
@@ -68,8 +69,8 @@ export abstract class ModernGroup<Member extends ModernMember> {
     return this.members.get(id)
   }
 
-  targetOf(memberId: string): Assignment {
-    return this.targets.get(memberId) ?? NO_PARTITIONS
+  targetOf(memberId: string): Target {
+    return this.targets.get(memberId) ?? this.#noTarget
   }
 
   /** Returns the topics that any member subscribes to, by name or by regular expression. */

@@ -5,12 +5,11 @@ import {
   type Writer,
 } from '@samsa/protocol'
 import type { CoordinatorRecord } from '../../runtime/operation.ts'
-import type { Assignment } from './assignment.ts'
 
 type KeyType = keyof GroupCoordinatorKeyMessages & keyof GroupCoordinatorValueMessages
 
 /** Encodes the records of one group. Each group type has its own record types for the same facts. */
-export abstract class ModernRecords {
+export abstract class ModernRecords<Target> {
   readonly #groupId: string
   readonly #writer: Writer
 
@@ -19,9 +18,8 @@ export abstract class ModernRecords {
     this.#writer = writer
   }
 
-  abstract groupEpoch(epoch: number, metadataHash: bigint): CoordinatorRecord
   abstract assignmentEpoch(assignmentEpoch: number, assignmentTimestamp: number): CoordinatorRecord
-  abstract target(memberId: string, target: Assignment): CoordinatorRecord
+  abstract target(memberId: string, target: Target): CoordinatorRecord
   abstract memberTombstones(memberId: string): CoordinatorRecord[]
 
   protected encode<Type extends KeyType>(

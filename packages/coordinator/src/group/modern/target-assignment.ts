@@ -7,7 +7,7 @@ import type { MetadataImage } from '@samsa/metadata'
 import type { CoordinatorRecord } from '../../runtime/operation.ts'
 import { type Assignment, hasSamePartitions, NO_PARTITIONS } from './assignment.ts'
 import type { Assignor, AssignorMember } from './assignor.ts'
-import type { ModernMember } from './member.ts'
+import type { ModernMember, SubscribedMember } from './member.ts'
 import type { ModernGroup } from './modern-group.ts'
 import type { ModernRecords } from './records.ts'
 import type { Steps } from './steps.ts'
@@ -24,16 +24,18 @@ export interface AssignorDetails {
   readonly matched: readonly string[]
 }
 
-interface MemberSnapshot<Member> {
+export interface MemberSnapshot<Member, Target> {
   readonly member: Member
-  readonly details: AssignorDetails
-  readonly before: Assignment | undefined
+  /** The member's previous target assignment. */
+  readonly before: Target | undefined
 }
 
-export interface MemberTarget<Member> {
-  readonly member: Member
-  readonly before: Assignment | undefined
-  readonly target: Assignment
+interface SubscriberSnapshot<Member> extends MemberSnapshot<Member, Assignment> {
+  readonly details: AssignorDetails
+}
+
+export interface MemberTarget<Member, Target> extends MemberSnapshot<Member, Target> {
+  readonly target: Target
   /** Undefined if the target has not changed. */
   readonly record: CoordinatorRecord | undefined
 }
@@ -43,12 +45,12 @@ export interface AssignorSpec<Member> {
   detailsOf(member: Member): AssignorDetails
 }
 
-export function computeTargets<Member extends ModernMember>(
-  group: ModernGroup<Member>,
+export function assignPartitions<Member extends SubscribedMember>(
+  group: ModernGroup<Member, Assignment>,
   image: MetadataImage,
   spec: AssignorSpec<Member>,
-  records: ModernRecords,
-): Steps<MemberTarget<Member>[]> {
+  records: ModernRecords<Assignment>,
+): Steps<MemberTarget<Member, Assignment>[]> {
   const snapshot = Array.from(group.members.values(), (member) => ({
     member,
     details: spec.detailsOf(member),
@@ -57,12 +59,12 @@ export function computeTargets<Member extends ModernMember>(
   return assignSnapshot(snapshot, image, spec.assign, records)
 }
 
-function* assignSnapshot<Member extends ModernMember>(
-  snapshot: readonly MemberSnapshot<Member>[],
+function* assignSnapshot<Member extends SubscribedMember>(
+  snapshot: readonly SubscriberSnapshot<Member>[],
   image: MetadataImage,
   assign: Assignor,
-  records: ModernRecords,
-): Steps<MemberTarget<Member>[]> {
+  records: ModernRecords<Assignment>,
+): Steps<MemberTarget<Member, Assignment>[]> {
   const subscriptions = new Map<string, Set<Uuid>>()
   const listIds = new Map<readonly string[], number>()
   const partitionCounts = new Map<Uuid, number>()
@@ -88,11 +90,24 @@ function* assignSnapshot<Member extends ModernMember>(
     yield 4
   }
   const assignments = yield* assign(inputs, partitionCounts, subscriptions.size === 1)
+  return yield* encodeTargets(snapshot, assignments, hasSamePartitions, records)
+}
+
+/** Encodes a record for each member whose target assignment has changed. */
+export function* encodeTargets<
+  Member extends ModernMember,
+  Target extends { readonly size: number },
+>(
+  snapshot: readonly MemberSnapshot<Member, Target>[],
+  assignments: ReadonlyMap<string, Target>,
+  isSameTarget: (one: Target, other: Target) => boolean,
+  records: ModernRecords<Target>,
+): Steps<MemberTarget<Member, Target>[]> {
   const byId = new Map(snapshot.map((each) => [each.member.id, each]))
-  const targets: MemberTarget<Member>[] = []
+  const targets: MemberTarget<Member, Target>[] = []
   for (const [id, target] of assignments) {
     const { before, member } = byId.get(id)!
-    const isSame = before !== undefined && hasSamePartitions(before, target)
+    const isSame = before !== undefined && isSameTarget(before, target)
     targets.push({
       before,
       member,
@@ -105,10 +120,10 @@ function* assignSnapshot<Member extends ModernMember>(
 }
 
 /** Returns the records that give the members of the group, as it is now, their targets. */
-export function listTargetRecords<Member extends ModernMember>(
-  group: ModernGroup<Member>,
-  targets: readonly MemberTarget<Member>[],
-  records: ModernRecords,
+export function listTargetRecords<Member extends ModernMember, Target extends object>(
+  group: ModernGroup<Member, Target>,
+  targets: readonly MemberTarget<Member, Target>[],
+  records: ModernRecords<Target>,
 ): CoordinatorRecord[] {
   return targets.flatMap(({ before, member, record, target }) => {
     const current = group.findSuccessor(member)

@@ -23,7 +23,7 @@ export function deleteOffsets(
     return { records: [], response: offsetDeleteResponse({ errorCode: groupError }) }
   }
   const records: CoordinatorRecord[] = []
-  const subscribed = shard.consumerGroup(groupId)?.subscribedTopics()
+  const subscribed = shard.exclusiveGroup(groupId)?.consumedTopics()
   const results = topics.map(({ name, partitions }) => {
     const isRead = subscribed?.has(name) ?? isSubscribed(shard, groupId, name)
     const errorCode = isRead ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE
@@ -44,7 +44,7 @@ function validateOffsetDelete(shard: GroupShard, groupId: string): number {
   if (type === undefined || type === 'share') return ErrorCode.GROUP_ID_NOT_FOUND
   const isKnown =
     shard.isEmpty(groupId) ||
-    shard.consumerGroup(groupId) !== undefined ||
+    shard.exclusiveGroup(groupId) !== undefined ||
     shard.live.get(groupId)?.group.isConsumerGroup === true
   return isKnown ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP
 }

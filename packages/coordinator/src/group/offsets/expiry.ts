@@ -25,7 +25,7 @@ interface ExpiryState {
  * | group | retention is counted from |
  * | --- | --- |
  * | never had members | the commit |
- * | consumer group (KIP-848) | the commit; subscribed topics never expire |
+ * | consumer or streams group | the commit; subscribed topics never expire |
  * | empty classic group | the time it became empty |
  * | stable classic group with known subscriptions | the commit; subscribed topics never expire |
  * | any other | never expires |
@@ -91,11 +91,10 @@ function isExpired(
 function expiryStateOf(shard: GroupShard, groupId: string): ExpiryState | undefined {
   const stored = shard.groups.get(groupId)
   // A share group stays until it is deleted, because its state has no retention time.
-  if (stored === undefined || stored.type === 'share' || stored.type === 'unsupported')
-    return undefined
-  if (stored.type === 'consumer') {
+  if (stored === undefined || stored.type === 'share') return undefined
+  if (stored.type !== 'classic') {
     const isEmpty = stored.members.size === 0
-    return { isEmpty, topics: stored.subscribedTopics(), retentionStart: byCommit }
+    return { isEmpty, topics: stored.consumedTopics(), retentionStart: byCommit }
   }
   const group = shard.live.get(groupId)?.group
   const { protocolType, stateTimestampMs } = group ?? stored

@@ -7,8 +7,8 @@ import {
   type OffsetFetchResponseGroupTopic,
   type OffsetFetchResponseGroupTopicPartition,
 } from '@samsa/protocol'
-import { validateConsumerFetch } from '../consumer/validate-offsets.ts'
 import { isOtherTopic, type StoredOffset } from '../group-records.ts'
+import { validateMemberFetch } from '../modern/validate-offsets.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 
 /** Which version of the offsets an OffsetFetch request reads. */
@@ -30,8 +30,8 @@ export function fetchOffsets(
 ): OffsetFetchResponseGroup {
   // Validate the member against the latest group state, even if uncommitted, so that the check uses its newest
   // member epoch.
-  const group = shard.consumerGroup(groupId)
-  const errorCode = group && validateConsumerFetch(group, memberId, memberEpoch)
+  const group = shard.exclusiveGroup(groupId)
+  const errorCode = group && validateMemberFetch(group, memberId, memberEpoch)
   if (errorCode !== undefined && errorCode !== ErrorCode.NONE) {
     return offsetFetchResponseGroup({ groupId, errorCode })
   }

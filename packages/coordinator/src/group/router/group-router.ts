@@ -14,6 +14,7 @@ import { restoreClassicGroup } from '../shard/classic-operations.ts'
 import { GroupShard } from '../shard/group-shard.ts'
 import { startShareSession } from '../share/membership.ts'
 import type { ShareStateAdmin } from '../share/share-state-admin.ts'
+import { restoreStreamsTimers } from '../streams/membership.ts'
 import { isGroupIdTooLong } from '../text-limits.ts'
 import type { Group } from '../types/group-type.ts'
 
@@ -32,7 +33,7 @@ export class GroupRouter {
   readonly runtime: CoordinatorRuntime<GroupShard>
   readonly #jobs: GroupJobs
   readonly environment: GroupEnvironment
-  readonly #rebalances: RebalanceCounts = { classic: 0, consumer: 0, share: 0 }
+  readonly #rebalances: RebalanceCounts = { classic: 0, consumer: 0, share: 0, streams: 0 }
   #partitionsCount: number
   #expiryTimer: Timer | undefined
   #isClosed: boolean
@@ -155,7 +156,8 @@ function restoreGroup(shard: GroupShard, groupId: string, group: Group): number 
     case 'share':
       for (const memberId of group.members.keys()) startShareSession(shard, groupId, memberId)
       return group.members.size
-    case 'unsupported':
-      return 0
+    case 'streams':
+      restoreStreamsTimers(shard, group)
+      return group.members.size
   }
 }

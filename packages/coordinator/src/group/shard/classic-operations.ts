@@ -23,7 +23,7 @@ import type { GroupShard } from './group-shard.ts'
 import type { LiveGroup } from './live-groups.ts'
 
 /**
- * Adds a member to a classic group. If the group ID belongs to an empty KIP-848 consumer group, a classic group
+ * Adds a member to a classic group. If the group ID belongs to an empty consumer or streams group, a classic group
  * replaces that group.
  */
 export function joinClassicGroup(
@@ -33,7 +33,7 @@ export function joinClassicGroup(
   waiter: Completion<JoinGroupResponse>,
 ): WriteResult<JoinGroupResponse> {
   const type = shard.groups.get(groupId)?.type
-  if (type === 'share' || type === 'unsupported') {
+  if (type === 'share' || (type === 'streams' && !shard.isEmpty(groupId))) {
     return { records: [], response: joinErrorResponse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, '') }
   }
   const step = shard.live.newStep()
@@ -56,7 +56,7 @@ export function joinClassicGroup(
   const dependsOnUncommitted = isNew || isStableUncommitted(shard, group)
   joinGroup(group, command, step)
   const decided = shard.live.decided(live, step, deferResponse(step, waiter, dependsOnUncommitted))
-  if (shard.consumerGroup(groupId) === undefined) return decided
+  if (shard.exclusiveGroup(groupId) === undefined) return decided
   return { ...decided, records: [...shard.groupTombstones(groupId), ...decided.records] }
 }
 

@@ -14,12 +14,14 @@ import { ConsumerGroup } from '../consumer/consumer-group.ts'
 import type { RebalanceCounts } from '../group-coordinator.ts'
 import type { GroupEnvironment } from '../group-environment.ts'
 import { OFFSETS_ONLY, type StoredGroup } from '../group-records.ts'
+import type { AnyExclusiveGroup } from '../modern/exclusive-group.ts'
 import { OffsetDecoder, type OffsetKey } from '../offsets/offset-decoder.ts'
 import { LATEST, OffsetStore } from '../offsets/offset-store.ts'
 import { OpenTransactions } from '../offsets/open-transactions.ts'
 import type { ShareGroup } from '../share/share-group.ts'
 import type { ShareStateAdmin } from '../share/share-state-admin.ts'
 import { ShareStateTasks } from '../share/state-tasks.ts'
+import type { StreamsGroup } from '../streams/streams-group.ts'
 import type { Group, GroupStore } from '../types/group-type.ts'
 import { groupTypeOf, groupTypes } from '../types/group-types.ts'
 import { LiveGroups } from './live-groups.ts'
@@ -115,6 +117,15 @@ export class GroupShard implements ShardState, GroupStore {
   shareGroup(groupId: string): ShareGroup | undefined {
     const group = this.groups.get(groupId)
     return group?.type === 'share' ? group : undefined
+  }
+
+  streamsGroup(groupId: string): StreamsGroup | undefined {
+    const group = this.groups.get(groupId)
+    return group?.type === 'streams' ? group : undefined
+  }
+
+  exclusiveGroup(groupId: string): AnyExclusiveGroup | undefined {
+    return this.consumerGroup(groupId) ?? this.streamsGroup(groupId)
   }
 
   replay({ key, value }: CoordinatorRecord, position: CoordinatorRecordPosition): void {

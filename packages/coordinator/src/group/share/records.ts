@@ -41,7 +41,7 @@ export function isShareGroupKey(key: GroupCoordinatorKey): key is ShareGroupKey 
 }
 
 /** Encodes the records of one share group. */
-export class ShareRecords extends ModernRecords {
+export class ShareRecords extends ModernRecords<Assignment> {
   groupEpoch(epoch: number, metadataHash: bigint): CoordinatorRecord {
     return this.encode(SHARE_GROUP_KEY, {}, shareGroupMetadataValue({ epoch, metadataHash }))
   }

@@ -1,8 +1,15 @@
 import { ErrorCode } from '@samsa/protocol'
 import { toCoordinatorError } from '../../runtime/coordinator-error.ts'
+import type { CoordinatorRecord } from '../../runtime/operation.ts'
+import type { Assignment } from '../modern/assignment.ts'
 import { draftWrite, GroupDraft } from '../modern/group-draft.ts'
 import { Rejection } from '../modern/rejection.ts'
-import type { AssignorDetails, AssignorSpec } from '../modern/target-assignment.ts'
+import type { Steps } from '../modern/steps.ts'
+import {
+  type AssignorDetails,
+  assignPartitions,
+  type MemberTarget,
+} from '../modern/target-assignment.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { ShareRecords } from './records.ts'
 import { ShareGroup, type ShareMember } from './share-group.ts'
@@ -17,7 +24,7 @@ import {
 const NO_DETAILS: AssignorDetails = { instanceId: null, regex: '', matched: [] }
 
 /** A share group change that is being prepared. */
-export class ShareDraft extends GroupDraft<ShareMember> {
+export class ShareDraft extends GroupDraft<ShareMember, Assignment> {
   readonly type = 'share'
   readonly records: ShareRecords
   protected readonly turnMembersMax = 100
@@ -65,9 +72,14 @@ export class ShareDraft extends GroupDraft<ShareMember> {
     this.updateTargetAssignment(0)
   }
 
-  protected chooseAssignor(): AssignorSpec<ShareMember> {
+  protected groupEpochRecord(epoch: number, metadataHash: bigint): CoordinatorRecord {
+    return this.records.groupEpoch(epoch, metadataHash)
+  }
+
+  protected computeTargets(): Steps<MemberTarget<ShareMember, Assignment>[]> {
     const { initialized } = this.group.statePartitions.get()
-    return { assign: createSimpleAssignor(initialized), detailsOf: () => NO_DETAILS }
+    const spec = { assign: createSimpleAssignor(initialized), detailsOf: () => NO_DETAILS }
+    return assignPartitions(this.group, this.shard.environment.image, spec, this.records)
   }
 }
 

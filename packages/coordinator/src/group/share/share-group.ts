@@ -53,7 +53,7 @@ export interface Initialization {
  * `initialization`, `lastCheck` and `isAssignmentChecked` exist only in memory. The rest changes only by the replay of
  * records.
  */
-export class ShareGroup extends ModernGroup<ShareMember> {
+export class ShareGroup extends ModernGroup<ShareMember, Assignment> {
   readonly type = 'share'
   readonly statePartitions: TimelineValue<StatePartitions>
   initialization: Initialization | undefined = undefined
@@ -70,7 +70,7 @@ export class ShareGroup extends ModernGroup<ShareMember> {
   isAssignmentChecked = false
 
   constructor(registry: SnapshotRegistry, groupId: string) {
-    super(registry, groupId)
+    super(registry, groupId, NO_PARTITIONS)
     this.statePartitions = new TimelineValue(registry, NO_STATE_PARTITIONS)
   }
 

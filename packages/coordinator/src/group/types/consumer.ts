@@ -6,7 +6,7 @@ import {
   isConsumerGroupKey,
   replayConsumerRecord,
 } from '../consumer/records.ts'
-import { validateConsumerCommit } from '../consumer/validate-offsets.ts'
+import { validateMemberCommit } from '../modern/validate-offsets.ts'
 import type { GroupType } from './group-type.ts'
 
 export const consumerType: GroupType<ConsumerGroup> = {
@@ -30,7 +30,7 @@ export const consumerType: GroupType<ConsumerGroup> = {
     protocolType: CONSUMER_PROTOCOL_TYPE,
   }),
 
-  validateCommit: (_store, _groupId, group, commit) => validateConsumerCommit(group, commit),
+  validateCommit: (_store, _groupId, group, commit) => validateMemberCommit(group, commit),
 
   isEmpty: (_store, _groupId, group) => group.members.size === 0,
 

@@ -7,16 +7,9 @@ import type { StoredGroup } from '../group-records.ts'
 import type { CommitAttempt } from '../offsets/commit-attempt.ts'
 import type { LiveGroups } from '../shard/live-groups.ts'
 import type { ShareGroup } from '../share/share-group.ts'
+import type { StreamsGroup } from '../streams/streams-group.ts'
 
-/**
- * Placeholder for a streams group that Apache Kafka created. Samsa keeps the group's records in the log,
- * but supports only its committed offsets.
- */
-export interface UnsupportedGroup {
-  readonly type: 'unsupported'
-}
-
-export type Group = StoredGroup | ConsumerGroup | ShareGroup | UnsupportedGroup
+export type Group = StoredGroup | ConsumerGroup | ShareGroup | StreamsGroup
 
 /** The part of a coordinator partition that group types use. */
 export interface GroupStore {
@@ -37,13 +30,8 @@ export type GroupSummary = Pick<ListGroupsResponseGroup, 'groupState' | 'protoco
 export interface GroupType<Stored extends Group> {
   /** Applies a record. Returns false if the key belongs to another group type. */
   replay(store: GroupStore, key: GroupCoordinatorKey, value: Uint8Array | null): boolean
-  /** Describes a group for ListGroups, as of the committed epoch. Returns undefined to leave the group out. */
-  summarize(
-    store: GroupStore,
-    groupId: string,
-    group: Stored,
-    committedEpoch: number,
-  ): GroupSummary | undefined
+  /** Describes a group for ListGroups, as of the committed epoch. */
+  summarize(store: GroupStore, groupId: string, group: Stored, committedEpoch: number): GroupSummary
   /** Returns NONE if the sender may commit offsets for the group. */
   validateCommit(store: GroupStore, groupId: string, group: Stored, commit: CommitAttempt): number
   /** Whether the group is known to have no members. */

@@ -25,7 +25,7 @@ export const streamsGroupCurrentMemberAssignmentValue: StoredSchema = defineReco
       about: 'Previous member epoch, which is still accepted in case a response was lost.',
     }),
     state: int8({
-      about: '0 stable, 1 has tasks to revoke, 2 waits for tasks to be released, 127 unknown.',
+      about: '1 stable, 2 has tasks to revoke, 3 waits for tasks to be released, 127 unknown.',
     }),
     activeTasks: structs({ about: 'Active tasks.' }, taskIds),
     standbyTasks: structs({ about: 'Standby tasks.' }, taskIds),
