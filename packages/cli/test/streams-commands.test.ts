@@ -227,6 +227,10 @@ test("kafka-streams-groups deletes only the group's own internal topics", async 
 
 test.each([
   ['--describe --group none', 'GroupIdNotFoundException'],
+  [
+    '--reset-offsets --group none --input-topic words --to-earliest --execute --delete-all-internal-topics',
+    'GroupIdNotFoundException',
+  ],
   ['--describe --group g --members --topology', 'at most one of these options'],
   ['--delete --group g --dry-run', 'Only Option [reset-offsets] accepts'],
   ['--delete --group g --delete-internal-topic t', 'takes [reset-offsets]'],

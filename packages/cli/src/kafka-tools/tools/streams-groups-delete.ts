@@ -82,10 +82,14 @@ async function fetchInternalTopics(
   return topicsByGroup
 }
 
+export function listInputTopics({ subtopologies }: StreamsGroupDescription): ReadonlySet<string> {
+  return new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics))
+}
+
 /** Lists a topology's repartition and changelog topics, except input topics that serve as a table's changelog. */
-function listInternalTopics({ subtopologies }: StreamsGroupDescription): readonly string[] {
-  const inputTopics = new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics))
-  return subtopologies
+function listInternalTopics(group: StreamsGroupDescription): readonly string[] {
+  const inputTopics = listInputTopics(group)
+  return group.subtopologies
     .flatMap((it) => [...it.repartitionSourceTopics, ...it.changelogTopics])
     .filter((topic) => !inputTopics.has(topic))
 }

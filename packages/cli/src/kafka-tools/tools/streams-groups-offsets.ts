@@ -3,6 +3,7 @@ import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, CommittedOffset, Outcome, StreamsGroupDescription } from '@samsa/client'
 import { failedWith } from '../../admin/failures.ts'
 import { UsageError } from '../../frame/usage-error.ts'
+import { illegalArgument } from '../java-exception.ts'
 import { hashString, inHashOrder } from '../java-text.ts'
 import type { ToolContext } from '../tool.ts'
 import {
@@ -21,7 +22,7 @@ import {
   selectTopicPartitions,
 } from './consumer-groups-reset.ts'
 import { deleteOffsets } from './group-deletion.ts'
-import { deleteSelectedInternalTopics } from './streams-groups-delete.ts'
+import { deleteSelectedInternalTopics, listInputTopics } from './streams-groups-delete.ts'
 import { selectStreamsGroups } from './streams-groups-describe.ts'
 
 type Described = Outcome<StreamsGroupDescription>
@@ -61,6 +62,11 @@ async function resetGroup(
   described: Described,
 ): Promise<readonly NewOffset[]> {
   const { args, print } = context
+  const deletesTopics = args.has('delete-all-internal-topics') || args.has('delete-internal-topic')
+  // A classic group has no topology. Rewinding it and keeping its state would count every record twice.
+  const group = deletesTopics ? takeGroup(described) : undefined
+  if (group?.subtopologies.length === 0)
+    throw illegalArgument(`Group '${groupId}' has no topology, so its internal topics are unknown.`)
   const partitions = args.has('all-input-topics')
     ? await fetchInputOffsets(admin, takeGroup(described))
     : await selectNamedPartitions(context, admin, groupId)
@@ -68,12 +74,15 @@ async function resetGroup(
   const offsets = await findNewOffsets({ ...context, admin, groupId, partitions, fetchCurrent })
   if (!args.has('execute')) return offsets
   await commitOffsets(admin, groupId, offsets)
-  const deletesTopics = args.has('delete-all-internal-topics') || args.has('delete-internal-topic')
-  if (!deletesTopics || !described.ok) return offsets
-  // After a rejected --input-topic or --from-file, the application would resume at its old offsets without its state.
-  if (offsets.length === 0 && !args.has('all-input-topics'))
-    print(`\nError: No offset of the group '${groupId}' was reset, so no topic will be deleted.`)
-  else await deleteSelectedInternalTopics(context, admin, described.value)
+  if (group === undefined) return offsets
+  const hasNothingToReset = args.has('all-input-topics') && partitions.length === 0
+  const inputTopics = listInputTopics(group)
+  // Without a reset of its input, the application would resume at its old offsets without its state.
+  if (!offsets.some(({ topic }) => inputTopics.has(topic)) && !hasNothingToReset)
+    print(
+      `\nError: No input offset of the group '${groupId}' was reset, so no topic will be deleted.`,
+    )
+  else await deleteSelectedInternalTopics(context, admin, group)
   return offsets
 }
 
@@ -100,10 +109,10 @@ async function selectNamedPartitions(
 /** A group's committed offsets, without those of its repartition topics and of topics that it no longer reads. */
 async function fetchInputOffsets(
   admin: Admin,
-  { groupId, subtopologies }: StreamsGroupDescription,
+  group: StreamsGroupDescription,
 ): Promise<readonly CommittedOffset[]> {
-  const inputTopics = new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics))
-  const committed = await fetchCommitted(admin, groupId)
+  const inputTopics = listInputTopics(group)
+  const committed = await fetchCommitted(admin, group.groupId)
   return [...committed.values()].filter(({ topic }) => inputTopics.has(topic))
 }
 
