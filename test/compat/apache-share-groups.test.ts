@@ -86,7 +86,12 @@ class ComparedGroup implements AsyncDisposable {
 
   constructor(sequence: RandomSequence) {
     const create = (side: keyof typeof sides, memberId: string) =>
-      new RawShareConsumer(sides[side].broker, `random-${sequence.seed}`, sides[side].topic, memberId)
+      new RawShareConsumer(
+        sides[side].broker,
+        `random-${sequence.seed}`,
+        sides[side].topic,
+        memberId,
+      )
     this.#sequence = sequence
     this.#members = ['first', 'second'].map((memberId) => ({
       theirs: create('theirs', memberId),

@@ -200,7 +200,7 @@ function listOtherRequests({
     ['StreamsGroupTopologyDescriptionUpdate', 0, typical],
     ['ListGroups', 5, typical],
     ['ListGroups', 5, ['a type', { typesFilter: ['Streams'] }]],
-    ['ListGroups', 4, ['states', { statesFilter: ['notready', 'Stable', 'ASSIGNING'] }]],
+    ['ListGroups', 4, ['states', { statesFilter: ['not_ready', 'Stable', 'ASSIGNING'] }]],
     ['DeleteGroups', 3, typical],
     ['OffsetCommit', 8, typical],
     ['OffsetCommit', 9, typical],
@@ -316,7 +316,11 @@ class ComparedGroup {
     const isJoining = member.epoch === 0
     const draw = sequence.fraction()
     if (draw < 0.05) return sequence.pick(invalidFields)
-    if (draw < 0.15) return sequence.pick(metadataChanges)
+    if (draw < 0.15) {
+      // Samsa drops the offsets of tasks that cannot be assigned.
+      const isKept = ([description]: Change): boolean => this.#isReady || !description.includes('offsets')
+      return sequence.pick(metadataChanges.filter(isKept))
+    }
     // Apache Kafka fails with UNKNOWN_SERVER_ERROR on an endpoint while source topics are missing or wrong.
     if (draw < 0.25 && this.#isReady)
       return ['an endpoint', { userEndpoint: { host: member.memberId, port: 8080 } }]
