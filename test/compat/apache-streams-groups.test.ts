@@ -55,6 +55,8 @@ beforeAll(async () => {
     // `samsa dev` has a shorter default.
     'group.streams.heartbeat.interval.ms=5000',
     'group.streams.num.standby.replicas=1',
+    // With warm-up replicas enabled, a rejected static member makes Apache Kafka revoke the accepted member's tasks.
+    'group.streams.num.warmup.replicas=0',
     'offsets.topic.num.partitions=2',
     'transaction.state.log.num.partitions=1',
   ])
@@ -318,7 +320,8 @@ class ComparedGroup {
     if (draw < 0.05) return sequence.pick(invalidFields)
     if (draw < 0.15) {
       // Samsa drops the offsets of tasks that cannot be assigned.
-      const isKept = ([description]: Change): boolean => this.#isReady || !description.includes('offsets')
+      const isKept = ([description]: Change): boolean =>
+        this.#isReady || !description.includes('offsets')
       return sequence.pick(metadataChanges.filter(isKept))
     }
     // Apache Kafka fails with UNKNOWN_SERVER_ERROR on an endpoint while source topics are missing or wrong.
