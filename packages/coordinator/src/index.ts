@@ -9,6 +9,7 @@ export type {
   GroupCoordinator,
   GroupCounts,
   RunningGroupCoordinator,
+  StreamsHeartbeatResult,
 } from './group/group-coordinator.ts'
 export type {
   SharePartitionId,
@@ -19,7 +20,6 @@ export type {
 } from './group/share/share-state-admin.ts'
 export { describeShareGroupError } from './group/share/describe.ts'
 export { describeStreamsGroupError } from './group/streams/describe.ts'
-export type { StreamsHeartbeatResult } from './group/streams/heartbeat-response.ts'
 export { StreamsStatus } from './group/streams/status.ts'
 export { listTopologyTopics } from './group/streams/topology.ts'
 export {

@@ -29,11 +29,12 @@ const join = streamsGroupHeartbeatRequest({
 test('a failure to create a changelog topic is reported, and retried until its cause is gone', () =>
   inClientWorld(
     1,
-    async ({ admin, clock, options }) => {
+    async (world) => {
+      const { admin, clock } = world
       await admin.createTopic({ name: 'words', partitions: 2 })
       await admin.createTopic({ name: 'app_log', partitions: 1 })
       valueOf((await admin.listGroupOffsets(['app'])).get('app')!)
-      const { net, bootstrap, clientId } = options()
+      const { net, bootstrap, clientId } = world.options()
       const limits = { requestMsMax: 30_000, responseBytesMax: 4096 }
       const connection = await ClientConnection.open(bootstrap[0]!, {
         net,

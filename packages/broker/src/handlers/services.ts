@@ -1,5 +1,6 @@
 import type { Address, Clock, Logger, NamedLoggers, NodeId, Random } from '@samsa/base'
 import type { LogManager } from '@samsa/log'
+import type { CreateTopicsRequestTopic } from '@samsa/protocol'
 import type { RaftClient, RaftNode, RaftService } from '@samsa/raft'
 import type {
   ApiVersionsSource,
@@ -30,7 +31,6 @@ import type {
   TransactionVerifier,
   TruncatedRecords,
 } from '@samsa/replica'
-import type { StreamsTopicCreator } from '../handler-support/streams-topic-creator.ts'
 import type { TopicCreationFailureLog } from '../handler-support/topic-creation-failure-log.ts'
 import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
@@ -110,7 +110,10 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly telemetry: Pick<ClientTelemetry, 'push' | 'subscribe'>
   readonly verifier: TransactionVerifier
   readonly topicCreationFailures: TopicCreationFailureLog
-  readonly streamsTopics: Pick<StreamsTopicCreator, 'create'>
+  readonly streamsTopics: {
+    /** Starts creating a streams group's internal topics as the client. Returns why that fails, if it is known. */
+    create(topics: readonly CreateTopicsRequestTopic[], context: NodeContext): string | undefined
+  }
   readonly isStarting?: () => boolean
   readonly toController: ControllerChannel
 }

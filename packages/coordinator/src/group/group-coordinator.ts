@@ -8,6 +8,7 @@ import type {
   ConsumerGroupDescribeResponseGroup,
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
+  CreateTopicsRequestTopic,
   DeleteGroupsResponseResult,
   DeleteShareGroupOffsetsRequest,
   DeleteShareGroupOffsetsResponse,
@@ -32,6 +33,7 @@ import type {
   ShareGroupHeartbeatResponse,
   StreamsGroupDescribeResponseGroup,
   StreamsGroupHeartbeatRequest,
+  StreamsGroupHeartbeatResponse,
   SyncGroupRequest,
   SyncGroupResponse,
   TxnOffsetCommitRequest,
@@ -44,7 +46,6 @@ import type { GroupState } from './classic/group-state.ts'
 import type { ConsumerGroupState } from './consumer/consumer-group.ts'
 import type { ShareGroupState } from './share/share-group.ts'
 import type { ShareStateAdmin } from './share/share-state-admin.ts'
-import type { StreamsHeartbeatResult } from './streams/heartbeat-response.ts'
 import type { StreamsGroupState } from './streams/streams-group.ts'
 
 /** The client that sent a group request. */
@@ -65,6 +66,12 @@ export interface EndOffset {
 
 /** The promise always resolves. */
 export type ReadEndOffset = (topic: string, partition: number) => Promise<EndOffset>
+
+export interface StreamsHeartbeatResult {
+  readonly response: StreamsGroupHeartbeatResponse
+  /** The repartition and changelog topics that the group is waiting for. */
+  readonly topicsToCreate: readonly CreateTopicsRequestTopic[]
+}
 
 /** What DescribeShareGroupOffsets needs from the node. */
 export interface ShareOffsetsAccess {

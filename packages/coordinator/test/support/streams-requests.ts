@@ -10,7 +10,7 @@ import {
   type StreamsGroupHeartbeatRequestTopologySubtopology,
   streamsGroupHeartbeatRequestTopologySubtopology,
 } from '@samsa/protocol'
-import type { StreamsHeartbeatResult } from '../../src/group/streams/heartbeat-response.ts'
+import type { StreamsHeartbeatResult } from '../../src/group/group-coordinator.ts'
 import {
   decodeTasks,
   encodeTasks,

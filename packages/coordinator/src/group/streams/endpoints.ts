@@ -7,7 +7,6 @@ import {
 } from '@samsa/protocol'
 import { encodeEndpoint, type Endpoint, type StreamsMember } from './member.ts'
 import type { ResolvedTopology } from './resolve-topology.ts'
-import type { StreamsGroup } from './streams-group.ts'
 import { type EncodedTasks, encodeTasks, type TaskRole, type Tasks } from './tasks.ts'
 import { listInputs } from './topology.ts'
 
@@ -33,8 +32,15 @@ export interface EndpointPartitions {
   readonly resolved: ResolvedTopology
 }
 
+/** The part of a streams group that the entries are computed from and cached in. */
+interface EndpointSource {
+  readonly members: { values(): Iterable<StreamsMember> }
+  readonly endpointsVersion: { get(): object }
+  lastEndpoints: EndpointPartitions | undefined
+}
+
 export function listEndpointPartitions(
-  group: StreamsGroup,
+  group: EndpointSource,
   resolved: ResolvedTopology,
   topics: TopicsImage,
 ): EndpointPartitions {

@@ -3,9 +3,9 @@ import {
   createTopicsRequestTopic,
   createTopicsRequestTopicConfig,
   type StreamsGroupHeartbeatRequest,
-  type StreamsGroupHeartbeatResponse,
   streamsGroupHeartbeatResponse,
 } from '@samsa/protocol'
+import type { StreamsHeartbeatResult } from '../group-coordinator.ts'
 import { WAITING_INTERVAL_MS } from '../modern/member.ts'
 import type { Rejection } from '../modern/rejection.ts'
 import { listEndpointPartitions } from './endpoints.ts'
@@ -19,12 +19,6 @@ import type { InternalTopic } from './topology.ts'
 /** Older clients fail on a status code that they do not know. */
 const MISSING_TAGS_SINCE = 1
 const DEFAULT_REPLICATION_FACTOR = -1
-
-export interface StreamsHeartbeatResult {
-  readonly response: StreamsGroupHeartbeatResponse
-  /** The repartition and changelog topics that the group is waiting for. */
-  readonly topicsToCreate: readonly CreateTopicsRequestTopic[]
-}
 
 /** What a successful heartbeat has decided. */
 export interface HeartbeatOutcome {

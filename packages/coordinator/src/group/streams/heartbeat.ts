@@ -5,17 +5,14 @@ import {
   streamsGroupHeartbeatResponse,
 } from '@samsa/protocol'
 import type { WriteResult } from '../../runtime/operation.ts'
+import type { StreamsHeartbeatResult } from '../group-coordinator.ts'
 import { changeType } from '../modern/change-type.ts'
 import { rejectFencedEpoch, rejectUnreleasedInstance } from '../modern/exclusive-group.ts'
 import { draftWrite } from '../modern/group-draft.ts'
 import { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from '../modern/member.ts'
 import { Rejection } from '../modern/rejection.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
-import {
-  buildHeartbeatResult,
-  heartbeatError,
-  type StreamsHeartbeatResult,
-} from './heartbeat-response.ts'
+import { buildHeartbeatResult, heartbeatError } from './heartbeat-response.ts'
 import {
   decodePairs,
   newStreamsMember,
