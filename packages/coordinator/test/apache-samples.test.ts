@@ -81,7 +81,9 @@ describe('data written by Apache Kafka 4.3.1', () => {
           expect(described.errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
           const consumerGroup = bench.coordinator.describeConsumerGroup(groupId)
           expect(consumerGroup.groupState).toBe(type === 'Consumer' ? state : '')
-          expect(bench.groups().includes(groupId)).toBe(type === 'Consumer')
+          const streamsGroup = bench.coordinator.describeStreamsGroup(groupId)
+          expect(streamsGroup.groupState).toBe(type === 'Streams' ? state : '')
+          expect(bench.groups()).toContain(groupId)
         }
       }
     },
