@@ -318,17 +318,14 @@ class ComparedGroup {
     const isJoining = member.epoch === 0
     const draw = sequence.fraction()
     if (draw < 0.05) return sequence.pick(invalidFields)
-    if (draw < 0.15) {
-      // Samsa drops the offsets of tasks that cannot be assigned.
-      const isKept = ([description]: Change): boolean =>
-        this.#isReady || !description.includes('offsets')
-      return sequence.pick(metadataChanges.filter(isKept))
-    }
+    if (draw < 0.15) return sequence.pick(metadataChanges)
     // Apache Kafka fails with UNKNOWN_SERVER_ERROR on an endpoint while source topics are missing or wrong.
     if (draw < 0.25 && this.#isReady)
       return ['an endpoint', { userEndpoint: { host: member.memberId, port: 8080 } }]
     if (isJoining) return draw < 0.5 ? sequence.pick(joinChanges) : ['typical fields', {}]
-    if (draw < 0.7) return sequence.pick(listMemberChanges(member))
+    // Samsa drops the offsets of tasks that cannot be assigned.
+    const isCompared = ([name]: Change): boolean => this.#isReady || !name.endsWith('offsets')
+    if (draw < 0.7) return sequence.pick(listMemberChanges(member).filter(isCompared))
     return draw < 0.8 ? ['null task lists', {}] : ['its tasks', member.tasks]
   }
 
