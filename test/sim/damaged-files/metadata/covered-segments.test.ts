@@ -5,7 +5,7 @@ import { layouts, METADATA, MetadataCluster } from './metadata-cluster.ts'
 const SEGMENT = `${METADATA}/00000000000000000000.log`
 const STRAY = `${METADATA}/00000000000000000005.log`
 const SETTINGS = [
-  'metadata.log.max.record.bytes.between.snapshots=1500',
+  'metadata.log.max.record.bytes.between.snapshots=1700',
   'internal.metadata.log.segment.bytes=1000000',
 ].join('\n')
 
