@@ -56,6 +56,7 @@ export class StreamsDraft extends GroupDraft<StreamsMember, Tasks> {
     const current = { ...old.current, epoch: JOIN_EPOCH, previousEpoch: JOIN_EPOCH }
     // If the new ID is that of another member, that member's tasks need a new owner.
     this.needsNewEpoch ||= id !== old.id && this.group.members.has(id)
+    this.reportOffsets(id, NO_TASK_OFFSETS)
     this.add(records.memberTombstones(old.id))
     this.add([
       records.member(id, old.metadata),
