@@ -1,7 +1,7 @@
 import type { CoordinatorRecord } from '../../runtime/operation.ts'
 import type { Assignment, TopicPartitions } from '../modern/assignment.ts'
 import { GroupDraft } from '../modern/group-draft.ts'
-import { hasSameTopics, JOIN_EPOCH } from '../modern/member.ts'
+import { hasSameTopics, JOIN_EPOCH, isReconciled } from '../modern/member.ts'
 import type { Steps } from '../modern/steps.ts'
 import {
   type AssignorSpec,
@@ -11,7 +11,7 @@ import {
 import type { GroupShard } from '../shard/group-shard.ts'
 import { preferredAssignor } from './assignors/assignors.ts'
 import { ConsumerGroup } from './consumer-group.ts'
-import { type ConsumerMember, isReconciled, isSameMetadata, type MemberMetadata } from './member.ts'
+import { type ConsumerMember, isSameMetadata, type MemberMetadata } from './member.ts'
 import { reconcile } from './reconcile.ts'
 import { ConsumerRecords } from './records.ts'
 

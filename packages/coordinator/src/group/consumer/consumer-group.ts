@@ -3,13 +3,12 @@ import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
 import { TimelineMap } from '../../runtime/timeline-map.ts'
 import { type Assignment, NO_PARTITIONS, partitionsOf } from '../modern/assignment.ts'
 import { ExclusiveGroup } from '../modern/exclusive-group.ts'
-import { includesSorted } from '../modern/member.ts'
+import { includesSorted, isReconciled } from '../modern/member.ts'
 import { changeCount } from '../modern/modern-group.ts'
 import type { CommitTopic } from '../offsets/commit-attempt.ts'
 import {
   type ConsumerMember,
   type CurrentAssignment,
-  isReconciled,
   type MemberMetadata,
   newMember,
 } from './member.ts'

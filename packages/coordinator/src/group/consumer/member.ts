@@ -74,10 +74,6 @@ export const NOT_ASSIGNED: CurrentAssignment = {
   revoking: NO_PARTITIONS,
 }
 
-export function isReconciled({ current }: ConsumerMember, assignmentEpoch: number): boolean {
-  return current.state === 'Stable' && current.epoch === assignmentEpoch
-}
-
 /**
  * Whether a member's metadata is unchanged. A classic member's new JoinGroup always counts as a change, because its
  * subscription also lists the partitions that it owns.

@@ -20,6 +20,14 @@ export interface SubscribedMember extends ModernMember {
   readonly metadata: TopicSubscription
 }
 
+/** Whether a member of a consumer or streams group has reached the target assignment of this epoch. */
+export function isReconciled(
+  { current }: { readonly current: { readonly state: string; readonly epoch: number } },
+  assignmentEpoch: number,
+): boolean {
+  return current.state === 'Stable' && current.epoch === assignmentEpoch
+}
+
 export function sortTopics(topics: readonly string[]): readonly string[] {
   return topics
     .toSorted()

@@ -24,7 +24,7 @@ import type { ResolvedTopology } from './resolve-topology.ts'
 import { StreamsDraft } from './streams-draft.ts'
 import {
   formatTaskId,
-  hasSameTasks,
+  hasSameEntries,
   NO_TASKS,
   type OwnedTasks,
   ownsAll,
@@ -106,7 +106,7 @@ function heartbeat(
     resolved,
     delay,
     shutdownRequestedBy: updateShutdownRequest(draft, request, isFirstMember),
-    sendsTasks: isJoining || isBehind || !hasSameTasks(before.current.assigned, current.assigned),
+    sendsTasks: isJoining || isBehind || !hasSameEntries(before.current.assigned, current.assigned),
   })
 }
 

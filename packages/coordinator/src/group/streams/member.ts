@@ -1,5 +1,5 @@
 import { JOIN_EPOCH } from '../modern/member.ts'
-import { NO_TASKS, type TaskId, type Tasks } from './tasks.ts'
+import { hasSameEntries, NO_TASKS, type TaskId, type Tasks } from './tasks.ts'
 
 export interface Endpoint {
   readonly host: string
@@ -76,10 +76,6 @@ export function newStreamsMember(id: string): StreamsMember {
   return { id, metadata: NO_METADATA, current: NO_CURRENT_TASKS }
 }
 
-export function hasReachedEpoch({ current }: StreamsMember, assignmentEpoch: number): boolean {
-  return current.state === 'Stable' && current.epoch === assignmentEpoch
-}
-
 /** Compares the metadata whose change causes a rebalance even for a static member. */
 export function hasSamePlacement(
   one: StreamsMemberMetadata,
@@ -89,8 +85,7 @@ export function hasSamePlacement(
     one.topologyEpoch === other.topologyEpoch &&
     one.rackId === other.rackId &&
     one.processId === other.processId &&
-    one.clientTags.size === other.clientTags.size &&
-    one.clientTags.entries().every(([key, value]) => other.clientTags.get(key) === value)
+    hasSameEntries(one.clientTags, other.clientTags)
   )
 }
 

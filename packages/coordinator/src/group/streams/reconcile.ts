@@ -12,7 +12,7 @@
  */
 import type { CurrentTasks, StreamsMemberState } from './member.ts'
 import {
-  hasSameTasks,
+  hasSameEntries,
   NO_TASKS,
   type OwnedTasks,
   ownsAny,
@@ -38,7 +38,7 @@ export function reconcileTasks(current: CurrentTasks, input: ReconcileTasksInput
     !wasRevoking &&
     next.epoch === current.epoch &&
     next.state === current.state &&
-    hasSameTasks(next.assigned, current.assigned)
+    hasSameEntries(next.assigned, current.assigned)
   return isSame ? current : next
 }
 

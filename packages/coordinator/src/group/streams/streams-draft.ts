@@ -1,11 +1,10 @@
 import type { CoordinatorRecord } from '../../runtime/operation.ts'
 import { GroupDraft } from '../modern/group-draft.ts'
-import { JOIN_EPOCH } from '../modern/member.ts'
+import { JOIN_EPOCH, isReconciled } from '../modern/member.ts'
 import type { Steps } from '../modern/steps.ts'
 import { encodeTargets, type MemberTarget } from '../modern/target-assignment.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import {
-  hasReachedEpoch,
   hasSameMetadata,
   hasSamePlacement,
   NO_TASK_OFFSETS,
@@ -18,7 +17,7 @@ import { StreamsRecords } from './records.ts'
 import type { ResolvedTopology } from './resolve-topology.ts'
 import { type AssignedSubtopology, assignTasks } from './sticky-assignor.ts'
 import { type EpochDetails, NOT_VALIDATED, StreamsGroup } from './streams-group.ts'
-import { hasSameTasks, NO_TASKS, type OwnedTasks, type Tasks } from './tasks.ts'
+import { hasSameEntries, NO_TASKS, type OwnedTasks, type Tasks } from './tasks.ts'
 
 /** A streams group change that is being prepared. */
 export class StreamsDraft extends GroupDraft<StreamsMember, Tasks> {
@@ -81,10 +80,7 @@ export class StreamsDraft extends GroupDraft<StreamsMember, Tasks> {
     if (tags.length > 0) assignmentConfigs.set('rack.aware.assignment.tags', tags.join(','))
     const isSame =
       validatedTopologyEpoch === before.validatedTopologyEpoch &&
-      assignmentConfigs.size === before.assignmentConfigs.size &&
-      assignmentConfigs
-        .entries()
-        .every(([key, value]) => before.assignmentConfigs.get(key) === value)
+      hasSameEntries(assignmentConfigs, before.assignmentConfigs)
     if (isSame) return
     this.#details = { ...before, validatedTopologyEpoch, assignmentConfigs }
     this.needsNewEpoch = true
@@ -95,7 +91,7 @@ export class StreamsDraft extends GroupDraft<StreamsMember, Tasks> {
     const { group } = this
     const member = group.members.get(id)!
     const { assignmentEpoch } = group.epochs.get()
-    if (hasReachedEpoch(member, assignmentEpoch)) return member
+    if (isReconciled(member, assignmentEpoch)) return member
     const current = reconcileTasks(member.current, {
       target: group.targetOf(id),
       assignmentEpoch,
@@ -126,7 +122,7 @@ export class StreamsDraft extends GroupDraft<StreamsMember, Tasks> {
     }))
     const steps = assignTasks(candidates, this.#listSubtopologies(), this.#standbyCount)
     return (function* () {
-      return yield* encodeTargets(snapshot, yield* steps, hasSameTasks, records)
+      return yield* encodeTargets(snapshot, yield* steps, hasSameEntries, records)
     })()
   }
 

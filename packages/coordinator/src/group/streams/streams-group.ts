@@ -2,11 +2,11 @@ import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
 import { TimelineMap, TimelineValue } from '../../runtime/timeline-map.ts'
 import type { GroupEnvironment } from '../group-environment.ts'
 import { ExclusiveGroup } from '../modern/exclusive-group.ts'
+import { isReconciled } from '../modern/member.ts'
 import type { CommitTopic } from '../offsets/commit-attempt.ts'
 import type { EndpointPartitions } from './endpoints.ts'
 import {
   type CurrentTasks,
-  hasReachedEpoch,
   newStreamsMember,
   type StreamsMember,
   type StreamsMemberMetadata,
@@ -91,7 +91,7 @@ export class StreamsGroup extends ExclusiveGroup<StreamsMember, Tasks> {
     for (const [, member] of this.members.entriesAt(version)) {
       if (!isReady) return 'NotReady'
       if (groupEpoch > assignmentEpoch) return 'Assigning'
-      if (!hasReachedEpoch(member, assignmentEpoch)) return 'Reconciling'
+      if (!isReconciled(member, assignmentEpoch)) return 'Reconciling'
       state = 'Stable'
     }
     return state

@@ -81,9 +81,12 @@ export function encodeTasks(tasks: Tasks): TaskLists<EncodedTasks[]> {
   }
 }
 
-export function hasSameTasks(one: Tasks, other: Tasks): boolean {
+export function hasSameEntries(
+  one: ReadonlyMap<string, string>,
+  other: ReadonlyMap<string, string>,
+): boolean {
   if (one === other) return true
-  return one.size === other.size && one.entries().every(([task, role]) => other.get(task) === role)
+  return one.size === other.size && one.entries().every(([key, value]) => other.get(key) === value)
 }
 
 /** Returns null if a heartbeat leaves the member's tasks out, because they have not changed. */
