@@ -22,6 +22,7 @@ import { compareOperations } from './operations/command.ts'
 import { records } from './records/command.ts'
 import { saturate } from './saturate/command.ts'
 import { compareSecurity } from './security/command.ts'
+import { compareShares } from './shares/command.ts'
 import { starts } from './starts/command.ts'
 import { compareTargets } from './targets/command.ts'
 import { threads } from './threads/command.ts'
@@ -45,6 +46,7 @@ Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set KAFKA_VERSION for a
   compare-cluster      three nodes: load, failover, creating many topics
   compare-operations   reassignments, rolling restarts, many partitions
   compare-coordinators transactions, offset commits and consumer groups
+  compare-shares       share groups: accepted records, delivery delay, redelivery
   compare-security     TLS throughput, handshake storms, SASL logins
   starts               startup time on the same data
   compaction           log cleaner throughput
@@ -90,6 +92,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['compare-cluster', withProgramOptions(compareCluster)],
   ['compare-operations', withProgramOptions(compareOperations)],
   ['compare-coordinators', withProgramOptions(compareCoordinators)],
+  ['compare-shares', withProgramOptions(compareShares)],
   ['compare-security', withProgramOptions(compareSecurity)],
   ['compare-bridge', withProgramOptions(compareBridge)],
   ['compare-connect', withProgramOptions(compareConnect)],

@@ -59,7 +59,7 @@ export function freezeLeader(cluster: BenchCluster, leader: LeaderKind): Promise
  * Runs a measurement on a new partition that is led by the given kind of node. Resolves once all replicas are back
  * in the ISR.
  */
-async function withLedPartition(
+export async function withLedPartition(
   cluster: BenchCluster,
   leader: LeaderKind,
   measure: (topic: string, id: number, pid: number) => Promise<number>,

@@ -31,7 +31,7 @@ export class Connections {
   readonly #open: Promise<ClientConnection>[] = []
   #lookup: Promise<ClientConnection> | undefined
 
-  constructor({ bootstrap }: BenchCluster) {
+  constructor({ bootstrap }: Pick<BenchCluster, 'bootstrap'>) {
     this.#bootstrap = bootstrap
   }
 

@@ -30,7 +30,7 @@ const SPREAD_MS = 15_000
  * Keeps the group members running until the callback has finished. Their first requests are staggered over `spreadMs`.
  */
 export async function withRunning(
-  members: readonly BenchMember[],
+  members: readonly Pick<BenchMember, 'step'>[],
   spreadMs: number,
   use: () => Promise<unknown>,
 ): Promise<void> {

@@ -92,18 +92,19 @@ export async function createTopic(port: number, name: string, partitions: number
   await waitUntilServing(port, name, partitions, () => true)
 }
 
-/** Writes `batchesEach` batches to every partition. Each batch has 16 records of `recordBytes`. */
+/** Writes `batchesEach` batches to every partition. */
 export async function fill(
   port: number,
   topic: string,
   partitions: number,
   batchesEach: number,
   recordBytes: number,
+  batchRecords = 16,
 ): Promise<void> {
   const tools = createBatchTools(loadNodeAccelerators())
   const value = Buffer.alloc(recordBytes, 'x')
   const timestamp = Date.now()
-  const records = Array.from({ length: 16 }, () => ({ key: null, value, timestamp }))
+  const records = Array.from({ length: batchRecords }, () => ({ key: null, value, timestamp }))
   const batch = recordsOf(buildBatch(tools, {}, records))
   const partitionData = Array.from({ length: partitions }, (_, index) =>
     produceRequestTopicPartition({ index, records: batch }),
