@@ -160,6 +160,43 @@ test('samsa group shows the members, the partitions of their tasks and the lag',
   expect((await node.samsa('group delete count')).stdout).toContain('with 2 offsets')
 })
 
+test('samsa group reset leaves repartition topics alone unless they are named', async () => {
+  await createGroup('again')
+  await admin.createTopic({ name: 'classic-counts-repartition' })
+  const topics = ['words', 'classic-counts-repartition']
+  await admin.alterGroupOffsets(
+    'classic',
+    topics.map((topic) => ({ topic, partition: 0, offset: 0 })),
+  )
+  for (const groupId of ['again', 'classic']) {
+    const { stdout, stderr } = await node.samsa(
+      `group reset ${groupId} --to-earliest --dry-run -o json`,
+    )
+    expect(JSON.parse(stdout)).toMatchObject([{ topic: 'words' }])
+    expect(stderr).toContain('keeps its state')
+  }
+  expect(
+    await node.json('group reset again --to-earliest --dry-run -t again-repartition:0'),
+  ).toHaveLength(1)
+})
+
+test('samsa status and samsa group describe say why a group is not ready', async () => {
+  const subtopology = { subtopologyId: '0', sourceTopics: ['missing'] }
+  await heartbeat('waiting', {
+    processId: 'process',
+    rebalanceTimeoutMs: 30_000,
+    topology: streamsGroupHeartbeatRequestTopology({
+      subtopologies: [streamsGroupHeartbeatRequestTopologySubtopology(subtopology)],
+    }),
+    activeTasks: [],
+    standbyTasks: [],
+    warmupTasks: [],
+  })
+  expect((await node.samsa('status')).stdout).toContain('streams group waiting runs no tasks')
+  expect((await node.samsa('group describe waiting')).stdout).toMatch(/reason +a topic of its/)
+  await heartbeat('waiting', { memberEpoch: -1 })
+})
+
 test('kafka-streams-groups describes an active group, and does not change it', async () => {
   await createGroup('busy')
   await join('busy')

@@ -9,6 +9,7 @@ import { describeShareGroups, formatShareGroup } from '../admin/describe-share-g
 import { failedWith, Failures } from '../admin/failures.ts'
 import { groupWords, formatMissingGroup } from '../admin/group-words.ts'
 import { findShareGroups, UPGRADE_SHARE_VERSION } from '../admin/share-groups.ts'
+import { NOT_READY, NOT_READY_REASON } from '../admin/streams-groups.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -181,6 +182,7 @@ function groupText(group: DescribedGroup): string {
     ['type', type],
     ...(groupEpoch === null ? [] : [['epoch', epochs] as const]),
     ['state', assignor === '' ? state : `${state}, assignor ${assignor}`],
+    ...(state === NOT_READY ? [['reason', NOT_READY_REASON] as const] : []),
     ['lag', partitions.some((partition) => partition.lag !== null) ? String(lag) : '-'],
   ])
   return [

@@ -5,6 +5,7 @@ import { Failures } from '../admin/failures.ts'
 import { groupWord } from '../admin/group-words.ts'
 import { readResets, planResets } from '../admin/reset-plan.ts'
 import { findShareGroups, type GroupRef } from '../admin/share-groups.ts'
+import { withoutRepartitionTopics } from '../admin/streams-groups.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -78,7 +79,8 @@ export const groupResetCommand: Command = command({
       short: 't',
       value: 'TOPIC',
       about: 'reset only this topic, or some of its partitions (orders:0,2)',
-      without: 'all partitions that the group has an offset for',
+      without:
+        'all partitions that the group has an offset for, except the repartition topics of Kafka Streams',
       completes: 'topic',
     }),
     share: flag({
@@ -113,10 +115,12 @@ Resetting a share group sets its start offsets, and forgets which later records 
       const isShare = options.share || (await findShareGroups(admin, [groupId])).has(groupId)
       if (options.share) await ensureNoConsumerGroup(admin, groupId)
       const group = { groupId, isShare }
-      const resets =
-        typeof to === 'object' && 'file' in to
-          ? await readResets(to.file, groupId, options.topic)
-          : await planResets(admin, group, options.topic, to, failures)
+      const isFile = typeof to === 'object' && 'file' in to
+      let resets = isFile
+        ? await readResets(to.file, groupId, options.topic)
+        : await planResets(admin, group, options.topic, to, failures)
+      if (!isShare && !isFile && options.topic.length === 0)
+        resets = await withoutRepartitionTopics(admin, terminal, groupId, resets)
       const moves = await plan(admin, group, resets, failures)
       await show(terminal, options.output, json, moves, formatResets)
       // Reset no offsets if the new offset could not be determined for some partition.

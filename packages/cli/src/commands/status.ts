@@ -4,6 +4,7 @@ import { fetchHealthReport } from '@samsa/client/health'
 import { listProblems, listWarnings } from '../admin/health.ts'
 import { noWarningsOnFailure, warnOfUnusedDeadLetterTopics } from '../admin/share-groups.ts'
 import { hangingShape } from '../admin/transactions.ts'
+import { warnOfUnreadyGroups } from '../admin/streams-groups.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -135,7 +136,11 @@ async function fetchStatus(admin: Admin): Promise<Status> {
     groups: report.groups,
     hangingTransactions: report.hangingTransactions.map((it) => keepDocumented(hangingShape, it)),
     problems,
-    warnings: [...unused, ...listWarnings(report.sharePartitions)],
+    warnings: [
+      ...unused,
+      ...warnOfUnreadyGroups(report.groups),
+      ...listWarnings(report.sharePartitions),
+    ],
   }
 }
 
