@@ -48,6 +48,7 @@ test('a failure to create a changelog topic is reported, and retried until its c
       expect(await readDetail()).toMatch(
         /missing: app.log; Creation failed: app.log \(.*collides.*\)/,
       )
+      expect((await send()).heartbeatIntervalMs).toBe(5000)
       await admin.deleteTopics(['app_log'])
       await until(clock, async () => (await send()).status!.length === 0)
       expect((await send()).activeTasks).toMatchObject([{ subtopologyId: '0', partitions: [0, 1] }])

@@ -65,7 +65,11 @@ function topicsProblem(topics: readonly string[]): string | undefined {
 }
 
 function createMissingTopics(
-  { response, topicsToCreate }: StreamsHeartbeatResult,
+  {
+    response,
+    topicsToCreate,
+    failedIntervalMs = response.heartbeatIntervalMs,
+  }: StreamsHeartbeatResult,
   context: NodeContext,
 ): StreamsGroupHeartbeatResponse {
   if (topicsToCreate.length === 0) return response
@@ -76,5 +80,5 @@ function createMissingTopics(
       ? { ...each, statusDetail: `${each.statusDetail}; ${problem.slice(0, NAMES_LENGTH_MAX)}` }
       : each,
   )
-  return { ...response, status }
+  return { ...response, status, heartbeatIntervalMs: failedIntervalMs }
 }

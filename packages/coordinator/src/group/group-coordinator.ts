@@ -71,6 +71,8 @@ export interface StreamsHeartbeatResult {
   readonly response: StreamsGroupHeartbeatResponse
   /** The repartition and changelog topics that the group is waiting for. */
   readonly topicsToCreate: readonly CreateTopicsRequestTopic[]
+  /** The heartbeat interval to use instead if those topics cannot be created. The client logs each such response. */
+  readonly failedIntervalMs?: number
 }
 
 /** What DescribeShareGroupOffsets needs from the node. */

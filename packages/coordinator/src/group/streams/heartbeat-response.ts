@@ -58,7 +58,8 @@ export function buildHeartbeatResult(
     partitionsByUserEndpoint: hasEndpoints ? null : endpoints.entries,
   })
   const missing = resolved.kind === 'waiting' ? resolved.missing : []
-  return { response, topicsToCreate: missing.map(toCreatableTopic) }
+  const failedIntervalMs = draft.setting('heartbeat.interval.ms')
+  return { response, topicsToCreate: missing.map(toCreatableTopic), failedIntervalMs }
 }
 
 function chooseIntervalMs(draft: StreamsDraft, { member, resolved }: HeartbeatOutcome): number {
