@@ -318,7 +318,8 @@ export class Sender {
     if (queue.topicId !== undefined && batch.recordsCount > 1 && isCausedByRecord(errorCode)) {
       return queue.onTooLarge()
     }
-    const error = errorFromCode(`Produce to ${queue.name}`, errorCode)
+    const reason = result.recordErrors[0]?.batchIndexErrorMessage ?? result.errorMessage
+    const error = errorFromCode(`Produce to ${queue.name}`, errorCode, reason || null)
     switch (classifyProduceError(errorCode, batch)) {
       case 'delivered':
         return this.#succeed(sending, baseOffset)
