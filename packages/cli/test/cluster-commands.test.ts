@@ -287,7 +287,12 @@ test('a feature is downgraded and upgraded, and a dry run or a declined prompt c
 })
 
 test('cluster upgrade raises group.version and transaction.version, unless --feature names other features', async () => {
-  await json('cluster downgrade --feature group.version=0 --feature transaction.version=0')
+  expect(
+    await samsa('cluster downgrade --feature group.version=0 --feature transaction.version=0'),
+  ).toMatchObject({
+    code: 0,
+    stderr: 'At group.version 0, consumers with group.protocol=consumer fail.\n',
+  })
   const raised = [
     { name: 'group.version', levelBefore: 0, level: 1 },
     { name: 'transaction.version', levelBefore: 0, level: 2 },

@@ -308,3 +308,18 @@ test('a topology description is formatted as by Kafka Streams', () => {
 
 `)
 })
+
+test('a rejected group config leads to the broker configs that limit it', async () => {
+  const { stderr } = await node.samsa('config alter --group any streams.num.standby.replicas=5')
+  const [, advice] = /run "samsa (.*)"/.exec(stderr)!
+  expect((await node.samsa(advice!)).stdout).toContain('group.streams.max.standby.replicas')
+})
+
+test('samsa group describe passes on why streams groups are disabled', async () => {
+  await createGroup('disabled')
+  const { stderr } = await node.samsa('cluster downgrade --feature streams.version=0')
+  expect(stderr).toContain('applications with group.protocol=streams fail')
+  await expect
+    .poll(async () => (await node.samsa('group describe disabled')).stderr)
+    .toContain('streams.version=1')
+})

@@ -33,6 +33,16 @@ const remedies: Readonly<Record<string, string>> = {
     'Stop the group\'s members first. Run "samsa group describe GROUP" to list them.',
 }
 
+/** Returns the advice for an error. Some causes share an error code with others, and differ only in Kafka's message. */
+function remedyOf({ errorName, reason }: RejectedError): string | undefined {
+  const [, type] = /^(consumer|share|streams)\.\S+ must be [a-z ]+ \d/.exec(reason) ?? []
+  if (type !== undefined)
+    return `Broker configs set these limits: run "samsa config explain group.${type}.m" to list them.`
+  if (/\brequire metadata version\b/.test(reason))
+    return 'Upgrade all nodes, then run "samsa cluster upgrade".'
+  return remedies[errorName]
+}
+
 /**
  * Error messages to print instead of the broker's own, where those describe broker internals rather than the user's
  * problem.
@@ -46,14 +56,13 @@ export function formatFailure(what: string, error: ClientError): string {
   if (!isErrorResponse(error)) return `${what}: ${error.message}`
   const { errorName } = error
   const reason = reasons[errorName] ?? error.reason
-  const remedy = remedies[errorName]
+  const remedy = remedyOf(error)
   return `${what}: ${reason} (${errorName}).${remedy === undefined ? '' : ` ${remedy}`}`
 }
 
 /** Adds advice to a broker error that ends the whole command. Other errors are returned unchanged. */
 export function withRemedy(error: unknown): unknown {
-  const remedy =
-    isClientError(error) && isErrorResponse(error) ? remedies[error.errorName] : undefined
+  const remedy = isClientError(error) && isErrorResponse(error) ? remedyOf(error) : undefined
   if (remedy === undefined) return error
   return new CommandError(`${(error as Error).message} ${remedy}`, { cause: error })
 }

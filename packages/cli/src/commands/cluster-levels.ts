@@ -26,6 +26,13 @@ interface Changed {
   readonly level: number
 }
 
+/** The clients that need a feature, even if they are already running. */
+const clientsByFeature: Readonly<Record<string, string>> = {
+  'group.version': 'consumers with group.protocol=consumer',
+  'share.version': 'share consumers',
+  'streams.version': 'Kafka Streams applications with group.protocol=streams',
+}
+
 const levelOptions = {
   'release-version': text({
     short: 'r',
@@ -83,6 +90,10 @@ async function run(
     await admin.updateFeatures(updates, { validateOnly: true }).catch((error: unknown) => {
       throw explainOldNode(error)
     })
+    for (const change of changes.filter(({ level }) => level === 0)) {
+      const clients = clientsByFeature[change.name]
+      if (clients !== undefined) terminal.printMessage(`At ${change.name} 0, ${clients} fail.`)
+    }
     if (validateOnly) return changes
     await confirmOrThrow(terminal, `Change ${changes.map(changeText).join(', ')}?`, options.yes)
     await admin.updateFeatures(updates)

@@ -36,11 +36,15 @@ does not report those. A member of a streams group has the partitions of its act
   },
 })
 
-/** Why a group that ListGroups returns is not found by the API for its type. */
-const reasonsByType: Readonly<Record<string, string>> = {
-  share: `share groups are disabled, because share.version is 0. ${UPGRADE_SHARE_VERSION}.`,
-  streams:
-    'streams groups are disabled, because streams.version is 0. Run "samsa cluster upgrade --feature streams.version=1".',
+/** Explains why a group that ListGroups returns is not found by the API for its type. */
+async function explainUndescribed(admin: Admin, groupId: string, type: string): Promise<string> {
+  if (type === 'share')
+    return `share groups are disabled, because share.version is 0. ${UPGRADE_SHARE_VERSION}.`
+  const outcome =
+    type === 'streams' ? (await admin.describeStreamsGroups([groupId])).get(groupId)! : undefined
+  return outcome?.ok === false
+    ? outcome.failure.message
+    : `the broker lists it with type ${type}, but does not describe it`
 }
 
 async function describe(
@@ -64,7 +68,7 @@ async function describe(
       const type = listed.find((group) => group.groupId === groupId)?.type
       failures.add(
         type !== undefined
-          ? `cannot describe group ${groupId}: ${reasonsByType[type] ?? `the broker lists it with type ${type}, but does not describe it`}`
+          ? `cannot describe group ${groupId}: ${await explainUndescribed(admin, groupId, type)}`
           : formatMissingGroup(groupId, known),
       )
     } else failures.take(`cannot describe group ${groupId}`, outcome)
@@ -194,6 +198,7 @@ function groupText(group: DescribedGroup): string {
 
 function membersText({ type, members }: DescribedGroup): string {
   const hasEpochs = type !== 'classic'
+  const hasInstances = members.some(({ groupInstanceId }) => groupInstanceId !== null)
   return table(
     [
       'MEMBER',
@@ -201,6 +206,7 @@ function membersText({ type, members }: DescribedGroup): string {
       'HOST',
       'PARTITIONS',
       ...(hasEpochs ? ['TARGET', 'EPOCH', 'PROTOCOL'] : []),
+      ...(hasInstances ? ['INSTANCE-ID'] : []),
     ],
     members.map((it) => [
       it.memberId,
@@ -208,6 +214,7 @@ function membersText({ type, members }: DescribedGroup): string {
       it.host,
       it.partitions,
       ...(hasEpochs ? [it.targetPartitions, it.memberEpoch, it.groupProtocol] : []),
+      ...(hasInstances ? [it.groupInstanceId] : []),
     ]),
   )
 }

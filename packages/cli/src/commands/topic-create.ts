@@ -99,18 +99,18 @@ export const topicCreateCommand: Command = command({
     }
     const [done, end] = validateOnly ? ['Would create', '; nothing was created'] : ['Created', '']
     await show(terminal, options.output, json, createdTopics, (all) =>
-      all
-        .map(
-          (topic) =>
-            `${done} topic ${topic.name} with ${formatCount(topic.partitions, 'partition')} and replication ` +
-            `factor ${topic.replicationFactor}${end}.\n`,
-        )
-        .join(''),
+      all.map((topic) => `${done} topic ${topic.name}${formatLayout(topic)}${end}.\n`).join(''),
     )
     failures.throwAny()
     return ExitCode.done
   },
 })
+
+/** The broker returns -1 for both numbers unless the user may describe the topic's configs. */
+function formatLayout({ partitions, replicationFactor }: (typeof json)['example'][number]): string {
+  if (partitions < 0) return ''
+  return ` with ${formatCount(partitions, 'partition')} and replication factor ${replicationFactor}`
+}
 
 function alreadyExists(outcome: { readonly ok: boolean; readonly failure?: object }): boolean {
   const { failure = {} } = outcome
