@@ -139,6 +139,7 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'chaos-failover', kind: 'real', script: ['chaos:cluster', '10'] },
   { name: 'chaos-outage', kind: 'real', script: ['chaos:outage', '--rounds', '6'] },
   { name: 'chaos-transactions', kind: 'real', script: ['chaos:transactions'] },
+  { name: 'chaos-queue', kind: 'real', script: ['chaos:queue'] },
   {
     name: 'chaos-reassignments',
     kind: 'real',

@@ -5,10 +5,7 @@
  * per kill and `N passed, N failed`. On failure, exits with 1 and keeps the nodes' logs and data.
  */
 import { setTimeout } from 'node:timers/promises'
-import { parseArgs } from 'node:util'
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
-import { createNodeDoors } from '@samsa/base/node'
-import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/server'
 import {
   Admin,
   ClientError,
@@ -18,9 +15,19 @@ import {
   type ProducerOptions,
   valueOf,
 } from '@samsa/client'
-import { CONSUMER_OFFSETS, partitionForGroup, TRANSACTION_STATE } from '@samsa/protocol'
-import { ClusterProcesses } from '../support/cluster-processes.ts'
+import { CONSUMER_OFFSETS, TRANSACTION_STATE } from '@samsa/protocol'
+import type { ClusterProcesses } from '../support/cluster-processes.ts'
 import { eventually } from '../support/eventually.ts'
+import { createClientOptions } from './support/client-options.ts'
+import {
+  findLeader,
+  parseCounts,
+  print,
+  runCampaign,
+  WAIT_MS_MAX,
+  waitForCount,
+  waitUntilInSync,
+} from './support/cluster-campaign.ts'
 import { type Columns, tableHead, tableRow } from './support/table-row.ts'
 
 const [INPUT, OUTPUT, GROUP] = ['input', 'output', 'copiers']
@@ -28,7 +35,6 @@ const PARTITIONS = 3
 const TRANSACTION_RECORDS = 750
 const ABORT_EVERY = 3
 const DOWNTIME_MS = 500
-const WAIT_MS_MAX = 120_000
 
 const columns: Columns = [
   ['kill', 4],
@@ -39,10 +45,6 @@ const columns: Columns = [
   ['aborts', 6],
   ['failures', 8],
 ]
-
-function print(line: string): void {
-  process.stdout.write(`${line}\n`)
-}
 
 const valueAt = (partition: number, index: number): string =>
   `${partition}/${index} `.padEnd(64, '.')
@@ -66,14 +68,8 @@ class Campaign {
   #copiedMax = 0
 
   constructor(cluster: ClusterProcesses, records: number) {
-    const bootstrap = cluster.nodes.map(({ host, port }) => ({ host, port }))
     this.#cluster = cluster
-    this.#options = {
-      ...createNodeDoors(),
-      tools: createBatchTools(loadNodeAccelerators()),
-      bootstrap,
-      clientId: 'copier',
-    }
+    this.#options = createClientOptions(cluster.nodes, 'copier')
     this.#admin = new Admin(this.#options)
     this.#sizes = indexes.map((partition) => Math.ceil((records - partition) / PARTITIONS))
     this.#records = records
@@ -116,30 +112,18 @@ class Campaign {
     print(tableHead(columns))
     for (let kill = 0; kill < kills; kill++) {
       this.#copiedMax = (kill + 0.05) * step
-      await this.#whenCopied(this.#copiedMax)
+      await waitForCount(() => this.#copied, this.#copiedMax)
       const [role, id] = await this.#findTarget(kill)
       this.#copiedMax = (kill + 1) * step
-      await this.#whenCopied((kill + 0.3) * step)
+      await waitForCount(() => this.#copied, (kill + 0.3) * step)
       await this.#cluster.kill(id)
       const { aborts, commits, failures } = this.#counts
       print(tableRow(columns, [kill + 1, id, role, this.#copied, commits, aborts, failures]))
       await setTimeout(DOWNTIME_MS)
       await this.#cluster.start(id)
-      await eventually('all replicas are back in the ISR', () => this.#isInSync(), WAIT_MS_MAX)
+      await waitUntilInSync(this.#admin)
     }
     this.#copiedMax = Infinity
-  }
-
-  /**
-   * Waits until this many records are copied. Polls often, so that the next broker kill comes while transactions
-   * are still running.
-   */
-  async #whenCopied(records: number): Promise<void> {
-    const deadlineMs = performance.now() + WAIT_MS_MAX
-    while (this.#copied < records) {
-      if (performance.now() > deadlineMs) throw new Error(`stuck after ${this.#copied} records`)
-      await setTimeout(1)
-    }
   }
 
   async #findTarget(kill: number): Promise<readonly [role: string, nodeId: number]> {
@@ -151,18 +135,7 @@ class Campaign {
       ['input leader', INPUT],
     ] as const
     const [role, topic, key] = targets[kill % targets.length]!
-    const { partitions } = valueOf((await this.#admin.describeTopics([topic])).get(topic)!)
-    const index = key === undefined ? partition : partitionForGroup(key, partitions.length)
-    return [role, partitions.find((it) => it.partition === index)!.leaderId]
-  }
-
-  async #isInSync(): Promise<true | undefined> {
-    const partitions = (await this.#admin.listTopics()).flatMap((topic) => topic.partitions)
-    return (
-      partitions.every(
-        ({ inSyncReplicas, replicas }) => inSyncReplicas.length === replicas.length,
-      ) || undefined
-    )
+    return [role, await findLeader(this.#admin, topic, key ?? partition)]
   }
 
   async #isStable(): Promise<true | undefined> {
@@ -268,26 +241,5 @@ class Campaign {
   }
 }
 
-async function main(records: number, kills: number): Promise<void> {
-  const cluster = await ClusterProcesses.start()
-  const failure = await new Campaign(cluster, records).run(kills).then(() => undefined, String)
-  await cluster.stop()
-  if (failure === undefined) await cluster.remove()
-  else print(`\n${failure}\nLogs and data are kept in ${cluster.folder}`)
-  print(failure === undefined ? `\n${kills} passed, 0 failed` : '\n0 passed, 1 failed')
-  process.exit(failure === undefined ? 0 : 1)
-}
-
-const { values } = parseArgs({
-  args: process.argv.slice(2).filter((word) => word !== '--'),
-  options: {
-    records: { type: 'string', default: '1000000' },
-    kills: { type: 'string', default: '20' },
-  },
-})
-const [records, kills] = [Number(values.records), Number(values.kills)]
-if (![records, kills].every((count) => Number.isSafeInteger(count) && count > 0)) {
-  process.stderr.write('--records and --kills must be positive integers.\n')
-  process.exit(2)
-}
-await main(records, kills)
+const { records, kills } = parseCounts({ records: 1_000_000, kills: 20 })
+await runCampaign(kills, [], (cluster) => new Campaign(cluster, records).run(kills))

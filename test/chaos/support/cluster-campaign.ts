@@ -1,0 +1,74 @@
+/** The parts that the campaigns which kill the nodes of a real cluster, one role after another, have in common. */
+import { setTimeout } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { type Admin, valueOf } from '@samsa/client'
+import { partitionForGroup } from '@samsa/protocol'
+import { ClusterProcesses } from '../../support/cluster-processes.ts'
+import { eventually } from '../../support/eventually.ts'
+
+export const WAIT_MS_MAX = 120_000
+
+export function print(line: string): void {
+  process.stdout.write(`${line}\n`)
+}
+
+/** Reads a command-line option for each key of `defaults`. Exits with 2 unless all are positive integers. */
+export function parseCounts<Name extends string>(
+  defaults: Readonly<Record<Name, number>>,
+): Record<Name, number> {
+  const names = Object.keys(defaults) as Name[]
+  const { values } = parseArgs({
+    args: process.argv.slice(2).filter((word) => word !== '--'),
+    options: Object.fromEntries(names.map((name) => [name, { type: 'string' } as const])),
+  })
+  const counts = names.map((name) => [name, Number(values[name] ?? defaults[name])] as const)
+  if (!counts.every(([, count]) => Number.isSafeInteger(count) && count > 0)) {
+    const flags = names.map((name) => `--${name}`).join(' and ')
+    process.stderr.write(`${flags} must be positive integers.\n`)
+    process.exit(2)
+  }
+  return Object.fromEntries(counts) as Record<Name, number>
+}
+
+/** Runs a campaign on a new cluster, prints `N passed, N failed` and exits. Keeps the directory after a failure. */
+export async function runCampaign(
+  kills: number,
+  properties: readonly string[],
+  run: (cluster: ClusterProcesses) => Promise<void>,
+): Promise<never> {
+  const cluster = await ClusterProcesses.start(properties)
+  const failure = await run(cluster).then(() => undefined, String)
+  await cluster.stop()
+  if (failure === undefined) await cluster.remove()
+  else print(`\n${failure}\nLogs and data are kept in ${cluster.folder}`)
+  print(failure === undefined ? `\n${kills} passed, 0 failed` : '\n0 passed, 1 failed')
+  process.exit(failure === undefined ? 0 : 1)
+}
+
+/** Returns the leader of a partition, which is given by its number or by a coordinator's key. */
+export async function findLeader(
+  admin: Admin,
+  topic: string,
+  at: number | string,
+): Promise<number> {
+  const { partitions } = valueOf((await admin.describeTopics([topic])).get(topic)!)
+  const index = typeof at === 'number' ? at : partitionForGroup(at, partitions.length)
+  return partitions.find((it) => it.partition === index)!.leaderId
+}
+
+export async function waitUntilInSync(admin: Admin): Promise<void> {
+  const isInSync = async (): Promise<true | undefined> => {
+    const partitions = (await admin.listTopics()).flatMap((topic) => topic.partitions)
+    return partitions.every((it) => it.inSyncReplicas.length === it.replicas.length) || undefined
+  }
+  await eventually('all replicas are back in the ISR', isInSync, WAIT_MS_MAX)
+}
+
+/** Waits until a count of records has reached `target`. Polls often, so that a kill comes while clients are busy. */
+export async function waitForCount(count: () => number, target: number): Promise<void> {
+  const deadlineMs = performance.now() + WAIT_MS_MAX
+  while (count() < target) {
+    if (performance.now() > deadlineMs) throw new Error(`stuck after ${count()} records`)
+    await setTimeout(1)
+  }
+}
