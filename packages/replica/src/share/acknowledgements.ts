@@ -10,6 +10,8 @@ export interface Acknowledgement {
   readonly firstOffset: number
   lastOffset: number
   readonly type: number
+  /** The last offset of the client's acknowledgement batch that has these offsets. */
+  readonly batchLastOffset: number
 }
 
 /** Acknowledgements as a client sends them: one type for all offsets, or one for each. */
@@ -42,8 +44,8 @@ export function parseAcknowledgements(
       const first = firstOffset + index
       const last = types.length === 1 ? lastOffset : first
       const previous = parsed.at(-1)
-      if (previous?.type === type && previous.lastOffset + 1 === first) previous.lastOffset = last
-      else parsed.push({ firstOffset: first, lastOffset: last, type })
+      if (index > 0 && previous?.type === type) previous.lastOffset = last
+      else parsed.push({ firstOffset: first, lastOffset: last, type, batchLastOffset: lastOffset })
     }
   }
   return parsed

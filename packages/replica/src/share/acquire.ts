@@ -140,7 +140,10 @@ class Acquirer<Batch extends BatchOffsets> implements Acquisition<Batch> {
       }
       offset = last + 1
     }
-    if (this.lock.recordCount > countBefore) this.batches.push(batch)
+    if (this.lock.recordCount > countBefore) {
+      this.batches.push(batch)
+      ranges.batchEndOffset = Math.max(ranges.batchEndOffset, batch.lastOffset + 1)
+    }
     if (this.lock.recordCount >= this.#params.recordsMax) this.isDone = true
   }
 

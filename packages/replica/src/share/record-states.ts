@@ -69,17 +69,11 @@ export function acknowledge(
 function checkAcknowledgement(
   ranges: StateRanges,
   memberId: string,
-  { firstOffset, lastOffset, type }: Acknowledgement,
+  { firstOffset, lastOffset, type, batchLastOffset }: Acknowledgement,
   rules: DeliveryRules,
 ): ShareResult | undefined {
+  if (batchLastOffset >= ranges.endOffset) return rejectUndelivered(ranges, batchLastOffset)
   if (lastOffset < ranges.startOffset) return undefined
-  if (lastOffset >= ranges.endOffset) {
-    const errorMessage = `Offset ${lastOffset} has not been acquired from this partition leader.`
-    // Apache Kafka distinguishes these cases by whether it has any records in flight.
-    const errorCode =
-      ranges.all.length === 0 ? ErrorCode.INVALID_RECORD_STATE : ErrorCode.INVALID_REQUEST
-    return { errorCode, errorMessage }
-  }
   for (let index = ranges.indexOf(firstOffset); index < ranges.all.length; index++) {
     const range = ranges.all[index]!
     if (range.firstOffset > lastOffset) break
@@ -92,6 +86,19 @@ function checkAcknowledgement(
   return type === RENEW && !rules.isRenewEnabled
     ? invalidState('The group does not allow renewals: share.renew.acknowledge.enable is false.')
     : undefined
+}
+
+/**
+ * Apache Kafka returns INVALID_REQUEST only if it has records in flight and the offset is above them. It counts whole
+ * batches as in flight.
+ */
+function rejectUndelivered(ranges: StateRanges, offset: number): ShareResult {
+  const inFlightEnd = Math.max(ranges.endOffset, ranges.batchEndOffset)
+  const isAbove = ranges.startOffset < inFlightEnd && offset >= inFlightEnd
+  return {
+    errorCode: isAbove ? ErrorCode.INVALID_REQUEST : ErrorCode.INVALID_RECORD_STATE,
+    errorMessage: `Offset ${offset} has not been acquired from this partition leader.`,
+  }
 }
 
 const invalidState = (errorMessage: string): ShareResult => ({

@@ -48,6 +48,8 @@ const isComplete = ({ state }: StateRange): boolean => state === ACKNOWLEDGED ||
 export class StateRanges {
   startOffset: number
   endOffset: number
+  /** The end of the highest batch with acquired records. It is above `endOffset` if `record_limit` has split the batch. */
+  batchEndOffset: number
   /** The lowest available offset, as of the last `normalize`. */
   nextOffset: number
   /** The number of complete offsets above the start offset, as of the last `normalize`. */
@@ -58,6 +60,7 @@ export class StateRanges {
   constructor(startOffset: number, stored: readonly StateBatch[]) {
     this.startOffset = startOffset
     this.endOffset = startOffset
+    this.batchEndOffset = startOffset
     this.nextOffset = startOffset
     this.completeCount = 0
     this.all = []

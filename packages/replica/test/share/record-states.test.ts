@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { assert, describe, expect, test } from 'vitest'
 import {
   ACCEPT,
+  type Acknowledgement,
   GAP,
   parseAcknowledgements,
   REJECT,
@@ -89,7 +90,12 @@ class Partition {
   }
 
   acknowledge(memberId: string, ...ranges: [first: number, last: number, type: number][]): number {
-    const all = ranges.map(([firstOffset, lastOffset, type]) => ({ firstOffset, lastOffset, type }))
+    const all = ranges.map(([firstOffset, lastOffset, type]) => ({
+      firstOffset,
+      lastOffset,
+      type,
+      batchLastOffset: lastOffset,
+    }))
     return acknowledge(this.ranges, memberId, all, this.rules, this.nowMs)?.errorCode ?? 0
   }
 
@@ -205,6 +211,34 @@ describe('acknowledging', () => {
     expect(partition.release('a')).toBe(5)
   })
 
+  test('an undelivered offset is INVALID_RECORD_STATE in a partly acquired batch, and INVALID_REQUEST above it', () => {
+    const partition = new Partition([batch(0, 4), batch(5, 9)])
+    const accept = (offset: number) => partition.acknowledge('a', [offset, offset, ACCEPT])
+    const expected = [ErrorCode.INVALID_RECORD_STATE, ErrorCode.INVALID_REQUEST]
+    expect(accept(5)).toBe(ErrorCode.INVALID_RECORD_STATE)
+    partition.fetch({ recordsMax: 1, isRecordLimit: true })
+    expect([accept(4), accept(5)]).toEqual(expected)
+    expect(accept(0)).toBe(ErrorCode.NONE)
+    expect([accept(4), accept(5)]).toEqual(expected)
+  })
+
+  test('the first invalid acknowledgement batch decides the error, and its end is checked before its locks', () => {
+    const partition = new Partition([batch(0, 4)])
+    partition.fetch()
+    const errorOf = (...types: number[][]) => {
+      let next = 4
+      const batches = types.map((acknowledgeTypes) => ({
+        firstOffset: next,
+        lastOffset: (next += acknowledgeTypes.length) - 1,
+        acknowledgeTypes,
+      }))
+      const parsed = parseAcknowledgements(batches, false) as Acknowledgement[]
+      return acknowledge(partition.ranges, 'b', parsed, RULES, 0)?.errorCode
+    }
+    expect(errorOf([ACCEPT, REJECT])).toBe(ErrorCode.INVALID_REQUEST)
+    expect(errorOf([ACCEPT], [ACCEPT])).toBe(ErrorCode.INVALID_RECORD_STATE)
+  })
+
   test('a renewal extends only the locks that it names, unless the group forbids it', () => {
     const partition = new Partition([batch(0, 9)])
     partition.fetch()
@@ -227,9 +261,9 @@ describe('acknowledging', () => {
   test('types for each offset become ranges', () => {
     const batches = [{ firstOffset: 3, lastOffset: 6, acknowledgeTypes: [1, 1, 0, 3] }]
     expect(parseAcknowledgements(batches, false)).toEqual([
-      { firstOffset: 3, lastOffset: 4, type: ACCEPT },
-      { firstOffset: 5, lastOffset: 5, type: GAP },
-      { firstOffset: 6, lastOffset: 6, type: REJECT },
+      { firstOffset: 3, lastOffset: 4, type: ACCEPT, batchLastOffset: 6 },
+      { firstOffset: 5, lastOffset: 5, type: GAP, batchLastOffset: 6 },
+      { firstOffset: 6, lastOffset: 6, type: REJECT, batchLastOffset: 6 },
     ])
   })
 
