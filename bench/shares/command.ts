@@ -23,7 +23,7 @@ Measures share groups on Samsa and Apache Kafka: rates and delivery on one node 
   --rounds N             interleaved rounds of each measurement (5)
   --seconds N            duration of a round (4)
   --warm-seconds N       shortest warm-up of each broker for each load (20)
-  --warm-seconds-max N   longest warm-up, for a broker that is still getting faster (60)
+  --warm-seconds-max N   longest warm-up, for a broker that is still getting faster (180)
   --profile DIR          the single Samsa node writes one .cpuprofile per thread to DIR on shutdown
   --record               ${RECORD_HELP}`
 
@@ -37,7 +37,6 @@ const SETTINGS = [
 const RATE_LOADS: ReadonlyMap<string, RateLoad> = new Map([
   ['1 member', { members: 1, recordsMax: 500, isRecordLimit: false }],
   ['200 members', { members: 200, recordsMax: 500, isRecordLimit: false }],
-  ['200 members, 1 record each', { members: 200, recordsMax: 1, isRecordLimit: true }],
 ])
 
 interface Plan {
@@ -60,7 +59,7 @@ export async function compareShares(args: readonly string[]): Promise<void> {
       rounds: { type: 'string', default: '5' },
       seconds: { type: 'string', default: '4' },
       'warm-seconds': { type: 'string', default: '20' },
-      'warm-seconds-max': { type: 'string', default: '60' },
+      'warm-seconds-max': { type: 'string', default: '180' },
       profile: { type: 'string' },
       record: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
@@ -148,12 +147,14 @@ async function compareLoad(
   { rounds, seconds, warmUp }: Plan,
   speedOf: (figure: number) => number,
 ): Promise<Row[]> {
+  const warmUps: string[] = []
   for (const [at, broker] of brokers.entries()) {
     const label = `${name}: ${broker.name}`
     const runWindow = async (length: number): Promise<number> =>
       speedOf(Object.values(await runs[at]!(length))[0]!)
     const result = await warmUntilSteady(label, [broker.pid], warmUp, runWindow)
-    progress(`${label}: warmed up for ${describeWarmUp(result)}`)
+    warmUps.push(describeWarmUp(result))
+    progress(`${label}: warmed up for ${warmUps.at(-1)}`)
   }
   const results = brokers.map((): Figures[] => [])
   for (let round = 0; round < rounds; round++) {
@@ -164,7 +165,8 @@ async function compareLoad(
       progress(`${name}: ${brokers[at]!.name}: ${round + 1}/${rounds}: ${text.join(', ')}`)
     }
   }
-  return toRows(name, results)
+  const noRatio = brokers.length === 2 ? [''] : []
+  return [[`${name}, warm-up`, ...warmUps, ...noRatio], ...toRows(name, results)]
 }
 
 /** The clusters run one after the other, because six nodes would compete for the cores. */

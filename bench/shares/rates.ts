@@ -2,13 +2,18 @@
 import { randomUUID } from 'node:crypto'
 import type { KnownTopic } from '@samsa/client'
 import { eventually } from '@samsa/test/eventually'
-import { OPERATION_MS_MAX, withAdmin } from '../cluster/clients.ts'
+import {
+  assignRoundRobin,
+  createBenchTopic,
+  OPERATION_MS_MAX,
+  withAdmin,
+} from '../cluster/clients.ts'
 import type { ComparedBroker } from '../compare/compared-brokers.ts'
 import { Connections, quantile } from '../coordinators/context.ts'
 import { withRunning } from '../coordinators/groups.ts'
 import { addressOf } from '../saturate/options.ts'
-import { cpuSecondsOf } from '../saturate/process-stats.ts'
-import { createTopic, fill } from '../starts/served-topic.ts'
+import { cpuSecondsOf, jitSecondsOf } from '../saturate/process-stats.ts'
+import { fill } from '../starts/served-topic.ts'
 import { FetchingMember, type FetchShape } from './fetching-member.ts'
 import { createGroup } from './groups.ts'
 
@@ -31,12 +36,15 @@ export interface RateRound {
   readonly fetchP99Ms: number
 }
 
-export async function createBacklog({ bootstrap }: ComparedBroker): Promise<KnownTopic> {
-  const { port } = addressOf(bootstrap)
-  const batches = BACKLOG_RECORDS / PARTITIONS / BATCH_RECORDS
-  await createTopic(port, 'backlog', PARTITIONS)
-  await fill(port, 'backlog', PARTITIONS, batches, RECORD_BYTES, BATCH_RECORDS)
-  return withAdmin(bootstrap, (admin) => admin.describeTopic('backlog'))
+export function createBacklog({ bootstrap }: ComparedBroker): Promise<KnownTopic> {
+  return withAdmin(bootstrap, async (admin) => {
+    const { brokers } = await admin.describeCluster()
+    const assignment = assignRoundRobin([brokers[0]!.nodeId], PARTITIONS, 1)
+    const name = await createBenchTopic(admin, assignment, {})
+    const batches = BACKLOG_RECORDS / PARTITIONS / BATCH_RECORDS
+    await fill(addressOf(bootstrap).port, name, PARTITIONS, batches, RECORD_BYTES, BATCH_RECORDS)
+    return admin.describeTopic(name)
+  })
 }
 
 /** Lets a new group accept records from the start of the topic. The time to join is not measured. */
@@ -72,6 +80,8 @@ async function runFetches(
   members: readonly FetchingMember[],
   seconds: number,
 ): Promise<RateRound> {
+  // A JVM keeps compiling for minutes on few cores, which is not the cost of a share group.
+  const cpuSeconds = (): number => cpuSecondsOf(pid) - jitSecondsOf(pid)
   const fetchesMs: number[] = []
   let start: { readonly ms: number; readonly cpuSeconds: number } | undefined
   let accepted = 0
@@ -83,7 +93,7 @@ async function runFetches(
       const nowMs = performance.now()
       // The clock starts with the first acceptance, so it excludes the loading of the share partitions.
       if (start === undefined) {
-        if (count > 0) start = { ms: nowMs, cpuSeconds: cpuSecondsOf(pid) }
+        if (count > 0) start = { ms: nowMs, cpuSeconds: cpuSeconds() }
         continue
       }
       accepted += count
@@ -92,7 +102,7 @@ async function runFetches(
       if (elapsedMs < seconds * 1000 && accepted < BACKLOG_SHARE_MAX * BACKLOG_RECORDS) continue
       result ??= {
         recordsPerSecond: (1000 * accepted) / elapsedMs,
-        cpuMsPer1000: (1e6 * (cpuSecondsOf(pid) - start.cpuSeconds)) / accepted,
+        cpuMsPer1000: (1e6 * (cpuSeconds() - start.cpuSeconds)) / accepted,
         fetchP99Ms: quantile(fetchesMs, 0.99),
       }
     }
