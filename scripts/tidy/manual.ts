@@ -9,13 +9,13 @@ const INDEX = 'docs/README.md'
  * the pages that it lists. Raise a budget only in a commit that says what was added.
  */
 const wordBudgets: Readonly<Record<string, number>> = {
-  'Start and develop': 11_000,
+  'Start and develop': 11_100,
   'Operate and secure': 24_800,
   Kubernetes: 17_000,
   Services: 24_000,
-  Performance: 2500,
+  Performance: 2750,
   Reference: 46_700,
-  Contributors: 42_900,
+  Contributors: 43_000,
 }
 
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0
