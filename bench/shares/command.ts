@@ -20,6 +20,8 @@ import { createBacklog, measureRate, type RateLoad } from './rates.ts'
 const USAGE = `usage: pnpm bench compare-shares [rates] [delivery] [redelivery]
 Measures share groups on Samsa and Apache Kafka: rates and delivery on one node each, redelivery on three.
   --side NAME            measure only samsa or only apache
+  --members N,N          the group sizes for rates (1,200)
+  --fetch-bytes N        the members' fetch.max.bytes for rates (52428800, as in Java)
   --rounds N             interleaved rounds of each measurement (5)
   --seconds N            duration of a round (4)
   --warm-seconds N       shortest warm-up of each broker for each load (20)
@@ -34,12 +36,9 @@ const SETTINGS = [
   'group.share.min.heartbeat.interval.ms=1000',
   'group.share.heartbeat.interval.ms=1000',
 ]
-const RATE_LOADS: ReadonlyMap<string, RateLoad> = new Map([
-  ['1 member', { members: 1, recordsMax: 500, isRecordLimit: false }],
-  ['200 members', { members: 200, recordsMax: 500, isRecordLimit: false }],
-])
 
 interface Plan {
+  readonly rateLoads: readonly RateLoad[]
   readonly rounds: number
   readonly seconds: number
   readonly warmUp: WarmUpLimits
@@ -56,6 +55,8 @@ export async function compareShares(args: readonly string[]): Promise<void> {
     allowPositionals: true,
     options: {
       side: { type: 'string' },
+      members: { type: 'string', default: '1,200' },
+      'fetch-bytes': { type: 'string', default: '52428800' },
       rounds: { type: 'string', default: '5' },
       seconds: { type: 'string', default: '4' },
       'warm-seconds': { type: 'string', default: '20' },
@@ -71,6 +72,10 @@ export async function compareShares(args: readonly string[]): Promise<void> {
     throw new Error(USAGE)
   const cases = positionals.length > 0 ? positionals : CASES
   const plan: Plan = {
+    rateLoads: values.members.split(',').map((count) => ({
+      members: parseNumberOption('--members', count, 1),
+      fetchBytesMax: parseNumberOption('--fetch-bytes', values['fetch-bytes'], 1),
+    })),
     rounds: parseNumberOption('--rounds', values.rounds, 1),
     seconds: parseNumberOption('--seconds', values.seconds, 1),
     warmUp: parseWarmUpLimits(values, 1),
@@ -112,7 +117,8 @@ async function compareRates(brokers: readonly ComparedBroker[], plan: Plan): Pro
   const topics = []
   for (const broker of brokers) topics.push(await createBacklog(broker))
   const rows: Row[] = []
-  for (const [name, load] of RATE_LOADS) {
+  for (const load of plan.rateLoads) {
+    const name = load.members === 1 ? '1 member' : `${load.members} members`
     const runs = topics.map((topic, at) => async (seconds: number): Promise<Figures> => {
       const round = await measureRate(brokers[at]!, topic, load, seconds)
       return {

@@ -17,15 +17,11 @@ import { retryWhileLoading, send } from '../coordinators/context.ts'
 
 const ACCEPT = 1
 /** The Java consumer's defaults. */
-const FETCH_LIMITS = { maxWaitMs: 500, minBytes: 1, maxBytes: 52_428_800 }
+const FETCH_LIMITS = { maxWaitMs: 500, minBytes: 1, maxRecords: 500, batchSize: 500 }
 
-export interface FetchShape {
-  /** The Java consumer's `max.poll.records`. */
-  readonly recordsMax: number
-  readonly isRecordLimit: boolean
-}
-
-export interface MemberSetup extends FetchShape {
+export interface MemberSetup {
+  /** The Java consumer's `fetch.max.bytes`. */
+  readonly fetchBytesMax: number
   readonly groupId: string
   readonly topic: { readonly name: string; readonly topicId: Uuid }
   /** The connection for heartbeats, which members may share. */
@@ -76,7 +72,7 @@ export class FetchingMember {
 
   /** Sends one ShareFetch, and returns the number of records whose acceptance the broker has confirmed in it. */
   async fetch(): Promise<number> {
-    const { groupId, isRecordLimit, leader, recordsMax, topic } = this.#setup
+    const { fetchBytesMax, groupId, leader, topic } = this.#setup
     const accepted = this.#held
     const added = this.assigned.filter((index) => !this.#inSession.has(index))
     for (const index of added) this.#inSession.add(index)
@@ -91,9 +87,7 @@ export class FetchingMember {
       memberId: this.#memberId,
       shareSessionEpoch: this.#sessionEpoch++,
       ...FETCH_LIMITS,
-      maxRecords: recordsMax,
-      batchSize: recordsMax,
-      shareAcquireMode: Number(isRecordLimit),
+      maxBytes: fetchBytesMax,
       topics: [shareFetchRequestTopic({ topicId: topic.topicId, partitions })],
     })
     const response = await send(leader, shareFetchApi, request)

@@ -14,7 +14,7 @@ import { withRunning } from '../coordinators/groups.ts'
 import { addressOf } from '../saturate/options.ts'
 import { cpuSecondsOf, jitSecondsOf } from '../saturate/process-stats.ts'
 import { fill } from '../starts/served-topic.ts'
-import { FetchingMember, type FetchShape } from './fetching-member.ts'
+import { FetchingMember } from './fetching-member.ts'
 import { createGroup } from './groups.ts'
 
 const PARTITIONS = 12
@@ -25,8 +25,9 @@ const BACKLOG_RECORDS = 18_000_000
 /** A round ends after this part of the backlog, before the first partitions are empty. */
 const BACKLOG_SHARE_MAX = 0.7
 
-export interface RateLoad extends FetchShape {
+export interface RateLoad {
   readonly members: number
+  readonly fetchBytesMax: number
 }
 
 export interface RateRound {

@@ -13,7 +13,7 @@ const wordBudgets: Readonly<Record<string, number>> = {
   'Operate and secure': 24_800,
   Kubernetes: 17_000,
   Services: 24_000,
-  Performance: 2750,
+  Performance: 2800,
   Reference: 46_700,
   Contributors: 43_000,
 }
