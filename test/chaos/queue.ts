@@ -96,6 +96,8 @@ class Campaign {
     const run = { jobs, deliveries: this.#workers.readDeliveries(), deadLetters }
     printSummary(run, this.#killed)
     const violations = checkQueue(run)
+    if (run.deliveries.filter((it) => it.confirmedUs < Infinity).length < jobs / 2)
+      violations.push('fewer than half of the jobs have a confirmed acknowledgement')
     if (violations.length === 0) return
     const shown = violations.slice(0, VIOLATIONS_SHOWN_MAX)
     throw new Error([`${violations.length} violations:`, ...shown].join('\n'))

@@ -17,6 +17,8 @@ const reject = (confirmedMs: number) =>
   ({ ...accept(confirmedMs), acknowledgement: 'reject' }) as const
 const letter: DeadLetter = { job: 0, value: valueOfJob(0), deliveryCount: 5 }
 const early = { ...letter, deliveryCount: 1 }
+/** Earlier deliveries that no worker has acknowledged. */
+const failed = [-9, -6, -3].map((ms) => delivered(ms, ms + 1))
 
 type Case = [name: string, deliveries: Delivery[], deadLetters: DeadLetter[]]
 
@@ -36,7 +38,7 @@ test.for<Case>([
     [delivered(0, 1, accept(2000)), delivered(1500, 1501, accept(1502))],
     [],
   ],
-  ['a late accept of a dead-lettered job', [delivered(0, 1, accept(2000))], [letter]],
+  ['a late accept of a dead-lettered job', [...failed, delivered(0, 1, accept(2000))], [letter]],
   ['two dead letters of a rejected job', [delivered(0, 1, reject(2))], [early, early]],
 ])('the queue check allows %s', ([, deliveries, deadLetters]) => {
   expect(checkQueue({ jobs: 1, deliveries, deadLetters })).toEqual([])
@@ -56,16 +58,26 @@ test.for<Case>([
     [delivered(1, 2, accept(3)), delivered(0, 4, accept(5))],
     [],
   ],
-  ['exceeds the delivery limit', [delivered(0, 1, { deliveryCount: 6 })], [letter]],
+  ['exceeds the delivery limit', [...failed, delivered(0, 1, { deliveryCount: 6 })], [letter]],
   [
     'is accepted, although its handler has not succeeded',
     [delivered(0, 1, { ...accept(2), hasRun: false })],
     [],
   ],
-  ['has a dead letter with the wrong value', [], [{ ...letter, value: valueOfJob(1) }]],
-  ['is dead-lettered, although it was not rejected', [delivered(0, 1)], [early]],
-  ['is dead-lettered, although an accept was confirmed', [delivered(0, 1, accept(2))], [letter]],
-  ['was never sent', [delivered(0, 1, { job: 1 })], [letter]],
+  ['has a dead letter with the wrong value', failed, [{ ...letter, value: valueOfJob(1) }]],
+  ['is dead-lettered, although it was not rejected', failed, [early]],
+  ['is dead-lettered, although it was not rejected and had', [], [letter]],
+  [
+    'returns to a waiting fetch',
+    [delivered(1, 2, accept(3)), delivered(0, 4, { deliveryCount: 2 })],
+    [],
+  ],
+  [
+    'is dead-lettered, although an accept was confirmed',
+    [...failed, delivered(0, 1, accept(2))],
+    [letter],
+  ],
+  ['was never sent', [...failed, delivered(0, 1, { job: 1 })], [letter]],
 ])('the queue check finds a job that %s', ([problem, deliveries, deadLetters]) => {
   expect(checkQueue({ jobs: 1, deliveries, deadLetters })).toEqual([
     expect.stringContaining(problem),

@@ -7,7 +7,8 @@
  * 1. The job's ShareFetch was sent after the confirmation had arrived.
  * 2. The accept was confirmed within its lock, so its worker held the job from the delivery until the end. Then no
  *    ShareFetch that was sent after that delivery may return the job, and the job may have no dead letter.
- * 3. Two accepts were confirmed within their locks. This finds a ShareFetch that was already waiting at the leader.
+ * 3. Two accepts were confirmed within their locks, or the job arrives after one of them with a higher delivery count.
+ *    This finds a ShareFetch that was already waiting at the leader.
  *
  * Rules 2 and 3 need the lock because, like Apache Kafka, a leader confirms a late acknowledgement of any record below
  * the start offset. A confirmed reject ends a job's deliveries in the same way as an accept.
@@ -16,6 +17,8 @@ import { DELIVERY_LIMIT, describeJob, valueOfJob } from './jobs.ts'
 
 /** Allows for the resolution of the leader's timers. */
 const LOCK_MARGIN_MS = 20
+/** A killed worker may not have journaled its last deliveries, but a job lives through only one kill. */
+const UNSEEN_DELIVERIES_MAX = 2
 
 export interface Delivery {
   readonly job: number
@@ -94,6 +97,8 @@ function compareDeliveries(one: Delivery, later: Delivery): string | undefined {
   if (!isConfirmedInLock(one)) return undefined
   if (later.sentUs > one.receivedUs)
     return `returns during the lock of a confirmed ${one.acknowledgement}`
+  if (later.receivedUs > one.confirmedUs && later.deliveryCount > one.deliveryCount)
+    return `returns to a waiting fetch after a confirmed ${one.acknowledgement}`
   const isTwice = isConfirmedInLock(later) && later.confirmedUs >= one.confirmedUs
   return isTwice ? 'is confirmed twice within a lock' : undefined
 }
@@ -104,9 +109,10 @@ function checkOutcome(deliveries: readonly Delivery[], letters: readonly DeadLet
     return deliveries.some(isAccepted) ? [] : ['is neither accepted nor dead-lettered']
   const problems: string[] = []
   const isRejected = deliveries.some((it) => it.acknowledgement === 'reject')
+  const hasUsedDeliveries = deliveries.length + UNSEEN_DELIVERIES_MAX >= DELIVERY_LIMIT
   for (const { job, value, deliveryCount } of letters) {
     if (value !== valueOfJob(job)) problems.push(`has a dead letter with the wrong value: ${value}`)
-    if (!isRejected && !(deliveryCount >= DELIVERY_LIMIT))
+    if (!isRejected && !(hasUsedDeliveries && deliveryCount >= DELIVERY_LIMIT))
       problems.push('is dead-lettered, although it was not rejected and had deliveries left')
   }
   if (deliveries.some((it) => isAccepted(it) && isConfirmedInLock(it)))
