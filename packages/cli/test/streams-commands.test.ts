@@ -160,24 +160,23 @@ test('samsa group shows the members, the partitions of their tasks and the lag',
   expect((await node.samsa('group delete count')).stdout).toContain('with 2 offsets')
 })
 
-test('samsa group reset leaves repartition topics alone unless they are named', async () => {
-  await createGroup('again')
-  await admin.createTopic({ name: 'classic-counts-repartition' })
-  const topics = ['words', 'classic-counts-repartition']
-  await admin.alterGroupOffsets(
-    'classic',
-    topics.map((topic) => ({ topic, partition: 0, offset: 0 })),
-  )
-  for (const groupId of ['again', 'classic']) {
-    const { stdout, stderr } = await node.samsa(
-      `group reset ${groupId} --to-earliest --dry-run -o json`,
-    )
-    expect(JSON.parse(stdout)).toMatchObject([{ topic: 'words' }])
-    expect(stderr).toContain('keeps its state')
-  }
-  expect(
-    await node.json('group reset again --to-earliest --dry-run -t again-repartition:0'),
-  ).toHaveLength(1)
+test.for([
+  ['again', 'again-repartition'],
+  ['classic', 'classic-counts-repartition'],
+  ['classic-join', 'classic-join-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic'],
+] as const)('samsa group reset %s rewinds %s only if it is named', async ([groupId, topic]) => {
+  await (groupId === 'again' ? createGroup(groupId) : admin.createTopic({ name: topic }))
+  await using producer = new Producer({ ...node.client, lingerMs: 0 })
+  await producer.sendAll(['a', 'b'].map((value) => ({ topic, partition: 0, value })))
+  const offsets = [topic, 'words'].map((name) => ({ topic: name, partition: 0, offset: 1 }))
+  await admin.alterGroupOffsets(groupId, offsets)
+  const reset = `group reset ${groupId} --dry-run`
+  const { stdout, stderr } = await node.samsa(`${reset} --to-earliest -o json`)
+  expect(JSON.parse(stdout)).toMatchObject([{ topic: 'words' }])
+  expect(stderr).toContain(`Not rewinding ${topic}:`)
+  expect(await node.json(`${reset} --to-earliest -t ${topic}:0`)).toHaveLength(1)
+  for (const target of ['--to-current', '--to-latest'])
+    expect(await node.json(`${reset} ${target}`)).toHaveLength(2)
 })
 
 test('samsa status and samsa group describe say why a group is not ready', async () => {

@@ -1,11 +1,14 @@
 /** What `samsa group` and `samsa status` do differently for a Kafka Streams application. */
 import { escapeUnprintable } from '@samsa/base'
-import type { Admin, GroupListing, PartitionReset } from '@samsa/client'
+import type { Admin, GroupListing } from '@samsa/client'
 import type { Terminal } from '../frame/terminal.ts'
 
 export const NOT_READY = 'NotReady'
 export const NOT_READY_REASON =
   "a topic of its topology is missing or has the wrong partition count; the application's log names it"
+
+/** Foreign-key joins repartition through their subscription topics. */
+const REPARTITION_SUFFIX = /-(repartition|subscription-(registration|response)(-\d+)?-topic)$/i
 
 export function warnOfUnreadyGroups(
   groups: readonly Pick<GroupListing, 'groupId' | 'state'>[],
@@ -17,24 +20,33 @@ export function warnOfUnreadyGroups(
     )
 }
 
+interface OffsetMove {
+  readonly topic: string
+  readonly before: number | null
+  readonly offset: number
+}
+
 /**
- * Leaves the repartition topics of a Kafka Streams application out of a reset of all its offsets. The application
+ * Keeps a reset of all offsets from rewinding the repartition topics of a Kafka Streams application. The application
  * writes their records again when it rereads its input, so it would process them twice.
  */
-export async function withoutRepartitionTopics(
+export async function withoutRepartitionRewinds<Move extends OffsetMove>(
   admin: Admin,
   terminal: Terminal,
   groupId: string,
-  resets: readonly PartitionReset[],
-): Promise<readonly PartitionReset[]> {
+  moves: readonly Move[],
+): Promise<readonly Move[]> {
+  const rewinds = moves.filter(({ before, offset }) => offset < (before ?? 0))
+  if (rewinds.length === 0) return moves
   const isInternal = await findRepartitionTopics(admin, groupId)
-  const kept = resets.filter(({ topic }) => !isInternal(topic))
-  if (kept.length < resets.length) {
-    terminal.printMessage(
-      'The repartition topics of this Kafka Streams application are not reset, and it keeps its state, such as counts.',
-    )
-  }
-  return kept
+  const omitted = new Set(rewinds.filter(({ topic }) => isInternal(topic)))
+  if (omitted.size === 0) return moves
+  const topics = [...new Set([...omitted].map(({ topic }) => topic))].join(', ')
+  terminal.printMessage(
+    `Not rewinding ${topics}: Kafka Streams would process the records of a repartition topic twice. Use --topic to ` +
+      'rewind it anyway. The application keeps its state, so input that it reads again is counted again.',
+  )
+  return moves.filter((move) => !omitted.has(move))
 }
 
 async function findRepartitionTopics(
@@ -44,7 +56,8 @@ async function findRepartitionTopics(
   const group = (await admin.describeGroups([groupId])).get(groupId)!
   // With the classic protocol the broker has no topology, but Kafka Streams names these topics after the group.
   if (!group.ok || group.value.type !== 'streams')
-    return (topic) => topic.startsWith(`${groupId}-`) && topic.endsWith('-repartition')
+    return (topic) =>
+      topic.startsWith(`${groupId}-`) && REPARTITION_SUFFIX.test(topic.slice(groupId.length + 1))
   const described = (await admin.describeStreamsGroups([groupId])).get(groupId)!
   if (!described.ok) throw described.failure
   const { subtopologies } = described.value
