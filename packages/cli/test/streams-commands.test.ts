@@ -168,12 +168,17 @@ test.for([
   await (groupId === 'again' ? createGroup(groupId) : admin.createTopic({ name: topic }))
   await using producer = new Producer({ ...node.client, lingerMs: 0 })
   await producer.sendAll(['a', 'b'].map((value) => ({ topic, partition: 0, value })))
-  const offsets = [topic, 'words'].map((name) => ({ topic: name, partition: 0, offset: 1 }))
-  await admin.alterGroupOffsets(groupId, offsets)
+  await admin.alterGroupOffsets(groupId, [
+    { topic, partition: 0, offset: 1 },
+    { topic: 'words', partition: 0, offset: 3 },
+  ])
   const reset = `group reset ${groupId} --dry-run`
-  const { stdout, stderr } = await node.samsa(`${reset} --to-earliest -o json`)
-  expect(JSON.parse(stdout)).toMatchObject([{ topic: 'words' }])
-  expect(stderr).toContain(`Not rewinding ${topic}:`)
+  // The second target rewinds only the input, and would skip a record of the repartition topic.
+  for (const target of ['--to-earliest', '--to-offset 2']) {
+    const { stdout, stderr } = await node.samsa(`${reset} ${target} -o json`)
+    expect(JSON.parse(stdout)).toMatchObject([{ topic: 'words' }])
+    expect(stderr).toContain(`Not resetting ${topic}:`)
+  }
   expect(await node.json(`${reset} --to-earliest -t ${topic}:0`)).toHaveLength(1)
   for (const target of ['--to-current', '--to-latest'])
     expect(await node.json(`${reset} ${target}`)).toHaveLength(2)

@@ -27,26 +27,26 @@ interface OffsetMove {
 }
 
 /**
- * Keeps a reset of all offsets from rewinding the repartition topics of a Kafka Streams application. The application
- * writes their records again when it rereads its input, so it would process them twice.
+ * Leaves the repartition topics of a Kafka Streams application out of a reset that rewinds. The application writes
+ * their records again when it rereads its input, so it would process them twice.
  */
-export async function withoutRepartitionRewinds<Move extends OffsetMove>(
+export async function protectRepartitionTopics<Move extends OffsetMove>(
   admin: Admin,
   terminal: Terminal,
   groupId: string,
   moves: readonly Move[],
 ): Promise<readonly Move[]> {
-  const rewinds = moves.filter(({ before, offset }) => offset < (before ?? 0))
-  if (rewinds.length === 0) return moves
+  if (!moves.some(({ before, offset }) => offset < (before ?? 0))) return moves
   const isInternal = await findRepartitionTopics(admin, groupId)
-  const omitted = new Set(rewinds.filter(({ topic }) => isInternal(topic)))
-  if (omitted.size === 0) return moves
-  const topics = [...new Set([...omitted].map(({ topic }) => topic))].join(', ')
+  const inputs = moves.filter(({ topic }) => !isInternal(topic))
+  // A group that reads nothing else is a plain consumer of a topic with such a name.
+  if (inputs.length === 0 || inputs.length === moves.length) return moves
+  const topics = [...new Set(moves.map(({ topic }) => topic))].filter(isInternal).join(', ')
   terminal.printMessage(
-    `Not rewinding ${topics}: Kafka Streams would process the records of a repartition topic twice. Use --topic to ` +
-      'rewind it anyway. The application keeps its state, so input that it reads again is counted again.',
+    `Not resetting ${topics}: Kafka Streams would process the records of a repartition topic twice. Use --topic to ` +
+      'reset it anyway. The application keeps its state, so input that it reads again is counted again.',
   )
-  return moves.filter((move) => !omitted.has(move))
+  return inputs
 }
 
 async function findRepartitionTopics(

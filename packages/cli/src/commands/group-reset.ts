@@ -5,7 +5,7 @@ import { Failures } from '../admin/failures.ts'
 import { groupWord } from '../admin/group-words.ts'
 import { readResets, planResets } from '../admin/reset-plan.ts'
 import { findShareGroups, type GroupRef } from '../admin/share-groups.ts'
-import { withoutRepartitionRewinds } from '../admin/streams-groups.ts'
+import { protectRepartitionTopics } from '../admin/streams-groups.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -80,7 +80,7 @@ export const groupResetCommand: Command = command({
       value: 'TOPIC',
       about: 'reset only this topic, or some of its partitions (orders:0,2)',
       without:
-        'all partitions that the group has an offset for; the repartition topics of Kafka Streams are not rewound',
+        'all partitions that the group has an offset for; a rewind leaves out the repartition topics of Kafka Streams',
       completes: 'topic',
     }),
     share: flag({
@@ -121,7 +121,7 @@ Resetting a share group sets its start offsets, and forgets which later records 
         : await planResets(admin, group, options.topic, to, failures)
       let moves = await plan(admin, group, resets, failures)
       if (!isShare && !isFile && options.topic.length === 0)
-        moves = await withoutRepartitionRewinds(admin, terminal, groupId, moves)
+        moves = await protectRepartitionTopics(admin, terminal, groupId, moves)
       await show(terminal, options.output, json, moves, formatResets)
       // Reset no offsets if the new offset could not be determined for some partition.
       failures.throwAny()
