@@ -37,10 +37,9 @@ export async function protectRepartitionTopics<Move extends OffsetMove>(
   moves: readonly Move[],
 ): Promise<readonly Move[]> {
   if (!moves.some(({ before, offset }) => offset < (before ?? 0))) return moves
-  const isInternal = await findRepartitionTopics(admin, groupId)
+  const isInternal = await findRepartitionTopics(admin, groupId, moves)
   const inputs = moves.filter(({ topic }) => !isInternal(topic))
-  // A group that reads nothing else is a plain consumer of a topic with such a name.
-  if (inputs.length === 0 || inputs.length === moves.length) return moves
+  if (inputs.length === moves.length) return moves
   const topics = [...new Set(moves.map(({ topic }) => topic))].filter(isInternal).join(', ')
   terminal.printMessage(
     `Not resetting ${topics}: Kafka Streams would process the records of a repartition topic twice. Use --topic to ` +
@@ -52,12 +51,16 @@ export async function protectRepartitionTopics<Move extends OffsetMove>(
 async function findRepartitionTopics(
   admin: Admin,
   groupId: string,
+  moves: readonly OffsetMove[],
 ): Promise<(topic: string) => boolean> {
   const group = (await admin.describeGroups([groupId])).get(groupId)!
   // With the classic protocol the broker has no topology, but Kafka Streams names these topics after the group.
-  if (!group.ok || group.value.type !== 'streams')
-    return (topic) =>
+  if (!group.ok || group.value.type !== 'streams') {
+    const hasSuchName = (topic: string): boolean =>
       topic.startsWith(`${groupId}-`) && REPARTITION_SUFFIX.test(topic.slice(groupId.length + 1))
+    // A group that reads nothing else is a plain consumer.
+    return moves.every(({ topic }) => hasSuchName(topic)) ? () => false : hasSuchName
+  }
   const described = (await admin.describeStreamsGroups([groupId])).get(groupId)!
   if (!described.ok) throw described.failure
   const { subtopologies } = described.value
