@@ -5,7 +5,7 @@ import { createShareCluster, runSeed, startShareCluster } from './campaign.ts'
 import { ShareHistory } from './share-history.ts'
 import { GROUP, pollRecords, TOPIC } from './share-world.ts'
 
-test.for(selectCases([1], [2, 3, 4, 5, 6]))(
+test.for(selectCases([1], [2, 3, 4, 5, 6, 714]))(
   'seed %i: a share group keeps its guarantees while workers, leaders and coordinators fail',
   async (seed) => {
     const { events, failure } = await runSeed(seed)

@@ -64,6 +64,9 @@ async function readWithStartOffset(
  * Removes the offsets that an unclean election or a restore has truncated, or that an administrator set too high. New
  * records get those offsets, and would count as delivered. The result is stored with this log's leader epochs, so that
  * the next leader can do the same.
+ *
+ * Even an unchanged state gets an empty update, because only a committed write shows that this leader has no successor.
+ * A share coordinator that was cut off together with it still responds to reads.
  */
 async function fitToLog(
   target: LoadTarget,
@@ -77,7 +80,7 @@ async function fitToLog(
     return { errorCode: ErrorCode.OFFSET_NOT_AVAILABLE, errorMessage: null }
   const endOffset = findCommonEnd(log, stored)
   const lastOffset = lastOffsetOf(stored)
-  if (lastOffset < endOffset && stored.logEpoch === leaderEpoch) return stored
+  const isUnchanged = lastOffset < endOffset && stored.logEpoch === leaderEpoch
   const kept = truncateState(stored, endOffset)
   const { startOffset, deliveryCompleteCount } = new StateRanges(
     kept.startOffset,
@@ -88,9 +91,9 @@ async function fitToLog(
     leaderEpoch,
     startOffset,
     deliveryCompleteCount,
-    stateBatches: kept.stateBatches,
+    stateBatches: isUnchanged ? [] : kept.stateBatches,
     logEpoch: leaderEpoch,
-    earlierEpochs: listEarlierEpochs(log, leaderEpoch),
+    ...(isUnchanged ? {} : { earlierEpochs: listEarlierEpochs(log, leaderEpoch) }),
   }
   let result = await state.writeState(key, write).toPromise()
   if (result.errorCode === ErrorCode.NONE && lastOffset >= endOffset) {

@@ -175,7 +175,7 @@ export class SharePartition extends Watcher {
     })
   }
 
-  #activate(stored: StoredShareState, readMs: number): void {
+  #activate(stored: StoredShareState, attemptMs: number): void {
     const ranges = new StateRanges(stored.startOffset, stored.stateBatches)
     // The cause is not stored, but a record that has deliveries left can only have been rejected.
     for (const range of ranges.all) {
@@ -183,7 +183,7 @@ export class SharePartition extends Watcher {
       range.isRejected = range.deliveryCount < this.rules.deliveryCountLimit
     }
     const writer = new StateWriter(this, ranges, stored, this.#environment)
-    writer.confirmedMs = readMs
+    writer.confirmedMs = attemptMs
     this.#active = { ranges, writer }
     this.#verifiedMs = this.#environment.clock.monotonicMs()
     writer.writeDeadLetters()

@@ -92,3 +92,21 @@ test('no state is stored while appends of the previous leader epoch are queued',
   expect(loaded.errorCode).toBe(ErrorCode.OFFSET_NOT_AVAILABLE)
   expect(stored.stateBatches).toEqual([accepted(2, 9)])
 })
+
+test('a state that needs no change is not loaded if the coordinator can only read', async () => {
+  const stored = { ...NONE, stateEpoch: 1, startOffset: 1, stateBatches: [], logEpoch: 2 }
+  const failure = { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null }
+  const writes: ShareStateWrite[] = []
+  const state = {
+    readState: () => Completion.of(stored),
+    writeState(_key: unknown, write: ShareStateWrite) {
+      writes.push(write)
+      return Completion.of(failure)
+    },
+  }
+  const target = { key: {}, leaderEpoch: 2, replica: { log: logOf([2, 2], 2) } }
+  const environment = { state } as unknown as ShareEnvironment
+  expect(await loadState(target as unknown as LoadTarget, environment)).toBe(failure)
+  // With earlier epochs, the coordinator would take the write for a duplicate and append nothing.
+  expect(writes.map(({ earlierEpochs }) => earlierEpochs)).toEqual([undefined])
+})
