@@ -143,6 +143,15 @@ export const importRows: readonly ImportRow[] = [
     may: only(`${ground} service serde`, 'node:(buffer|crypto) yaml'),
   },
   {
+    files: /^packages\/registry\/src\/formats\//,
+    may: only('base serde', 'node:buffer (ajv|protobufjs)(/.+)?'),
+    within: /^packages\/registry\/src\/formats\//,
+  },
+  {
+    files: /^packages\/registry\/src\//,
+    may: only(`${ground} service serde`, 'node:(buffer|crypto)'),
+  },
+  {
     files: /^packages\/balancer\/src\//,
     may: only(`${ground} service reassignment`, 'node:(buffer|crypto)'),
   },
@@ -200,7 +209,7 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^packages\/cli\/src\//,
     may: only(
-      'base security client service serde bridge exporter connect connectors mirror reassignment balancer',
+      'base security client service serde registry bridge exporter connect connectors mirror reassignment balancer',
       `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators|inspect))? @samsa/operator/(install|node|start-node)`,
     ),
   },
