@@ -251,6 +251,9 @@ importers:
       '@samsa/reassignment':
         specifier: workspace:*
         version: link:../reassignment
+      '@samsa/registry':
+        specifier: workspace:*
+        version: link:../registry
       '@samsa/security':
         specifier: workspace:*
         version: link:../security
@@ -607,6 +610,43 @@ importers:
         specifier: workspace:*
         version: link:../testkit
 
+  packages/registry:
+    dependencies:
+      '@samsa/base':
+        specifier: workspace:*
+        version: link:../base
+      '@samsa/client':
+        specifier: workspace:*
+        version: link:../client
+      '@samsa/monitor':
+        specifier: workspace:*
+        version: link:../monitor
+      '@samsa/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
+      '@samsa/serde':
+        specifier: workspace:*
+        version: link:../serde
+      '@samsa/service':
+        specifier: workspace:*
+        version: link:../service
+      ajv:
+        specifier: ^8.20.0
+        version: 8.20.0
+      protobufjs:
+        specifier: ^8.8.1
+        version: 8.8.1
+    devDependencies:
+      '@samsa/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      avsc:
+        specifier: ^5.7.9
+        version: 5.7.9
+
   packages/replica:
     dependencies:
       '@samsa/base':
@@ -874,6 +914,9 @@ importers:
       '@samsa/reassignment':
         specifier: workspace:*
         version: link:../packages/reassignment
+      '@samsa/registry':
+        specifier: workspace:*
+        version: link:../packages/registry
       '@samsa/security':
         specifier: workspace:*
         version: link:../packages/security
