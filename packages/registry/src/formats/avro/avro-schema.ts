@@ -1,0 +1,73 @@
+/** Avro schemas, with the texts and answers of Avro 1.12 for Java, which Confluent's registry uses. */
+import {
+  type CompareOptions,
+  type Incompatibility,
+  InvalidSchemaError,
+  type ParsedSchema,
+  type ParseSchema,
+  StepBudget,
+} from '../parsed-schema.ts'
+import { findDifferences } from './compare.ts'
+import { ExampleWriter } from './examples.ts'
+import { explain } from './explain.ts'
+import { type AvroType, shorten } from './model.ts'
+import { AvroParser } from './parse.ts'
+import { writeTypeScript } from './to-typescript.ts'
+import { writeText } from './write-text.ts'
+
+export const parseAvro: ParseSchema = (source, budget) => {
+  const parser = new AvroParser(budget)
+  const referenced: AvroType[] = []
+  for (const [name, text] of source.references ?? []) {
+    try {
+      referenced.push(parser.parse(text))
+    } catch (error) {
+      if (!(error instanceof InvalidSchemaError)) throw error
+      throw new InvalidSchemaError(`in the reference "${shorten(name)}": ${error.message}`)
+    }
+  }
+  return new ParsedAvroSchema(parser.parse(source.text), referenced, budget)
+}
+
+class ParsedAvroSchema implements ParsedSchema {
+  readonly format = 'AVRO'
+  readonly text: string
+  readonly #root: AvroType
+  /** The roots of the references. As in Confluent's registry, a type from inside a reference is written in full. */
+  readonly #referenced: readonly AvroType[]
+  readonly #resolvedText: string
+
+  constructor(root: AvroType, referenced: readonly AvroType[], budget: StepBudget) {
+    this.#root = root
+    this.#referenced = referenced
+    this.text = writeText(root, 'stored', referenced, budget)
+    // Writing the resolved text now applies the limits on depth and work to the references too.
+    this.#resolvedText = referenced.length === 0 ? this.text : writeText(root, 'stored', [], budget)
+  }
+
+  normalize(): string {
+    // This takes as many steps as the stored text, which was within its budget.
+    return writeText(this.#root, 'normalized', this.#referenced, new StepBudget(Infinity))
+  }
+
+  render(format: string): string {
+    return format.toLowerCase() === 'resolved' ? this.#resolvedText : this.text
+  }
+
+  compare(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[] {
+    if (!(writer instanceof ParsedAvroSchema))
+      throw new TypeError(`an Avro schema cannot be compared with a ${writer.format} schema`)
+    const { isReaderNew, budget } = options
+    const examples = new ExampleWriter(budget)
+    return findDifferences(this.#root, writer.#root, budget).map((difference) => ({
+      type: difference.type,
+      path: difference.path,
+      ...explain(difference, (isReaderNew ? this : writer).#root, isReaderNew),
+      example: examples.write(difference),
+    }))
+  }
+
+  toTypeScript(name: string): string {
+    return writeTypeScript(this.#root, name)
+  }
+}
