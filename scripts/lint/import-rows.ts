@@ -137,6 +137,7 @@ export const importRows: readonly ImportRow[] = [
     may: only('base security monitor', 'node:.+ find-my-way ajv'),
   },
   { files: /^packages\/service\/src\/node\//, may: only(ground, `node:.+ ${realDoors}`) },
+  { files: /^packages\/service\/src\/login\//, may: only(ground, 'node:(buffer|crypto)') },
   { files: /^packages\/service\/src\//, may: only(ground) },
   {
     files: /^packages\/(bridge|exporter)\/src\//,

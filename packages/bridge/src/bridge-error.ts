@@ -4,13 +4,11 @@ export type BridgeErrorKind =
   | 'notFound'
   /** The request conflicts with the current state of the consumer instance or the cluster. */
   | 'conflict'
-  /** The request has no credentials, or Kafka has rejected them. */
-  | 'unauthenticated'
   /** Records cannot be returned in the requested format. */
   | 'notAcceptable'
   /** A batch in the log cannot be read. */
   | 'corrupt'
-  /** The request would exceed a limit on consumer instances, streams, logins or queued requests. */
+  /** The request would exceed a limit on consumer instances, streams or queued requests. */
   | 'tooMany'
   /** The bridge is overloaded or stopping, or the feature is disabled. */
   | 'unavailable'
@@ -27,11 +25,4 @@ export class BridgeError extends Error {
     this.kind = kind
     this.field = field
   }
-}
-
-export function credentialsRejected(): BridgeError {
-  return new BridgeError(
-    'unauthenticated',
-    'Kafka has rejected the credentials. They are wrong or have expired.',
-  )
 }

@@ -15,14 +15,18 @@ import {
   SettingsError,
 } from '@samsa/service'
 import { type HttpServer, PeerClient, startHttpServer } from '@samsa/service/http'
+import {
+  challengeOf,
+  credentialsRejected,
+  isRejectedLogin,
+  loginSchemesOf,
+} from '@samsa/service/login'
 import { errorBodyOf, errorResponse, isExpected } from './api/error-responses.ts'
 import { bridgeRoutes } from './api/routes.ts'
-import { credentialsRejected } from './bridge-error.ts'
 import { type BridgeConfig, readBridgeConfig } from './config.ts'
 import { InstanceRegistry } from './instances/instance-registry.ts'
 import { bridgeKeys } from './keys.table.ts'
 import { type Callers, createCallers } from './login/callers.ts'
-import { isRejectedLogin, loginSchemesOf } from './login/credentials.ts'
 import { HttpStats } from './metrics/http-stats.ts'
 import { bridgeSections } from './metrics/sections.ts'
 import { InstanceRouter } from './peers/instance-router.ts'
@@ -32,10 +36,6 @@ import { StreamRegistry } from './streams/stream-registry.ts'
 /** Shutdown waits this long for HTTP requests, then as long for Kafka, to fit in Kubernetes' default 30 seconds. */
 const STOP_GRACE_MS = 10_000
 const LOG_INTERVAL_MS = 10_000
-const CHALLENGES: Readonly<Record<string, string>> = {
-  basic: 'Basic realm="Kafka", charset="UTF-8"',
-  bearer: 'Bearer realm="Kafka"',
-}
 const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/i
 
 /** The HTTP Bridge: produces and consumes records with the API of Strimzi's Kafka Bridge. */
@@ -129,7 +129,7 @@ async function startApi(context: ServiceContext, state: BridgeState): Promise<Ht
   const { doors, logger, settings, version } = context
   const { config, callers, instances, streams, peers, httpStats } = state
   const loginSchemes = loginSchemesOf(config.login)
-  const challenge = loginSchemes.map((scheme) => CHALLENGES[scheme]).join(', ')
+  const challenge = challengeOf(config.login)
   const routeContext = {
     isProducerEnabled: settings.boolean('http.producer.enabled'),
     isConsumerEnabled: settings.boolean('http.consumer.enabled'),

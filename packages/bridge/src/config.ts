@@ -15,11 +15,11 @@ import {
   type HttpTls,
   warnOfUselessOrigins,
 } from '@samsa/service/http'
+import { type LoginSettings, readLoginSettings } from '@samsa/service/login'
 import { BridgeError } from './bridge-error.ts'
 import { openSchemaRecords } from './formats/schema-records.ts'
 import type { InstanceSettings } from './instances/instance-registry.ts'
 import { bridgeKeys } from './keys.table.ts'
-import type { LoginSettings } from './login/credentials.ts'
 import type { MetricsStyle } from './metrics/sections.ts'
 import { compileNamePattern } from './pattern.ts'
 import type { PeerSettings } from './peers/peer-set.ts'
@@ -78,7 +78,7 @@ export async function readBridgeConfig(context: ServiceContext): Promise<BridgeC
       streamsMax: settings.number('samsa.bridge.max.streams'),
       heartbeatMs: settings.number('samsa.bridge.stream.heartbeat.ms'),
     },
-    login: readLogin(settings),
+    login: readLoginSettings({ name: 'bridge', keys: bridgeKeys }, settings),
     peers: readPeers(settings),
     metricsStyle: settings.text('bridge.metrics') as MetricsStyle | undefined,
   }
@@ -112,34 +112,6 @@ function readInstanceSettings(settings: ServiceSettings): InstanceSettings {
       settings.isSet(autoCommit) ? autoCommit : 'kafka.enable.auto.commit',
     ),
     commitIntervalMs: settings.number('kafka.consumer.auto.commit.interval.ms'),
-  }
-}
-
-function readLogin(settings: ServiceSettings): LoginSettings | undefined {
-  const key = 'samsa.bridge.login.mechanisms'
-  if (!settings.text(key)) {
-    // A misspelled login key must fail the start. With only a warning, the bridge would run without authentication.
-    const prefix = 'samsa.bridge.login'
-    const unknown = [...settings.withPrefix(prefix).keys()]
-      .map((rest) => prefix + rest)
-      .find((given) => !bridgeKeys.some(({ name }) => name === given))
-    if (unknown === undefined) return undefined
-    throw new SettingsError(unknown, `unknown key. To require a login, set ${key}`)
-  }
-  const mechanisms = settings.list(key).map((name) => name.toUpperCase())
-  const forPasswords = mechanisms.filter((name) => name !== 'OAUTHBEARER')
-  if (mechanisms.length === 0 || !/^(PLAIN|SCRAM-SHA-(256|512))?$/.test(forPasswords.join())) {
-    throw new SettingsError(
-      key,
-      'expected one of PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512, or OAUTHBEARER, or one of each',
-    )
-  }
-  return {
-    passwordMechanism: forPasswords[0],
-    acceptsTokens: mechanisms.includes('OAUTHBEARER'),
-    subjectClaim: settings.text('samsa.bridge.login.sub.claim.name') || 'sub',
-    loginsMax: settings.number('samsa.bridge.max.logins'),
-    recheckMs: settings.number('samsa.bridge.login.recheck.ms'),
   }
 }
 

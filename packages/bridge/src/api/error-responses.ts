@@ -1,6 +1,7 @@
 import { ClientError } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { fieldOf, HttpError, type HttpResponse, type SchemaViolation } from '@samsa/service/http'
+import { LoginError } from '@samsa/service/login'
 import { BridgeError, type BridgeErrorKind } from '../bridge-error.ts'
 import { jsonResponse } from './route-parts.ts'
 
@@ -12,7 +13,7 @@ export interface ErrorBody {
   readonly field?: string | undefined
 }
 
-const statusByKind: Readonly<Record<BridgeErrorKind, number>> = {
+const statusByKind: Readonly<Record<BridgeErrorKind | LoginError['kind'], number>> = {
   invalid: 422,
   notFound: 404,
   conflict: 409,
@@ -61,7 +62,12 @@ const kafkaErrorsByStatus: Readonly<Record<number, readonly number[]>> = {
 
 /** Whether an error was caused by the HTTP request or by Kafka. Any other error is a bug in the bridge. */
 export function isExpected(error: unknown): boolean {
-  return error instanceof BridgeError || error instanceof HttpError || error instanceof ClientError
+  return (
+    error instanceof BridgeError ||
+    error instanceof LoginError ||
+    error instanceof HttpError ||
+    error instanceof ClientError
+  )
 }
 
 export function errorResponse(error: unknown): HttpResponse {
@@ -73,6 +79,8 @@ export function errorBodyOf(error: unknown): ErrorBody {
   if (error instanceof BridgeError) {
     return { error_code: statusByKind[error.kind], message: error.message, field: error.field }
   }
+  if (error instanceof LoginError)
+    return { error_code: statusByKind[error.kind], message: error.message }
   if (error instanceof HttpError) return httpErrorBody(error)
   if (error instanceof ClientError) return { error_code: statusOf(error), message: error.message }
   return { error_code: 500, message: 'Internal Server Error' }

@@ -1,11 +1,11 @@
 import type { HttpRequest, HttpResponse, JsonSchema, Route } from '@samsa/service/http'
-import { BridgeError, credentialsRejected } from '../bridge-error.ts'
+import { credentialsRejected, isRejectedLogin } from '@samsa/service/login'
+import { BridgeError } from '../bridge-error.ts'
 import { embeddedFormats, schemaFormats } from '../formats/embedded-format.ts'
 import { type PostedRecord, readRecords } from '../formats/read-records.ts'
 import type { EncodedRecords, PostedSchemas } from '../formats/schema-records.ts'
 import type { SendOutcome } from '../kafka/record-sender.ts'
 import { validateTopicName } from '../kafka/topics.ts'
-import { isRejectedLogin } from '../login/credentials.ts'
 import { errorBodyOf } from './error-responses.ts'
 import {
   callerOf,

@@ -1,7 +1,7 @@
 import type { Logger } from '@samsa/base'
 import { Admin, type ConsumerOptions } from '@samsa/client'
-import type { SaslLogin } from '@samsa/security'
 import type { KafkaClientOptions } from '@samsa/service'
+import type { LoginCaller } from '@samsa/service/login'
 import { RecordSender, type SendTotals } from './record-sender.ts'
 import { Topics } from './topics.ts'
 
@@ -11,23 +11,7 @@ const OPERATION_MS_DEFAULT = 20_000
 const FETCH_BYTES_DEFAULT = 4 * 1024 * 1024
 
 /** The user for whom a request acts. */
-export interface Caller {
-  /** Identifies the user, and stays the same when a password or token is renewed; empty if login is off. */
-  readonly owner: string
-  readonly clients: KafkaClients
-  /** Whether the user's credentials still work: false once Kafka has rejected them or they have expired. */
-  isUsable(): boolean
-}
-
-/** Gives the Kafka clients an HTTP user's SASL login. Login failures go to that user and are not logged. */
-export function withLogin(options: KafkaClientOptions, login: SaslLogin): KafkaClientOptions {
-  const { admin, producer, consumer } = options
-  return {
-    admin: { ...admin, security: { tls: admin.security?.tls, login } },
-    producer: { ...producer, security: { tls: producer.security?.tls, login } },
-    consumer: { ...consumer, security: { tls: consumer.security?.tls, login } },
-  }
-}
+export type Caller = LoginCaller<KafkaClients>
 
 /** The Kafka clients of one Kafka principal. They connect at their first use. */
 export class KafkaClients {

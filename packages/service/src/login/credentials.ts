@@ -3,9 +3,11 @@ import type { Random } from '@samsa/base'
 import { ClientError } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { bearerLogin, jwtPart, passwordLogin, type SaslLogin } from '@samsa/security'
-import { BridgeError } from '../bridge-error.ts'
+import { LoginError } from './login-error.ts'
 
 export interface LoginSettings {
+  /** The service's name, for messages. */
+  readonly service: string
   /** The SASL mechanism that passes HTTP Basic credentials to Kafka; undefined if Basic authentication is off. */
   readonly passwordMechanism: string | undefined
   readonly acceptsTokens: boolean
@@ -37,7 +39,7 @@ export function loginSchemesOf(settings: LoginSettings | undefined): readonly st
   ]
 }
 
-/** Parses an Authorization header. Throws `BridgeError`, whose message never quotes the secret header. */
+/** Parses an Authorization header. Throws `LoginError`, whose message never quotes the secret header. */
 export function readCredentials(
   header: string,
   settings: LoginSettings,
@@ -68,7 +70,7 @@ export function readCredentials(
     }
   }
   const schemes = loginSchemesOf(settings).join(' or ')
-  throw new BridgeError(
+  throw new LoginError(
     'unauthenticated',
     `Log in with a valid Authorization header of the scheme ${schemes}.`,
   )

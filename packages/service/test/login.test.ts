@@ -3,9 +3,8 @@ import { ClientError } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { CountingRandom, ManualClock } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
-import type { BridgeError } from '../src/bridge-error.ts'
-import type { KafkaClients } from '../src/kafka/kafka-clients.ts'
 import { LoginCache } from '../src/login/login-cache.ts'
+import type { LoginError } from '../src/login/login-error.ts'
 
 /** Builds a cache of two logins over a Kafka that rejects the users whose names start with `wrong`. */
 function setUp() {
@@ -18,6 +17,7 @@ function setUp() {
     streamFailures: [] as string[],
   }
   const settings = {
+    service: 'bridge',
     passwordMechanism: 'PLAIN',
     acceptsTokens: false,
     subjectClaim: 'sub',
@@ -38,17 +38,16 @@ function setUp() {
         ErrorCode.SASL_AUTHENTICATION_FAILED,
       )
     },
-    createClients: ({ username }) =>
-      ({ close: async () => void kafka.closed.push(username!) }) as unknown as KafkaClients,
+    createClients: ({ username }) => ({ close: async () => void kafka.closed.push(username!) }),
     streams: {
       hasStreams: () => kafka.hasStreams,
-      fail: (_, error) => kafka.streamFailures.push((error as BridgeError).kind),
+      fail: (_, error) => kafka.streamFailures.push((error as LoginError).kind),
     },
   })
   const logIn = (user: string, address = 'a'): Promise<string> =>
     Promise.try(() => cache.authenticate(`Basic ${btoa(`${user}:password`)}`, address)).then(
       () => 'ok',
-      ({ kind }: BridgeError) => kind,
+      ({ kind }: LoginError) => kind,
     )
   return { clock, kafka, logIn }
 }

@@ -1,14 +1,13 @@
 import { createHash } from 'node:crypto'
 import { type Clock, type Logger, LogThrottle, type Random, type Timer } from '@samsa/base'
 import type { SaslLogin } from '@samsa/security'
-import { BridgeError, credentialsRejected } from '../bridge-error.ts'
-import type { Caller, KafkaClients } from '../kafka/kafka-clients.ts'
 import {
   type Credentials,
   isRejectedLogin,
   type LoginSettings,
   readCredentials,
 } from './credentials.ts'
+import { credentialsRejected, LoginError } from './login-error.ts'
 import { LoginQueue } from './login-queue.ts'
 
 const IDLE_MS_MAX = 300_000
@@ -24,21 +23,36 @@ const UNCHECKED_INTERVALS_MAX = 2
 const CLOSE_GRACE_MS = 10_000
 const LOG_INTERVAL_MS = 10_000
 
-export interface LoginParts {
+/** The Kafka clients of one login. */
+export interface LoginClients {
+  close(graceMs: number): Promise<void>
+}
+
+/** The user for whom a request acts. */
+export interface LoginCaller<Clients> {
+  /** Identifies the user, and stays the same when a password or token is renewed; empty if login is off. */
+  readonly owner: string
+  readonly clients: Clients
+  /** Whether the user's credentials still work: false once Kafka has rejected them or they have expired. */
+  isUsable(): boolean
+}
+
+export interface LoginParts<Clients> {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
   /** Verifies credentials by opening and closing one connection to Kafka. Rejects with `ClientError`. */
   logIn(sasl: SaslLogin): Promise<void>
-  createClients(sasl: SaslLogin): KafkaClients
-  readonly streams: {
-    hasStreams(clients: KafkaClients): boolean
-    fail(clients: KafkaClients, error: Error): void
+  createClients(sasl: SaslLogin): Clients
+  /** The responses that outlive their request, if the service has any. */
+  readonly streams?: {
+    hasStreams(clients: Clients): boolean
+    fail(clients: Clients, error: Error): void
   }
 }
 
 /** Credentials that Kafka has accepted. */
-interface Login extends Caller {
+interface Login<Clients> extends LoginCaller<Clients> {
   readonly credentials: Credentials
   /** When the credentials must be verified with Kafka again, on the monotonic clock. */
   checkAtMs: number
@@ -47,27 +61,30 @@ interface Login extends Caller {
 }
 
 /** Verifies HTTP credentials by logging in to Kafka, and caches Kafka clients for each accepted login. */
-export class LoginCache {
+export class LoginCache<Clients extends LoginClients> {
   readonly #settings: LoginSettings
-  readonly #parts: LoginParts
+  readonly #parts: LoginParts<Clients>
   readonly #queue: LoginQueue
   readonly #logThrottle: LogThrottle
   /** Accepted logins, keyed by a hash of the Authorization header so that look-up timing cannot leak credentials. */
-  readonly #logins = new Map<string, Login>()
-  readonly #checks = new Map<string, Promise<Login>>()
+  readonly #logins = new Map<string, Login<Clients>>()
+  readonly #checks = new Map<string, Promise<Login<Clients>>>()
   readonly #closing = new Set<Promise<void>>()
   #sweepTimer: Timer | undefined
   #isClosed = false
 
-  constructor(settings: LoginSettings, parts: LoginParts) {
+  constructor(settings: LoginSettings, parts: LoginParts<Clients>) {
     this.#settings = settings
     this.#parts = parts
     this.#queue = new LoginQueue(parts.clock)
     this.#logThrottle = new LogThrottle(parts.clock, LOG_INTERVAL_MS)
   }
 
-  /** Returns the user of an Authorization header, from the cache or a Kafka login. Fails with `BridgeError`. */
-  authenticate(header: string, address: string): Caller | Promise<Caller> {
+  /** Returns the user of an Authorization header, from the cache or a Kafka login. Fails with `LoginError`. */
+  authenticate(
+    header: string,
+    address: string,
+  ): LoginCaller<Clients> | Promise<LoginCaller<Clients>> {
     const key = createHash('sha256').update(header).digest('base64')
     const login = this.#logins.get(key)
     if (login === undefined) return this.#checkOnce(key, () => this.#add(key, header, address))
@@ -83,19 +100,19 @@ export class LoginCache {
     await Promise.all(this.#closing)
   }
 
-  #checkOnce(key: string, check: () => Promise<Login>): Promise<Login> {
+  #checkOnce(key: string, check: () => Promise<Login<Clients>>): Promise<Login<Clients>> {
     const running = this.#checks.get(key) ?? check().finally(() => this.#checks.delete(key))
     this.#checks.set(key, running)
     return running
   }
 
-  async #add(key: string, header: string, address: string): Promise<Login> {
+  async #add(key: string, header: string, address: string): Promise<Login<Clients>> {
     const { clock, random } = this.#parts
     const credentials = readCredentials(header, this.#settings, random)
     await this.#queue.run(address, () => this.#logIn(credentials))
     if (this.#isClosed) throw cannotCheck()
     this.#makeRoom()
-    const login: Login = {
+    const login: Login<Clients> = {
       credentials,
       owner: credentials.user ?? key,
       clients: this.#parts.createClients(credentials.sasl),
@@ -115,12 +132,12 @@ export class LoginCache {
    * Verifies cached credentials with Kafka again. This bypasses the queue for new logins, so that a flood of bad
    * passwords cannot lock out users who are already logged in.
    */
-  #recheck(key: string, login: Login): Promise<Login> {
+  #recheck(key: string, login: Login<Clients>): Promise<Login<Clients>> {
     return this.#checkOnce(key, async () => {
       try {
         await this.#logIn(login.credentials)
       } catch (error) {
-        login.isRejected = (error as BridgeError).kind === 'unauthenticated'
+        login.isRejected = (error as LoginError).kind === 'unauthenticated'
         const overdueMs = this.#parts.clock.monotonicMs() - login.checkAtMs
         if (!login.isUsable() || overdueMs > UNCHECKED_INTERVALS_MAX * this.#settings.recheckMs) {
           this.#remove(key, login, error as Error)
@@ -159,24 +176,29 @@ export class LoginCache {
   }
 
   #makeRoom(): void {
-    const { loginsMax } = this.#settings
+    const { loginsMax, service } = this.#settings
     if (this.#logins.size < loginsMax) return
     const usedBeforeMs = this.#parts.clock.monotonicMs() - EVICTABLE_AFTER_MS
     const [oldest] = [...this.#logins]
       .filter(
         ([, { usedAtMs, clients }]) =>
-          usedAtMs < usedBeforeMs && !this.#parts.streams.hasStreams(clients),
+          usedAtMs < usedBeforeMs && !this.#parts.streams?.hasStreams(clients),
       )
       .sort(([, one], [, other]) => one.usedAtMs - other.usedAtMs)
     if (oldest !== undefined) return this.#remove(...oldest, cannotCheck())
-    const limit = `The bridge has reached its limit of ${loginsMax} active logins.`
-    throw new BridgeError('tooMany', `${limit} Retry later, or raise samsa.bridge.max.logins.`)
+    const limit = `The ${service} has reached its limit of ${loginsMax} active logins.`
+    throw new LoginError('tooMany', `${limit} Retry later, or raise samsa.${service}.max.logins.`)
   }
 
-  #remove(key: string, login: Login, reason: Error, graceMs: number = CLOSE_GRACE_MS): void {
+  #remove(
+    key: string,
+    login: Login<Clients>,
+    reason: Error,
+    graceMs: number = CLOSE_GRACE_MS,
+  ): void {
     if (this.#logins.get(key) !== login) return
     this.#logins.delete(key)
-    this.#parts.streams.fail(login.clients, reason)
+    this.#parts.streams?.fail(login.clients, reason)
     const closed: Promise<void> = login.clients
       .close(graceMs)
       .finally(() => this.#closing.delete(closed))
@@ -191,7 +213,7 @@ export class LoginCache {
         this.#sweepTimer = undefined
         const nowMs = this.#parts.clock.monotonicMs()
         for (const [key, login] of this.#logins) {
-          if (this.#parts.streams.hasStreams(login.clients)) {
+          if (this.#parts.streams?.hasStreams(login.clients)) {
             login.usedAtMs = nowMs
             // A failed verification needs no handling here. If the credentials can no longer be used, `#recheck` itself
             // ends the user's HTTP record streams with the error.
@@ -204,8 +226,8 @@ export class LoginCache {
   }
 }
 
-function cannotCheck(): BridgeError {
-  return new BridgeError(
+function cannotCheck(): LoginError {
+  return new LoginError(
     'unavailable',
     'The login cannot be verified, because Kafka is unavailable. Retry later.',
   )

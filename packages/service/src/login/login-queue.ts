@@ -1,5 +1,5 @@
 import type { Clock } from '@samsa/base'
-import { BridgeError } from '../bridge-error.ts'
+import { LoginError } from './login-error.ts'
 
 const RUNNING_MAX = 8
 const WAITING_MAX = 2048
@@ -19,7 +19,7 @@ export class LoginQueue {
     this.#clock = clock
   }
 
-  /** Runs a Kafka login once a slot is free. Rejects with `BridgeError` if the queue is full or too slow. */
+  /** Runs a Kafka login once a slot is free. Rejects with `LoginError` if the queue is full or too slow. */
   async run(address: string, logIn: () => Promise<void>): Promise<void> {
     const startMs = this.#clock.monotonicMs()
     if (this.#running < RUNNING_MAX) this.#running++
@@ -57,6 +57,6 @@ export class LoginQueue {
   }
 }
 
-function overloaded(): BridgeError {
-  return new BridgeError('unavailable', 'Too many logins are waiting for Kafka. Retry later.')
+function overloaded(): LoginError {
+  return new LoginError('unavailable', 'Too many logins are waiting for Kafka. Retry later.')
 }
