@@ -1,4 +1,4 @@
-import { type Address, addressText, LogThrottle, NetError } from '@samsa/base'
+import { LogThrottle, NetError } from '@samsa/base'
 import {
   metricsResponse,
   type MonitorPage,
@@ -8,8 +8,9 @@ import {
   textResponse,
 } from '@samsa/monitor'
 import {
+  isLoopbackHost,
   type RunningService,
-  type ServiceAddress,
+  serviceAddress,
   type ServiceContext,
   type ServiceDefinition,
   SettingsError,
@@ -36,7 +37,6 @@ import { StreamRegistry } from './streams/stream-registry.ts'
 /** Shutdown waits this long for HTTP requests, then as long for Kafka, to fit in Kubernetes' default 30 seconds. */
 const STOP_GRACE_MS = 10_000
 const LOG_INTERVAL_MS = 10_000
-const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/i
 
 /** The HTTP Bridge: produces and consumes records with the API of Strimzi's Kafka Bridge. */
 export const bridge: ServiceDefinition = { name: 'bridge', keys: bridgeKeys, start }
@@ -63,7 +63,7 @@ async function start(context: ServiceContext): Promise<RunningService> {
   if (
     config.login !== undefined &&
     config.tls === undefined &&
-    !LOOPBACK.test(config.address.host)
+    !isLoopbackHost(config.address.host)
   ) {
     logger.log(
       'warn',
@@ -198,10 +198,4 @@ function managementPages(
       )
     },
   }
-}
-
-function serviceAddress(name: string, scheme: string, address: Address): ServiceAddress {
-  const isWildcard = ['', '0.0.0.0', '::'].includes(address.host)
-  const reachable = isWildcard ? { ...address, host: 'localhost' } : address
-  return { ...address, name, url: `${scheme}://${addressText(reachable)}` }
 }

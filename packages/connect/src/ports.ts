@@ -8,6 +8,8 @@ import {
   renderProcess,
 } from '@samsa/monitor'
 import {
+  type Listener,
+  parseListener,
   type RunningService,
   type ServiceAddress,
   type ServiceContext,
@@ -16,7 +18,7 @@ import {
 import { type HttpLimits, PeerClient, type Route, startHttpServer } from '@samsa/service/http'
 import type { SendToPeer } from './herder/peers.ts'
 import { formatError } from './rest/endpoint.ts'
-import { type Listener, parseListener, type RestConfig } from './rest/rest-config.ts'
+import type { RestConfig } from './rest/rest-config.ts'
 
 export interface PortOptions {
   /** The address to advertise if the listener is on all interfaces. */

@@ -2,7 +2,8 @@ import { fetchHttps } from '@samsa/base/node'
 import { createDedicatedService, type CreateHost, type PluginHost } from '@samsa/connect'
 import type { MirrorPlan } from '@samsa/mirror/dedicated'
 import type { ServiceDefinition } from '@samsa/service'
-import { createHost as createThreadHost, findOwnAddress } from '../services/connect-service.ts'
+import { findOwnAddress } from '@samsa/service/node'
+import { createHost as createThreadHost } from '../services/connect-service.ts'
 import type { Runtime } from './load-runtime.ts'
 
 /** Returns the service that runs a plan's flows. `watch` wraps each worker's plug-in host. */

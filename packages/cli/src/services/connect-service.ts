@@ -1,5 +1,4 @@
 import { open, readFile, rename } from 'node:fs/promises'
-import { networkInterfaces } from 'node:os'
 import { dirname } from 'node:path'
 import { fetchHttps } from '@samsa/base/node'
 import {
@@ -11,6 +10,7 @@ import {
 } from '@samsa/connect'
 import { createThreadHost } from '@samsa/connect/node'
 import type { ServiceDefinition } from '@samsa/service'
+import { findOwnAddress } from '@samsa/service/node'
 import { findWorkerEntry } from './worker-entry.ts'
 
 const files: OffsetFiles = {
@@ -34,14 +34,6 @@ const files: OffsetFiles = {
     await using directory = await open(dirname(path), 'r')
     await directory.sync()
   },
-}
-
-/** Returns an address rather than the host's name, which other containers often cannot resolve. */
-export function findOwnAddress(): string {
-  const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? [])
-  return (
-    addresses.find(({ family, internal }) => family === 'IPv4' && !internal)?.address ?? 'localhost'
-  )
 }
 
 export const createHost: CreateHost = (worker, { logger, version }) =>

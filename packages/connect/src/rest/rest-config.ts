@@ -1,8 +1,10 @@
 import { Buffer } from 'node:buffer'
 import { createHash, timingSafeEqual } from 'node:crypto'
-import { decodeTextFile, type Address, messageOf, parseProperties } from '@samsa/base'
+import { decodeTextFile, messageOf, parseProperties } from '@samsa/base'
 import { JAAS_FILE_PROPERTY, javaSystemProperties, loadJaasFile } from '@samsa/security'
 import {
+  type Listener,
+  parseListener,
   readServerTls,
   rethrowAsSettingsError,
   type ServiceContext,
@@ -16,10 +18,6 @@ import {
 } from '@samsa/service/http'
 import { RequestError } from '../herder/request-error.ts'
 import { formatError } from './endpoint.ts'
-
-export interface Listener extends Address {
-  readonly scheme: string
-}
 
 export interface RestConfig {
   readonly listeners: readonly Listener[]
@@ -51,16 +49,6 @@ export async function readRestConfig(context: ServiceContext): Promise<RestConfi
     cors: readCors(context),
     authenticate: await readLogin(context).catch(rethrowAsSettingsError),
   }
-}
-
-export function parseListener(key: string, url: string): Listener {
-  const [, scheme, host, port] = /^(https?):\/\/\[?([^\]/]*?)\]?:(\d{1,5})\/?$/i.exec(url) ?? []
-  if (scheme === undefined || Number(port) > 65_535)
-    throw new SettingsError(
-      key,
-      `expected URLs such as http://:8083 or https://host:8443, got ${JSON.stringify(url)}`,
-    )
-  return { scheme: scheme.toLowerCase(), host: host || '0.0.0.0', port: Number(port) }
 }
 
 async function readTls(context: ServiceContext): Promise<HttpTls> {

@@ -1,1 +1,2 @@
+export { findOwnAddress } from './own-address.ts'
 export { startService } from './start-service.ts'
