@@ -15,6 +15,8 @@ export interface ServiceDefinition {
    * own Kafka clients need no `kafka.` prefix.
    */
   readonly passedPrefixes?: readonly string[]
+  /** The prefix of the service's Kafka client properties, such as `kafkastore.`. `kafka.` is then another name for it. */
+  readonly clientPrefix?: string
   /** Suggests the intended config key for an unknown one, such as the name of a command-line flag used as a key. */
   readonly suggestKey?: (unknownKey: string) => string | undefined
   /**

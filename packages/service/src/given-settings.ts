@@ -1,4 +1,5 @@
 import { keysWithTrailingComment, parseProperties } from '@samsa/base'
+import { KAFKA_PREFIX } from './client-keys.ts'
 import type { ServiceDefinition } from './definition.ts'
 import { SettingsError } from './settings-error.ts'
 
@@ -30,8 +31,12 @@ export interface GivenSetting {
 
 export type SettingsTable = Pick<
   ServiceDefinition,
-  'name' | 'keys' | 'suggestKey' | 'passedPrefixes'
+  'name' | 'keys' | 'suggestKey' | 'passedPrefixes' | 'clientPrefix'
 >
+
+export function clientPrefixOf({ clientPrefix, passedPrefixes }: SettingsTable): string {
+  return clientPrefix ?? (passedPrefixes === undefined ? KAFKA_PREFIX : '')
+}
 
 /** Merges settings from defaults, the file, the environment and flags. Throws `SettingsError` on a syntax error. */
 export function gatherSettings(
@@ -46,11 +51,7 @@ export function gatherSettings(
     ...readEnvironment(table, environment),
     ...properties,
     ...overrides.map(parseOverride),
-  ].map((setting) =>
-    table.passedPrefixes === undefined
-      ? setting
-      : { ...setting, key: setting.key.replace(/^kafka\./, '') },
-  )
+  ].map((setting) => ({ ...setting, key: setting.key.replace(/^kafka\./, clientPrefixOf(table)) }))
   const warnings = keysWithTrailingComment(file?.text ?? '').map(
     (key) =>
       `The value of ${key} (${file?.path}) includes the # and the text after it. A comment needs a line of its own; if the # is part of the value, write \\#.`,

@@ -3,6 +3,7 @@ import { type ConfigValue, parseValue, validValuesOf } from '@samsa/base/setting
 import { classifyProperty } from '@samsa/client/properties'
 import { clientKinds, KAFKA_PREFIX, splitClientKey } from './client-keys.ts'
 import {
+  clientPrefixOf,
   gatherSettings,
   type GivenSetting,
   type SettingsSources,
@@ -21,7 +22,7 @@ export interface LoadedSettings extends ServiceSettings {
   readonly unusedKeys: readonly string[]
   /** False if the service logs in to Kafka only with its callers' credentials. */
   readonly hasKafkaLogin: boolean
-  /** The prefix of client properties: `kafka.`, or none. */
+  /** The prefix of client properties: `kafka.`, the service's own, or none. */
   readonly clientPrefix: string
   /** The Kafka client properties, without the `kafka.` prefix. */
   readonly clientProperties: ReadonlyMap<string, string>
@@ -63,7 +64,7 @@ export function readSettings(table: SettingsTable, sources: SettingsSources): Lo
     assert(value !== undefined, `${name} is not a key of the ${table.name}`)
     return value
   }
-  const clientPrefix = table.passedPrefixes === undefined ? KAFKA_PREFIX : ''
+  const clientPrefix = clientPrefixOf(table)
   const clientProperties = new Map(
     resolved
       .entries()
@@ -127,7 +128,7 @@ function reviewKeys(
   const unusedKeys: string[] = []
   for (const { key, value, source = 'default' } of given.values()) {
     if (isProviderDeclaration(key) || (isPassed(table, key) && !keys.has(key))) continue
-    const use = classifyKey(key, keys, table.passedPrefixes === undefined)
+    const use = classifyKey(key, keys, clientPrefixOf(table))
     if (use.kind === 'ignored') unusedKeys.push(key)
     if (use.kind !== 'unknown') continue
     const suggestion = table.suggestKey?.(key) ?? use.suggestion
@@ -148,19 +149,25 @@ function reviewKeys(
 function classifyKey(
   key: string,
   keys: ReadonlyMap<string, ServiceKey>,
-  needsPrefix: boolean,
+  clientPrefix: string,
 ): ReturnType<typeof classifyProperty> {
   const own = keys.get(key)
   if (own !== undefined) return { kind: own.about === null ? 'ignored' : 'applied' }
-  const client = splitClientKey(key)
+  const isPrefixed = clientPrefix !== '' && key.startsWith(clientPrefix)
+  const client = isPrefixed
+    ? splitClientKey(KAFKA_PREFIX + key.slice(clientPrefix.length))
+    : undefined
   if (client !== undefined) {
     const use = classifyProperty(client.property, client.kinds)
     if (use.kind !== 'unknown' || use.suggestion === undefined) return use
-    return { ...use, suggestion: client.prefix + use.suggestion }
+    return {
+      ...use,
+      suggestion: client.prefix.replace(KAFKA_PREFIX, clientPrefix) + use.suggestion,
+    }
   }
   const plain = classifyProperty(key, clientKinds)
   if (plain.kind !== 'unknown') {
-    return needsPrefix ? { kind: 'unknown', suggestion: KAFKA_PREFIX + key } : plain
+    return clientPrefix === '' ? plain : { kind: 'unknown', suggestion: clientPrefix + key }
   }
   const lowerCase = new Map(keys.keys().map((name) => [name.toLowerCase(), name]))
   const nearest = nearestName(key.toLowerCase(), lowerCase.keys())
