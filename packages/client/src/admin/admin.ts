@@ -147,6 +147,7 @@ import {
   type TransactionFilter,
   type TransactionListing,
 } from './transactions.ts'
+import { describeTopicOperations } from './authorized-operations.ts'
 import { addRaftVoter, type NewVoter, removeRaftVoter, type VoterKey } from './voters.ts'
 
 /**
@@ -179,6 +180,11 @@ export class Admin {
 
   describeTopics(names: readonly string[]): Promise<Outcomes<TopicDescription>> {
     return describeTopics(this.#cluster, names)
+  }
+
+  /** Returns what the ACLs allow this client to do with each topic, whether or not it exists. */
+  describeTopicOperations(names: readonly string[]): ReturnType<typeof describeTopicOperations> {
+    return describeTopicOperations(this.#cluster, names)
   }
 
   /** Like `describeTopics`, but with the eligible leader replicas if the broker reports them. */

@@ -78,3 +78,4 @@ export type {
   TransactionListing,
 } from './transactions.ts'
 export type { NewVoter, VoterKey } from './voters.ts'
+export type { AclOperation } from './authorized-operations.ts'

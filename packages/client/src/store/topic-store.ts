@@ -81,12 +81,17 @@ export class TopicStore {
    * records behind them.
    */
   async readToEnd(): Promise<void> {
+    await this.readToEndOffsets()
+  }
+
+  /** Like `readToEnd`, and resolves with the partitions' end offsets. */
+  async readToEndOffsets(): Promise<readonly number[]> {
     const partitions = this.#consumer.assignment
     const queries = partitions.map((partition) => ({ ...partition, at: 'latest' as const }))
     const found = await this.#admin.listOffsets(queries, 'read_uncommitted')
-    await this.#waitFor(
-      partitions.map((partition, at) => ({ ...partition, offset: valueOf(found[at]!).offset })),
-    )
+    const ends = found.map((outcome) => valueOf(outcome).offset)
+    await this.#waitFor(partitions.map((partition, at) => ({ ...partition, offset: ends[at]! })))
+    return ends
   }
 
   /** Resolves once the records are replayed. With a transactional producer, they are written in one transaction. */

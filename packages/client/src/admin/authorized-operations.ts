@@ -1,0 +1,30 @@
+import { aclOperations, metadataApi, metadataRequest, metadataRequestTopic } from '@samsa/protocol'
+import type { Cluster } from '../cluster/cluster.ts'
+import { withRetries } from '../cluster/retry.ts'
+
+export type AclOperation = keyof typeof aclOperations
+
+/**
+ * Returns the operations that this client may perform on each topic, which need not exist. The set is empty for a
+ * topic that it may not describe, and if the broker is older than Kafka 2.3.
+ */
+export function describeTopicOperations(
+  cluster: Cluster,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, ReadonlySet<AclOperation>>> {
+  return withRetries('Metadata', cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const version = connection.versionOf(metadataApi, 12)
+    const request = metadataRequest({
+      topics: names.map((name) => metadataRequestTopic({ name })),
+      allowAutoTopicCreation: false,
+      includeTopicAuthorizedOperations: version >= 8,
+    })
+    const { topics } = await connection.send(metadataApi, version, request)
+    const bits = new Map(topics.map((topic) => [topic.name, topic.topicAuthorizedOperations]))
+    const all = Object.keys(aclOperations) as AclOperation[]
+    const operationsOf = (name: string): AclOperation[] =>
+      all.filter((operation) => ((bits.get(name) ?? 0) & (1 << aclOperations[operation])) !== 0)
+    return new Map(names.map((name) => [name, new Set(operationsOf(name))]))
+  })
+}
