@@ -1,0 +1,216 @@
+/** A schema from a request, and the search for it among stored schemas. */
+import { Buffer } from 'node:buffer'
+import type { SchemaTask } from '../checks/schema-task.ts'
+import { RegistryError } from '../registry-error.ts'
+import {
+  type Metadata,
+  mergeMetadata,
+  mergeRuleSets,
+  readMetadata,
+  readNewRuleSet,
+  readRuleSet,
+} from '../state/data-contract.ts'
+import type { SchemaVersion } from '../state/id-space.ts'
+import type { JsonFields } from '../state/records.ts'
+import {
+  type ContentFields,
+  digestOf,
+  readReferences,
+  SchemaContent,
+  type SchemaReference,
+} from '../state/schema-content.ts'
+import { contextOf, qualify } from '../state/subject-name.ts'
+import { configOf } from './configs.ts'
+import type { CheckingView, View } from './decision.ts'
+import { findReferenced, invalidSchema, REFERENCES_MAX, resolveSource, textOf } from './sources.ts'
+
+/** The metadata property in which clients give the version that they expect, and find the one that was assigned. */
+const VERSION_PROPERTY = 'confluent:version'
+
+export interface SchemaRequest extends ContentFields {
+  readonly subject: string
+  readonly id: number | undefined
+  readonly version: number | undefined
+  /** The `normalize` parameter. The subject's config can turn it on too. */
+  readonly normalizes: boolean
+}
+
+/** A request's schema with its text as it would be stored, and the metadata and rules of the request alone. */
+export interface Proposal extends ContentFields {
+  readonly subject: string
+  readonly normalizes: boolean
+}
+
+export function readSchemaRequest(
+  subject: string,
+  body: JsonFields,
+  normalizes: boolean,
+): SchemaRequest {
+  const [schema, schemaType] = [body['schema'] ?? '', body['schemaType'] ?? 'AVRO']
+  if (typeof schema !== 'string' || typeof schemaType !== 'string')
+    throw invalidSchema('schema and schemaType must be strings. Send the schema as a JSON string.')
+  const readNumber = (name: string, min: number): number | undefined => {
+    const value = body[name] ?? -1
+    if (typeof value !== 'number' || (value | 0) !== value)
+      throw invalidSchema(`${name} must be an integer below 2^31.`)
+    return value < min ? undefined : value
+  }
+  const references = readReferences(body['references'])
+  if (references.length > REFERENCES_MAX)
+    throw invalidSchema(`it has too many references. The limit is ${REFERENCES_MAX}.`)
+  return {
+    subject,
+    schemaType: schemaType || 'AVRO',
+    references,
+    metadata: readMetadata(body['metadata'], 'metadata'),
+    ruleSet: readNewRuleSet(body['ruleSet'], 'ruleSet'),
+    schema,
+    // Some clients send 0 for a number that they have not set.
+    id: readNumber('id', 1),
+    version: readNumber('version', 1),
+    normalizes,
+  }
+}
+
+export function ensureSmallEnough({ policy }: View, text: string): void {
+  const bytes = Buffer.byteLength(text)
+  if (bytes <= policy.schemaBytesMax) return
+  throw new RegistryError(
+    'tooLarge',
+    `The schema takes ${bytes} bytes, and the limit is ${policy.schemaBytesMax}. Split it with references, or raise samsa.registry.max.schema.bytes.`,
+  )
+}
+
+export function propose(view: CheckingView, request: SchemaRequest): Proposal {
+  const { state } = view
+  const { subject, metadata, ruleSet } = request
+  const context = contextOf(subject)
+  const normalizes = request.normalizes || configOf(view, subject)['normalize'] === true
+  const live = state.versionsOf(subject, false)
+  // A request without a schema changes only the metadata or the rules of the latest version.
+  const isContractOnly = request.schema.trim() === '' && (metadata ?? ruleSet) !== undefined
+  const {
+    schemaType,
+    schema,
+    references: given,
+  } = (isContractOnly ? live.at(-1)?.content.fields : undefined) ?? request
+  if (schema.trim() === '') throw invalidSchema('the request has an empty schema.')
+  ensureSmallEnough(view, schema)
+  const pinned = given.map((reference) => ({
+    ...reference,
+    version: findReferenced(state, context, reference).version,
+  }))
+  const references = normalizes ? sortReferences(pinned) : pinned
+  const fields = { schemaType, references, metadata, ruleSet, schema }
+  const source = resolveSource(state, context, new SchemaContent(fields))
+  const text = textOf(view, { kind: 'parse', source, normalizes })
+  return { ...fields, schema: text, subject, normalizes }
+}
+
+function sortReferences(references: readonly SchemaReference[]): readonly SchemaReference[] {
+  const byName = new Map(references.toReversed().map((reference) => [reference.name, reference]))
+  return [...byName.values()].sort((one, other) => (one.name < other.name ? -1 : 1))
+}
+
+/** Returns what a new version would store: the proposal with inherited and configured metadata and rules. */
+export function completeContent(view: View, proposal: Proposal, version: number): SchemaContent {
+  const { subject, schemaType, references, schema } = proposal
+  const config = configOf(view, subject)
+  const latest = view.state.versionsOf(subject, false).at(-1)?.content.fields
+  const merged = mergeMetadata(
+    readMetadata(config['defaultMetadata'], 'defaultMetadata'),
+    proposal.metadata ?? latest?.metadata,
+    readMetadata(config['overrideMetadata'], 'overrideMetadata'),
+  )
+  const metadata =
+    merged?.properties?.[VERSION_PROPERTY] === undefined
+      ? merged
+      : mergeMetadata(merged, { properties: { [VERSION_PROPERTY]: String(version) } })
+  const ruleSet = mergeRuleSets(
+    readRuleSet(config['defaultRuleSet'], 'defaultRuleSet'),
+    proposal.ruleSet ?? latest?.ruleSet,
+    readRuleSet(config['overrideRuleSet'], 'overrideRuleSet'),
+  )
+  return new SchemaContent({ schemaType, references, metadata, ruleSet, schema })
+}
+
+/** Whether two pieces of metadata or two rule sets are equal. An empty one equals none. */
+export function isSameContract(one: object | undefined, other: object | undefined): boolean {
+  return JSON.stringify(one ?? {}) === JSON.stringify(other ?? {})
+}
+
+/**
+ * Returns the version that has the proposed schema. Metadata and rules must match if the request has them. Of several
+ * versions, the one with exactly the request's metadata and rules wins, then a live one, then the newest.
+ */
+export function findVersion(
+  view: CheckingView,
+  proposal: Proposal,
+  versions: readonly SchemaVersion[],
+): SchemaVersion | undefined {
+  const { metadata, ruleSet } = proposal
+  const isExact = ({ content: { fields } }: SchemaVersion): boolean =>
+    isSameContract(fields.metadata, metadata) && isSameContract(fields.ruleSet, ruleSet)
+  const complete = completeContent(view, proposal, 0).fields
+  const fits = (version: SchemaVersion): boolean => {
+    const { fields } = version.content
+    const expected = Number(metadata?.properties?.[VERSION_PROPERTY])
+    const hasMetadata = (wanted: Metadata | undefined): boolean =>
+      isSameContract(withoutVersion(fields.metadata), withoutVersion(wanted))
+    return (
+      !(expected > 0 && expected !== version.version) &&
+      (metadata === undefined || hasMetadata(metadata) || hasMetadata(complete.metadata)) &&
+      [ruleSet ?? fields.ruleSet, complete.ruleSet].some((it) => isSameContract(fields.ruleSet, it))
+    )
+  }
+  const candidates = versions.filter(fits)
+  const contents = keepSameSchema(
+    view,
+    proposal,
+    candidates.map(({ content }) => content),
+  )
+  const found = candidates.filter(({ content }) => contents.has(content))
+  const live = found.filter(({ isDeleted }) => !isDeleted)
+  const best = live.length > 0 ? live : found
+  return best.findLast(isExact) ?? best.at(-1)
+}
+
+function withoutVersion(metadata: Metadata | undefined): Metadata | undefined {
+  if (metadata?.properties?.[VERSION_PROPERTY] === undefined) return metadata
+  const { [VERSION_PROPERTY]: _, ...properties } = metadata.properties
+  return readMetadata({ ...metadata, properties }, 'metadata')
+}
+
+/**
+ * Returns the contents that have the proposal's schema and references. If no text is equal, the stored texts are parsed
+ * too, because another registry may have written them differently, or they were not normalized.
+ */
+export function keepSameSchema(
+  view: CheckingView,
+  proposal: Proposal,
+  contents: readonly SchemaContent[],
+): ReadonlySet<SchemaContent> {
+  const { normalizes, schemaType, schema } = proposal
+  const context = contextOf(proposal.subject)
+  const describe = (references: readonly SchemaReference[]): string =>
+    JSON.stringify(
+      (normalizes ? sortReferences(references) : references).map(({ name, subject, version }) => [
+        name,
+        qualify(subject, context),
+        version,
+      ]),
+    )
+  const references = describe(proposal.references)
+  const candidates = contents.filter(
+    ({ fields }) => fields.schemaType === schemaType && describe(fields.references) === references,
+  )
+  const equal = candidates.filter(({ fields }) => fields.schema === schema)
+  if (equal.length > 0) return new Set(equal)
+  const tasks = candidates.map((content): SchemaTask => ({
+    kind: 'digest',
+    source: resolveSource(view.state, context, content),
+    normalizes,
+  }))
+  const [digest, results] = [digestOf(schema), view.run(tasks)]
+  return new Set(candidates.filter((_, at) => results[at]!.text === digest))
+}

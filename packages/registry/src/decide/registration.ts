@@ -1,0 +1,183 @@
+import { RegistryError } from '../registry-error.ts'
+import type { SchemaVersion } from '../state/id-space.ts'
+import { contextRecord, type JsonFields, schemaRecord } from '../state/records.ts'
+import { ID_MAX } from '../state/registry-state.ts'
+import { SchemaContent } from '../state/schema-content.ts'
+import { contextOf, DEFAULT_CONTEXT, validateSubject } from '../state/subject-name.ts'
+import { type Conflict, findConflict } from './compatibility.ts'
+import type { CheckingView, Decision, View } from './decision.ts'
+import { ensureWritable, modeOf } from './modes.ts'
+import {
+  completeContent,
+  ensureSmallEnough,
+  findVersion,
+  isSameContract,
+  keepSameSchema,
+  type Proposal,
+  propose,
+  type SchemaRequest,
+} from './proposal.ts'
+import { findReferenced, invalidSchema } from './sources.ts'
+import { LATEST, pickVersion, requireVersions, versionNotFound } from './versions.ts'
+
+type Registration = Pick<SchemaVersion, 'content' | 'id' | 'subject' | 'version'>
+type Registered = Decision<JsonFields>
+
+export function describeVersion({ subject, version, id, content }: Registration): JsonFields {
+  return { subject, version, id, ...content.describe() }
+}
+
+/** Registers a schema. One that the subject already has needs no records and no check, whatever its version. */
+export function decideRegister(view: CheckingView, request: SchemaRequest): Registered {
+  const { state } = view
+  const { subject } = request
+  validateSubject(subject)
+  const isImport = modeOf(view, subject) === 'IMPORT'
+  if (isImport) return decideImport(view, request)
+  const proposal = propose(view, request)
+  const context = contextOf(subject)
+  const space = state.spaces.get(context)
+  const live = state.versionsOf(subject, false)
+  // A version whose ID another registry has also given to another schema must not be handed to producers.
+  const usable = live.filter(({ id, content }) => space!.get(id)!.content === content)
+  const known = findVersion(view, proposal, usable)
+  if (known !== undefined && (request.id ?? known.id) === known.id)
+    return { records: [], response: describeVersion(known) }
+  ensureWritable(view, subject)
+  if (request.id !== undefined) {
+    throw new RegistryError(
+      'notPermitted',
+      `Subject ${subject} is not in import mode. Leave out the ID, or set the mode IMPORT.`,
+    )
+  }
+  const version = nextVersionOf(view, subject)
+  if ((request.version ?? version) !== version)
+    throw invalidSchema(
+      `version is not one more than the previous version. The next is ${version}.`,
+    )
+  const deleted = proposal.references.find((it) => findReferenced(state, context, it).isDeleted)
+  if (deleted !== undefined)
+    throw invalidSchema(`the reference ${deleted.name} names a version that is soft-deleted.`)
+  const proposed = completeContent(view, proposal, version)
+  const conflict = findConflict(view, subject, proposed, live)
+  if (conflict !== undefined) {
+    throw new RegistryError(
+      'incompatible',
+      `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${conflict.messages.join(', ')}]`,
+    )
+  }
+  const { id, content } = space?.findByHash(proposed.digest)[0] ??
+    findDeletedTwin(view, proposal, proposed) ?? { id: nextIdOf(view, context), content: proposed }
+  return addVersion(view, { subject, version, id, content })
+}
+
+/** Finds the schema among the subject's soft-deleted versions, whose texts may be written differently. */
+function findDeletedTwin(
+  view: CheckingView,
+  proposal: Proposal,
+  proposed: SchemaContent,
+): Pick<SchemaVersion, 'content' | 'id'> | undefined {
+  const space = view.state.spaces.get(contextOf(proposal.subject))
+  const entries = view.state
+    .versionsOf(proposal.subject, true)
+    .filter(({ isDeleted }) => isDeleted)
+    .map(({ id }) => space!.get(id)!)
+    .filter(({ content }) => hasSameContracts(content, proposed))
+  const same = keepSameSchema(
+    view,
+    proposal,
+    entries.map(({ content }) => content),
+  )
+  return entries.findLast(({ content }) => same.has(content))
+}
+
+function hasSameContracts(
+  { fields: one }: SchemaContent,
+  { fields: other }: SchemaContent,
+): boolean {
+  return isSameContract(one.metadata, other.metadata) && isSameContract(one.ruleSet, other.ruleSet)
+}
+
+/** Stores a schema under the request's ID, with no compatibility check and no inherited metadata. */
+function decideImport(view: CheckingView, request: SchemaRequest): Registered {
+  const { state, policy } = view
+  const { subject, id } = request
+  const reject = (problem: string): RegistryError => new RegistryError('notPermitted', problem)
+  if (id === undefined)
+    throw reject(`Subject ${subject} is in import mode. Send an ID, or set the mode READWRITE.`)
+  const proposal = propose(view, request)
+  const { schemaType, references, metadata, ruleSet, schema } = proposal
+  const proposed = new SchemaContent({ schemaType, references, metadata, ruleSet, schema })
+  const space = state.spaces.get(contextOf(subject))
+  const content = space?.get(id)?.content ?? proposed
+  if (!hasSameContracts(content, proposed) || keepSameSchema(view, proposal, [content]).size === 0)
+    throw reject(
+      `Overwrite new schema with id ${id} is not permitted. The ID names another schema.`,
+    )
+  const deletedDigest = space?.deletedIds.get(id) ?? space?.unrecorded.get(id)?.digest
+  const isReuse = content === proposed && (deletedDigest ?? content.digest) !== content.digest
+  if (isReuse && !policy.importsDeletedIds) {
+    throw reject(
+      `The ID ${id} belonged to another schema, which was deleted permanently but which clients may have cached. Import into another context, or set samsa.registry.import.deleted.ids=true.`,
+    )
+  }
+  const existing =
+    request.version === undefined
+      ? state.versionsOf(subject, false).findLast((version) => version.id === id)
+      : state.versionOf(subject, request.version)
+  if (existing !== undefined && existing.id !== id) {
+    throw reject(
+      `Version ${existing.version} of subject ${subject} exists, with the ID ${existing.id}. Delete it permanently first.`,
+    )
+  }
+  if (existing?.isDeleted === false) return { records: [], response: describeVersion(existing) }
+  const version = request.version ?? nextVersionOf(view, subject)
+  return addVersion(view, { subject, version, id, content })
+}
+
+function nextVersionOf({ state }: View, subject: string): number {
+  const highest = state.versionsOf(subject, true).at(-1)?.version ?? 0
+  if (highest < ID_MAX) return highest + 1
+  throw new RegistryError('notPermitted', `Subject ${subject} has no version left. Use a new one.`)
+}
+
+function nextIdOf({ state }: View, context: string): number {
+  const highest = state.spaces.get(context)?.highestId ?? 0
+  if (highest < ID_MAX) return highest + 1
+  throw new RegistryError('notPermitted', `The context ${context} has no ID left. Use a new one.`)
+}
+
+function addVersion(view: View, added: Registration): Registered {
+  const record = schemaRecord(added, added.content)
+  ensureSmallEnough(view, record.value!)
+  const context = contextOf(added.subject)
+  const isNewContext = context !== DEFAULT_CONTEXT && !view.state.declaredContexts.has(context)
+  const records = isNewContext ? [contextRecord(context), record] : [record]
+  return { records, response: describeVersion(added) }
+}
+
+/** Finds the version of a subject that has the request's schema. */
+export function lookUp(
+  view: CheckingView,
+  request: SchemaRequest,
+  includesDeleted: boolean,
+): SchemaVersion {
+  const versions = requireVersions(view.state, request.subject, includesDeleted)
+  const found = findVersion(view, propose(view, request), versions)
+  if (found === undefined) throw new RegistryError('schemaNotFound', 'Schema not found')
+  return found
+}
+
+/** Checks a schema against one version or, without `number`, as a registration would. */
+export function testCompatibility(
+  view: CheckingView,
+  request: SchemaRequest,
+  number: number | undefined,
+): Conflict | undefined {
+  const { subject } = request
+  const live = view.state.versionsOf(subject, false)
+  const chosen = number === undefined ? undefined : pickVersion(live, number)
+  if (chosen === undefined && (number ?? LATEST) !== LATEST) throw versionNotFound(number!)
+  const content = completeContent(view, propose(view, request), nextVersionOf(view, subject))
+  return findConflict(view, subject, content, chosen === undefined ? live : [chosen])
+}

@@ -1,0 +1,40 @@
+import { deletedIdRecord, highestIdRecord, type SchemasRecord } from '../state/records.ts'
+import { ID_MAX, RegistryState } from '../state/registry-state.ts'
+
+export interface TopicHistory {
+  /**
+   * How many records of another registry compaction has removed unseen. Each may have held the highest ID of a
+   * context, which clients can still have in their caches.
+   */
+  readonly unseenRecords: number
+  /** The records of transactions that were aborted since the last commit. */
+  readonly aborted: readonly {
+    readonly key: Uint8Array | null
+    readonly value: Uint8Array | null
+  }[]
+}
+
+/**
+ * Returns the records that a new writer must commit first, so that no ID is assigned that a client or another registry
+ * may know. That includes the ID of an aborted registration, because Confluent's registry reads uncommitted records.
+ */
+export function decideReservations(
+  state: RegistryState,
+  { unseenRecords, aborted }: TopicHistory,
+): readonly SchemasRecord[] {
+  const uncommitted = new RegistryState()
+  for (const { key, value } of aborted) uncommitted.replay(key, value)
+  const records: SchemasRecord[] = []
+  for (const context of new Set([...state.spaces.keys(), ...uncommitted.spaces.keys()])) {
+    const [space, other] = [state.spaces.get(context), uncommitted.spaces.get(context)]
+    const taken = new Map([...(space?.unrecorded ?? []), ...(other?.unrecorded ?? [])])
+    for (const { id, content } of other?.entries() ?? []) taken.set(id, content)
+    for (const [id, { digest }] of taken) {
+      if (space?.get(id) === undefined) records.push(deletedIdRecord(context, id, digest))
+    }
+    if (unseenRecords === 0) continue
+    const highestId = Math.min(ID_MAX, (space?.highestId ?? 0) + unseenRecords)
+    records.push(highestIdRecord(context, highestId))
+  }
+  return records
+}

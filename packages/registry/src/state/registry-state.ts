@@ -1,0 +1,221 @@
+/**
+ * The registry's state, which only `replay` changes. The functions in `decide/` compute records from it.
+ *
+ * | record | effect |
+ * | --- | --- |
+ * | SCHEMA | adds or replaces a version, which may be soft-deleted; a tombstone deletes it permanently |
+ * | CONFIG, MODE | sets or removes the setting of a subject, a context or the registry |
+ * | CONTEXT | adds or removes a context |
+ * | DELETE_SUBJECT | soft-deletes a subject's versions up to a number; only other registries write it |
+ * | CLEAR_SUBJECT | permanently deletes the soft-deleted versions; only other registries write it |
+ * | NOOP | keeps IDs taken, if Samsa wrote it |
+ * | any other | none |
+ *
+ * Invariants, for each context:
+ *
+ * 1. An ID never names two schemas. If another registry has written two, the first keeps the ID. A version is never
+ *    overwritten, and cannot be deleted permanently while another one references it.
+ * 2. An ID is never reused. New IDs lie above `highestId`, which never falls, and which is the same after compaction:
+ *    the tombstone of an ID's last version follows a record that keeps the ID taken. A writer adds the records that
+ *    another registry has left out before it writes anything else (`decide/reserve-ids.ts`).
+ * 3. A permanently deleted version never returns, because every spelling of its key gets a tombstone.
+ * 4. Replay parses no schema, and never changes a stored text.
+ */
+import { Buffer } from 'node:buffer'
+import { tryParseObject } from '@samsa/base'
+import { RegistryError } from '../registry-error.ts'
+import { readMetadata, readRuleSet } from './data-contract.ts'
+import { IdSpace, type SchemaVersion } from './id-space.ts'
+import {
+  contextKey,
+  type JsonFields,
+  schemaKey,
+  type SchemasRecord,
+  settingKey,
+} from './records.ts'
+import { readReferences, SchemaContent } from './schema-content.ts'
+import { contextOf, DEFAULT_CONTEXT, qualify } from './subject-name.ts'
+
+/** IDs and versions are Java's `int`, and an ID takes four bytes in a record. */
+export const ID_MAX: number = 2 ** 31 - 1
+
+const isId = (value: unknown): value is number =>
+  Number.isInteger(value) && (value as number) >= 0 && (value as number) <= ID_MAX
+
+function parseBytes(bytes: Uint8Array): { text: string; fields: JsonFields | undefined } {
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString()
+  return { text, fields: tryParseObject(text) }
+}
+
+export class RegistryState {
+  /** The stored CONFIG and MODE values by scope: a subject, a context's prefix, or '' for the global ones. */
+  readonly configs: Map<string, JsonFields> = new Map()
+  readonly modes: Map<string, JsonFields> = new Map()
+  /** The contexts that have a CONTEXT record. */
+  readonly declaredContexts: Set<string> = new Set()
+  readonly #spaces = new Map([[DEFAULT_CONTEXT, new IdSpace()]])
+  readonly #subjects = new Map<string, SchemaVersion[]>()
+  /** The versions that reference a version, by that version's key. */
+  readonly #referrers = new Map<string, Set<SchemaVersion>>()
+  /** The other spellings of a key that have a value in the topic, as Latin-1 text of their bytes. */
+  readonly #spellings = new Map<string, Set<string>>()
+
+  /** The IDs of every context that has ever had a schema. */
+  get spaces(): ReadonlyMap<string, IdSpace> {
+    return this.#spaces
+  }
+
+  /** Each subject's versions in ascending order, including the soft-deleted ones. */
+  get subjects(): ReadonlyMap<string, readonly SchemaVersion[]> {
+    return this.#subjects
+  }
+
+  versionsOf(subject: string, includesDeleted: boolean): readonly SchemaVersion[] {
+    const versions = this.#subjects.get(subject) ?? []
+    return includesDeleted ? versions : versions.filter(({ isDeleted }) => !isDeleted)
+  }
+
+  /** Returns a version even if it is soft-deleted. */
+  versionOf(subject: string, number: number): SchemaVersion | undefined {
+    return this.#subjects.get(subject)?.findLast(({ version }) => version === number)
+  }
+
+  referrersOf({ subject, version }: SchemaVersion): readonly SchemaVersion[] {
+    return [...(this.#referrers.get(schemaKey(subject, version)) ?? [])]
+  }
+
+  /** Returns the records that remove a key, in every spelling that the topic has. */
+  tombstonesOf(key: string): readonly SchemasRecord[] {
+    const others = [...(this.#spellings.get(key) ?? [])].map((text) => Buffer.from(text, 'latin1'))
+    return [...others, key].map((spelling) => ({ key: spelling, value: null }))
+  }
+
+  /** Applies a record. Returns what is wrong with it, if anything, for the log. Never throws. */
+  replay(keyBytes: Uint8Array | null, valueBytes: Uint8Array | null): string | undefined {
+    const { text, fields: key } = parseBytes(keyBytes ?? new Uint8Array())
+    if (key === undefined) return 'its key is not a JSON object'
+    const value = valueBytes === null ? null : parseBytes(valueBytes).fields
+    const { keytype, subject = null, version, context } = key
+    if (subject !== null && typeof subject !== 'string') return 'its subject is not a string'
+    const scope = qualify(subject ?? '', DEFAULT_CONTEXT)
+    const accept = (usualKey: string): JsonFields | null => {
+      if (value === undefined) throw new RegistryError('store', 'its value is not a JSON object')
+      if (text !== usualKey) this.#trackSpelling(usualKey, keyBytes!, value !== null)
+      return value
+    }
+    try {
+      switch (keytype) {
+        case 'SCHEMA':
+          if (!isId(version)) return 'its key has no version'
+          return this.#replaySchema(scope, version, accept(schemaKey(scope, version)))
+        case 'CONFIG':
+        case 'MODE': {
+          const settings = keytype === 'CONFIG' ? this.configs : this.modes
+          const fields = accept(settingKey(keytype, scope))
+          return void (fields === null ? settings.delete(scope) : settings.set(scope, fields))
+        }
+        case 'CONTEXT':
+          if (typeof context !== 'string') return 'its key has no context'
+          return this.#replayContext(context, accept(contextKey(context)) !== null)
+        default:
+          return value ? this.#replayCommand(keytype, scope, value) : undefined
+      }
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error
+      return error.message
+    }
+  }
+
+  #spaceOf(context: string): IdSpace {
+    const space = this.#spaces.get(context) ?? new IdSpace()
+    this.#spaces.set(context, space)
+    return space
+  }
+
+  #trackSpelling(usualKey: string, bytes: Uint8Array, hasValue: boolean): void {
+    const spellings = this.#spellings.get(usualKey) ?? new Set()
+    spellings[hasValue ? 'add' : 'delete'](Buffer.from(bytes).toString('latin1'))
+    if (spellings.size === 0) this.#spellings.delete(usualKey)
+    else this.#spellings.set(usualKey, spellings)
+  }
+
+  #replayContext(context: string, exists: boolean): undefined {
+    this.#spaceOf(context)
+    this.declaredContexts[exists ? 'add' : 'delete'](context)
+  }
+
+  #replayCommand(keytype: unknown, scope: string, value: JsonFields): undefined {
+    const { version, highestId, deletedId, digest } = value
+    if (keytype === 'DELETE_SUBJECT' && isId(version)) {
+      for (const each of this.versionsOf(scope, true)) each.isDeleted ||= each.version <= version
+    } else if (keytype === 'CLEAR_SUBJECT') {
+      const inScope = [...this.#subjects]
+        .filter(([subject]) => scope === subject || scope === qualify('', contextOf(subject)))
+        .flatMap(([, versions]) => versions)
+      for (const each of inScope) if (each.isDeleted) this.#remove(each)
+    } else if (keytype === 'NOOP' && isId(highestId)) {
+      this.#spaceOf(contextOf(scope)).reserveUpTo(highestId)
+    } else if (keytype === 'NOOP' && isId(deletedId) && typeof digest === 'string') {
+      this.#spaceOf(contextOf(scope)).recordDeleted(deletedId, digest)
+    }
+  }
+
+  #replaySchema(subject: string, version: number, stored: JsonFields | null): string | undefined {
+    const previous = this.versionOf(subject, version)
+    if (stored === null) return void (previous && this.#remove(previous))
+    const { id } = stored
+    if (!isId(id)) return 'its value has no ID'
+    const space = this.#spaceOf(contextOf(subject))
+    space.reserveUpTo(id)
+    const read = readStoredContent(stored)
+    const known = space.get(id)?.content
+    const content = known !== undefined && known.equals(read) ? known : read
+    this.#add({ subject, version, id, content, stored, isDeleted: stored['deleted'] === true })
+    // The previous record goes last, so that the ID is never without a version and keeps its first schema.
+    if (previous !== undefined) this.#remove(previous)
+    if (known === undefined || content === known) return undefined
+    return `it gives the ID ${id} to a second schema, in version ${version} of ${subject}. Lookups by ID return the first`
+  }
+
+  #add(added: SchemaVersion): void {
+    const versions = this.#subjects.get(added.subject) ?? []
+    this.#subjects.set(added.subject, versions)
+    versions.splice(versions.findLastIndex(({ version }) => version <= added.version) + 1, 0, added)
+    this.#spaceOf(contextOf(added.subject)).add(added)
+    for (const key of referencedKeysOf(added)) {
+      this.#referrers.set(key, (this.#referrers.get(key) ?? new Set()).add(added))
+    }
+  }
+
+  #remove(removed: SchemaVersion): void {
+    const versions = this.#subjects.get(removed.subject)!
+    versions.splice(versions.indexOf(removed), 1)
+    if (versions.length === 0) this.#subjects.delete(removed.subject)
+    this.#spaceOf(contextOf(removed.subject)).remove(removed)
+    for (const key of referencedKeysOf(removed)) {
+      const referrers = this.#referrers.get(key)
+      referrers?.delete(removed)
+      if (referrers?.size === 0) this.#referrers.delete(key)
+    }
+  }
+}
+
+function referencedKeysOf({ subject, content }: SchemaVersion): readonly string[] {
+  return content.fields.references.map((reference) =>
+    schemaKey(qualify(reference.subject, contextOf(subject)), reference.version),
+  )
+}
+
+/** Reads the schema in a SCHEMA record's value. Throws `RegistryError`. */
+function readStoredContent(stored: JsonFields): SchemaContent {
+  const { schema, schemaType, guid } = stored
+  if (typeof schema !== 'string') throw new RegistryError('store', 'its value has no schema')
+  const fields = {
+    schemaType: typeof schemaType === 'string' ? schemaType : 'AVRO',
+    references: readReferences(stored['references']),
+    metadata: readMetadata(stored['metadata'], 'metadata'),
+    ruleSet: readRuleSet(stored['ruleSet'], 'ruleSet'),
+    schema,
+  }
+  return new SchemaContent(fields, typeof guid === 'string' ? guid : undefined)
+}

@@ -1,0 +1,389 @@
+import { describe, expect, test } from 'vitest'
+import { createTaskFunction } from '../src/checks/run-task.ts'
+import { configOf, decideSetConfig, ownConfigOf } from '../src/decide/configs.ts'
+import type { CheckingView, Decision, Policy } from '../src/decide/decision.ts'
+import {
+  decideDeleteContext,
+  decideDeleteSubject,
+  decideDeleteVersion,
+} from '../src/decide/deletions.ts'
+import { decideSetMode } from '../src/decide/modes.ts'
+import { readSchemaRequest } from '../src/decide/proposal.ts'
+import { decideRegister, lookUp } from '../src/decide/registration.ts'
+import { decideReservations } from '../src/decide/reserve-ids.ts'
+import { parseSchema } from '../src/formats/index.ts'
+import { RegistryError } from '../src/registry-error.ts'
+import { type JsonFields, schemaKey, type SchemasRecord } from '../src/state/records.ts'
+import { RegistryState } from '../src/state/registry-state.ts'
+
+const runTask = createTaskFunction(parseSchema)
+
+const toBytes = ({ key, value }: SchemasRecord) => ({
+  key: Buffer.from(key),
+  value: value === null ? null : Buffer.from(value),
+})
+
+/** A registry over a topic in memory. */
+class Registry implements CheckingView {
+  state = new RegistryState()
+  records: SchemasRecord[] = []
+  readonly problems: string[] = []
+  readonly policy: Policy
+  readonly run: CheckingView['run'] = (tasks) => tasks.map(runTask)
+
+  constructor(policy: Partial<Policy> = {}) {
+    this.policy = {
+      compatibilityLevel: 'BACKWARD',
+      isModeMutable: true,
+      schemaBytesMax: 100_000,
+      importsDeletedIds: false,
+      ...policy,
+    }
+  }
+
+  append(...records: readonly SchemasRecord[]): void {
+    for (const record of records) {
+      const { key, value } = toBytes(record)
+      this.records.push(record)
+      const problem = this.state.replay(key, value)
+      if (problem !== undefined) this.problems.push(problem)
+    }
+  }
+
+  apply<Response>({ records, response }: Decision<Response>): Response {
+    this.append(...records)
+    return response
+  }
+
+  /** Keeps the last record of each key, drops tombstones, and replays the rest. */
+  compactAndRestart(): void {
+    const keyOf = ({ key }: SchemasRecord): string => Buffer.from(key).toString('hex')
+    const last = new Map(this.records.map((record) => [keyOf(record), record]))
+    const kept = this.records.filter((it) => last.get(keyOf(it)) === it && it.value !== null)
+    this.state = new RegistryState()
+    this.records = []
+    this.append(...kept)
+  }
+
+  register(subject: string, schema: string, more: JsonFields = {}): JsonFields {
+    return this.apply(decideRegister(this, readSchemaRequest(subject, { schema, ...more }, false)))
+  }
+
+  lookUp(subject: string, body: JsonFields, normalizes = false): number {
+    return lookUp(this, readSchemaRequest(subject, body, normalizes), false).id
+  }
+
+  erase(subject: string): void {
+    this.apply(decideDeleteSubject(this, subject, false))
+    this.apply(decideDeleteSubject(this, subject, true))
+  }
+
+  textOf(id: number): string | undefined {
+    return this.state.spaces.get('.')!.get(id)?.content.fields.schema
+  }
+}
+
+function failureOf(act: () => unknown): string {
+  try {
+    act()
+    return 'no error'
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    return `${error.kind}: ${error.message}`
+  }
+}
+
+const record = (name: string, ...fields: readonly object[]): string =>
+  JSON.stringify({ type: 'record', name, fields })
+
+/** A SCHEMA record as another registry writes it. */
+function foreign(subject: string, version: number, id: number, schema: string, more = {}) {
+  const value = JSON.stringify({ subject, version, id, schema, deleted: false, ...more })
+  return { key: schemaKey(subject, version), value }
+}
+
+const referenceTo = (subject: string, name: string, version = 1) => ({
+  references: [{ name, subject, version }],
+})
+
+describe('records', () => {
+  test("keys have Confluent's bytes", () => {
+    const registry = new Registry()
+    registry.register(':.eu:a', '"int"')
+    registry.apply(decideSetConfig(registry, '', { compatibility: 'full' }))
+    registry.apply(decideSetMode(registry, 'a', 'READONLY', false))
+    expect(registry.records.map(({ key }) => key)).toEqual([
+      '{"keytype":"CONTEXT","tenant":"default","context":".eu","magic":0}',
+      '{"keytype":"SCHEMA","subject":":.eu:a","version":1,"magic":1}',
+      '{"keytype":"CONFIG","subject":null,"magic":0}',
+      '{"keytype":"MODE","subject":"a","magic":0}',
+    ])
+    expect(registry.records.slice(2).map(({ value }) => value)).toEqual([
+      '{"compatibilityLevel":"FULL"}',
+      '{"subject":"a","mode":"READONLY"}',
+    ])
+  })
+
+  test('unknown members are kept, and unknown or malformed records are skipped', () => {
+    const registry = new Registry()
+    registry.append(
+      foreign('a', 1, 1, '{ "type": "int" }', { ts: 5 }),
+      { key: '{"keytype":"CONFIG","subject":"a","magic":0}', value: '{"later":[1]}' },
+      { key: '{"keytype":"ASSOC","magic":0}', value: 'anything' },
+      { key: 'text', value: '{}' },
+      { key: schemaKey('a', 1), value: '{' },
+      { key: schemaKey('b', 1), value: '{"id":7}' },
+    )
+    expect(registry.problems).toHaveLength(3)
+    registry.apply(decideDeleteVersion(registry, 'a', 1, false))
+    registry.apply(decideSetConfig(registry, 'a', { normalize: true }))
+    expect(registry.records.slice(-2).map(({ value }) => JSON.parse(value!) as unknown)).toEqual([
+      { subject: 'a', version: 1, id: 1, schema: '{ "type": "int" }', deleted: true, ts: 5 },
+      { subject: 'a', later: [1], normalize: true },
+    ])
+    expect(registry.register('c', '"long"')['id']).toBe(8)
+  })
+
+  test('DELETE_SUBJECT and CLEAR_SUBJECT of another registry take effect', () => {
+    const registry = new Registry()
+    const command = (keytype: string, value: object): SchemasRecord => ({
+      key: JSON.stringify({ keytype, subject: 'a', magic: 0 }),
+      value: JSON.stringify({ subject: 'a', ...value }),
+    })
+    registry.append(foreign('a', 1, 1, '"int"'), foreign('a', 2, 2, '"long"'))
+    registry.append(command('DELETE_SUBJECT', { version: 1 }))
+    const deleted = () => registry.state.versionsOf('a', true).map(({ isDeleted }) => isDeleted)
+    expect(deleted()).toEqual([true, false])
+    registry.append(command('CLEAR_SUBJECT', {}))
+    expect(deleted()).toEqual([false])
+  })
+
+  test('a permanent deletion removes every spelling of a key, so that compaction cannot undo it', () => {
+    const registry = new Registry()
+    const key = '{"subject": "a", "version": 1, "magic": 1, "keytype": "SCHEMA", "seq": 0}'
+    registry.append({ ...foreign('a', 1, 1, '"int"'), key })
+    registry.erase('a')
+    registry.compactAndRestart()
+    expect(registry.state.subjects.size).toBe(0)
+  })
+
+  test('a version of which only the soft-deleted record survives is readable by ID', () => {
+    const registry = new Registry()
+    registry.register('a', '"int"')
+    registry.apply(decideDeleteSubject(registry, 'a', false))
+    registry.compactAndRestart()
+    expect([registry.records.length, registry.textOf(1)]).toEqual([1, '"int"'])
+  })
+})
+
+describe('an ID', () => {
+  test('is not reused after permanent deletion, compaction and restart', () => {
+    const registry = new Registry()
+    for (const subject of ['a', ':.eu:a']) {
+      expect(registry.register(subject, '"int"')['id']).toBe(1)
+      registry.erase(subject)
+    }
+    registry.apply(decideDeleteContext(registry, '.eu'))
+    registry.compactAndRestart()
+    expect(['b', ':.eu:b'].map((it) => registry.register(it, '"long"')['id'])).toEqual([2, 2])
+  })
+
+  test('that another registry has deleted, or may have assigned unseen, stays taken', () => {
+    const idAfter = (unseenRecords: number): unknown => {
+      const registry = new Registry()
+      registry.append(foreign('a', 1, 5, '"int"'), { key: schemaKey('a', 1), value: null })
+      registry.append(...decideReservations(registry.state, { unseenRecords, aborted: [] }))
+      registry.compactAndRestart()
+      return registry.register('b', '"long"')['id']
+    }
+    expect([idAfter(0), idAfter(3)]).toEqual([6, 9])
+  })
+
+  test('keeps its first schema if another registry has written a second', () => {
+    const registry = new Registry({ compatibilityLevel: 'NONE' })
+    registry.append(foreign('a', 1, 1, '"int"'), foreign('b', 1, 1, '"long"'))
+    expect(registry.problems).toEqual([expect.stringContaining('second schema')])
+    expect([registry.textOf(1), registry.register('b', '"long"')['id']]).toEqual(['"int"', 2])
+  })
+
+  test('cannot be imported for another schema, even after permanent deletion', () => {
+    const registry = new Registry()
+    registry.register('a', '"int"')
+    const setImport = (isForced: boolean) =>
+      registry.apply(decideSetMode(registry, '', 'IMPORT', isForced))
+    expect(failureOf(() => setImport(false))).toMatch(/^notPermitted.*force=true/)
+    setImport(true)
+    const importLong = (more: JsonFields) => failureOf(() => registry.register('a', '"long"', more))
+    expect(importLong({ id: 1 })).toMatch(/^notPermitted: Overwrite/)
+    expect(importLong({ id: 2, version: 1 })).toMatch(/^notPermitted: Version 1/)
+    registry.erase('a')
+    registry.compactAndRestart()
+    expect(importLong({ id: 1 })).toMatch(/^notPermitted.*deleted permanently/)
+    expect(registry.register('b', '"int"', { id: 1, version: 4 })).toMatchObject({
+      id: 1,
+      version: 4,
+    })
+  })
+
+  test('never names two schemas in a long mix of changes and compactions', () => {
+    const registry = new Registry({ compatibilityLevel: 'NONE' })
+    const named = new Map<unknown, unknown>()
+    let seed = 1
+    const pick = (count: number): number => (seed = (seed * 48_271) % 2_147_483_647) % count
+    for (let step = 0; step < 400; step++) {
+      const [subject, action] = [`s${pick(3)}`, pick(10)]
+      if (action === 0) registry.compactAndRestart()
+      else if (action < 4) failureOf(() => registry.erase(subject))
+      else if (action < 6)
+        failureOf(() => registry.apply(decideDeleteVersion(registry, subject, -1, action === 5)))
+      else {
+        const { id, schema } = registry.register(subject, record(`R${pick(8)}`))
+        expect([named.get(id) ?? schema, registry.textOf(id as number)]).toEqual([schema, schema])
+        named.set(id, schema)
+      }
+    }
+    expect(named.size).toBeGreaterThan(40)
+  })
+})
+
+describe('a registration', () => {
+  test('of a soft-deleted schema gets the same ID and a new version, and references still resolve', () => {
+    const registry = new Registry()
+    const user = record('User', { name: 'a', type: 'Base' })
+    registry.append(
+      foreign('base', 1, 1, ` ${record('Base')}`, { deleted: true }),
+      foreign('user', 1, 2, user, referenceTo('base', 'Base')),
+    )
+    expect(registry.register('base', record('Base'))).toMatchObject({ id: 1, version: 2 })
+    expect(registry.lookUp('user', { schema: user, ...referenceTo('base', 'Base') })).toBe(2)
+  })
+
+  test('of an old version returns its ID, although it is incompatible with the latest', () => {
+    const registry = new Registry()
+    registry.register('a', '"int"')
+    registry.register('a', '"long"')
+    expect(registry.register('a', '"int"')).toMatchObject({ id: 1, version: 1 })
+    expect(registry.records).toHaveLength(2)
+  })
+
+  test('stores an Avro primitive as its name, and shares the ID between subjects', () => {
+    const registry = new Registry()
+    expect(registry.register('a', '{"type":"string"}')).toMatchObject({ id: 1, schema: '"string"' })
+    expect(registry.register('b', '"string"')['id']).toBe(1)
+  })
+
+  test('that is incompatible names the field, an example and the fix', () => {
+    const registry = new Registry()
+    registry.register('a', record('Order'))
+    expect(
+      failureOf(() => registry.register('a', record('Order', { name: 'price', type: 'int' }))),
+    ).toMatch(
+      /^incompatible: .* details: \[\{errorType:'READER_FIELD_MISSING_DEFAULT_VALUE'.*field:'Order.price', example:'\{\}', fix:'.*default.*\{oldSchemaVersion: 1\}.*'BACKWARD'\}\]$/,
+    )
+  })
+
+  test('of an optional property in an open JSON object is incompatible unless the policy is LENIENT', () => {
+    const registry = new Registry()
+    const register = (properties: object) =>
+      registry.register('a', JSON.stringify({ type: 'object', properties }), { schemaType: 'JSON' })
+    register({ a: { type: 'string' } })
+    const add = () => register({ a: { type: 'string' }, b: { type: 'string' } })
+    expect(failureOf(add)).toMatch(/^incompatible(?=.*additionalProperties)(?=.*LENIENT)/)
+    registry.apply(decideSetConfig(registry, 'a', { compatibilityPolicy: 'LENIENT' }))
+    expect(add()['version']).toBe(2)
+  })
+
+  test.each([
+    ['BACKWARD', 'no error'],
+    ['BACKWARD_TRANSITIVE', 'oldSchemaVersion: 1'],
+    ['FORWARD_TRANSITIVE', 'oldSchemaVersion: 2'],
+    ['FULL', 'oldSchemaVersion: 2'],
+    ['NONE', 'no error'],
+  ])('under %s gives: %s', (compatibilityLevel, expected) => {
+    const registry = new Registry({ compatibilityLevel })
+    registry.append(foreign('a', 1, 1, '"string"'), foreign('a', 2, 2, '"int"'))
+    expect(failureOf(() => registry.register('a', '"long"'))).toContain(expected)
+  })
+
+  test('is checked only within its compatibility group, and inherits metadata', () => {
+    const registry = new Registry()
+    const major = (major: number) => ({ metadata: { properties: { major } } })
+    registry.apply(decideSetConfig(registry, '', { compatibilityGroup: 'major' }))
+    registry.register('a', '"string"', major(1))
+    registry.register('a', '"int"', major(2))
+    expect(failureOf(() => registry.register('a', '"long"', major(1)))).toMatch(/^incompatible/)
+    expect(registry.register('a', '"long"')['metadata']).toEqual({ properties: { major: '2' } })
+  })
+
+  test('is refused if it is too large, or if its references are missing, circular or too deep', () => {
+    const registry = new Registry()
+    const refer = (subject: string) => () =>
+      registry.register('a', '"int"', referenceTo(subject, 'X'))
+    registry.append(
+      foreign('x', 1, 1, record('X'), referenceTo('y', 'Y')),
+      foreign('y', 1, 2, record('Y'), referenceTo('x', 'X')),
+    )
+    for (let at = 0; at < 200; at++)
+      registry.append(foreign(`d${at}`, 1, at + 3, '"int"', referenceTo(`d${at + 1}`, `D${at}`)))
+    expect(failureOf(refer('z'))).toMatch(/^invalidSchema.*does not exist/)
+    expect(failureOf(refer('x'))).toMatch(/^invalidSchema.*cycle/)
+    expect(failureOf(refer('d0'))).toMatch(/^invalidSchema.*too many references/)
+    expect(failureOf(() => registry.register('a', '"int"'.padEnd(100_001)))).toMatch(/^tooLarge/)
+  })
+})
+
+describe('a lookup', () => {
+  test('finds a schema that another registry has stored in another form', () => {
+    const registry = new Registry()
+    const sorted = '{"fields": [{"name": "a", "type": "int"}], "name": "R", "type": "record"}'
+    registry.append(
+      foreign('avro', 1, 1, sorted),
+      foreign('json', 1, 2, '{"type":"string","minLength":1}', { schemaType: 'JSON' }),
+    )
+    expect(registry.lookUp('avro', { schema: record('R', { name: 'a', type: 'int' }) })).toBe(1)
+    const reordered = { schema: '{"minLength":1,"type":"string"}', schemaType: 'JSON' }
+    expect(registry.lookUp('json', reordered, true)).toBe(2)
+  })
+
+  test('finds Protobuf text with a map and a Struct by its descriptor', () => {
+    const registry = new Registry()
+    const text = `syntax = "proto3"; import "google/protobuf/struct.proto";
+      message M { map<string, int32> counts = 1; google.protobuf.Struct more = 2; }`
+    const schemaType = 'PROTOBUF'
+    expect(registry.register('a', text, { schemaType })).toMatchObject({ schemaType })
+    const source = { format: schemaType, text, key: 'M' } as const
+    const schema = runTask({ kind: 'render', source, format: 'serialized' }).text
+    expect(registry.lookUp('a', { schema, schemaType }, true)).toBe(1)
+  })
+})
+
+test('a referenced version cannot be deleted permanently while its referrer is readable by ID', () => {
+  const registry = new Registry()
+  registry.register('base', record('Base'))
+  registry.register(
+    'user',
+    record('User', { name: 'a', type: 'Base' }),
+    referenceTo('base', 'Base', -1),
+  )
+  const deleteBase = (isPermanent: boolean) =>
+    failureOf(() => registry.apply(decideDeleteSubject(registry, 'base', isPermanent)))
+  expect(deleteBase(false)).toMatch(/^referenceExists/)
+  registry.apply(decideDeleteSubject(registry, 'user', false))
+  expect(deleteBase(false)).toBe('no error')
+  expect(deleteBase(true)).toMatch(/^referenceExists.*IDs 2 permanently/)
+  registry.apply(decideDeleteSubject(registry, 'user', true))
+  expect(deleteBase(true)).toBe('no error')
+})
+
+test('a subject inherits from its context and from .__GLOBAL, but has no config of its own', () => {
+  const registry = new Registry()
+  registry.register('a', '"int"')
+  registry.apply(decideSetConfig(registry, '', { compatibility: 'NONE' }))
+  registry.apply(decideSetConfig(registry, ':.__GLOBAL:', { compatibility: 'FULL' }))
+  expect(['a', ':.eu:a'].map((it) => configOf(registry, it).compatibilityLevel)).toEqual([
+    'NONE',
+    'FULL',
+  ])
+  for (const subject of ['a', 'missing'])
+    expect(failureOf(() => ownConfigOf(registry, subject))).toMatch(/^configNotFound/)
+})
