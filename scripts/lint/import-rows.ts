@@ -148,6 +148,7 @@ export const importRows: readonly ImportRow[] = [
     may: only('base serde', 'node:buffer (ajv|protobufjs)(/.+)?'),
     within: /^packages\/registry\/src\/formats\//,
   },
+  { files: /^packages\/registry\/src\/node\//, may: only(`${ground} service`, 'node:.+') },
   {
     files: /^packages\/registry\/src\//,
     may: only(`${ground} service serde`, 'node:(buffer|crypto)'),

@@ -1,0 +1,215 @@
+import { Buffer } from 'node:buffer'
+import { type Clock, type Logger, LogThrottle, messageOf, type Uuid } from '@samsa/base'
+import { type Admin, type ConsumedRecord, Consumer, TopicStore, valueOf } from '@samsa/client'
+import type { ServiceContext } from '@samsa/service'
+import type { TopicHistory } from '../decide/reserve-ids.ts'
+import { RegistryError } from '../registry-error.ts'
+import { RegistryState } from '../state/registry-state.ts'
+import { waitAtMost } from './deadline.ts'
+import type { StoreSettings } from './store-settings.ts'
+
+/** A header that marks the records of Samsa's writers. Other registries ignore it. */
+export const WRITER_HEADER = 'samsa.registry'
+/** How long a read that could use the local state waits for the end of the topic. */
+const OPTIONAL_WAIT_MS_MAX = 1000
+const LOG_INTERVAL_MS = 10_000
+
+const isOwn = ({ headers }: ConsumedRecord): boolean =>
+  headers.some(({ key }) => Buffer.from(key).toString() === WRITER_HEADER)
+
+/** Follows the schemas topic into a `RegistryState`, and notices if the topic loses records or has another writer. */
+export class SchemasLog {
+  readonly state: RegistryState = new RegistryState()
+  isLoaded = false
+  /** Why the topic no longer matches the state. From then on the state is only read. */
+  damage: string | undefined
+  /** The number of records that were skipped or that conflict with earlier ones. */
+  invalidRecords = 0
+  /** When another program last wrote to the topic after it was loaded, on the monotonic clock. */
+  foreignWriteMs: number = -Infinity
+  /** Why the topic is not loaded yet. */
+  loadProblem = 'it is being read'
+  readonly #context: ServiceContext
+  readonly #settings: StoreSettings
+  readonly #admin: Admin
+  readonly #clock: Clock
+  readonly #logger: Logger
+  readonly #throttle: LogThrottle
+  readonly #store: TopicStore
+  readonly #loaded = Promise.withResolvers<void>()
+  #topicId: Uuid | undefined
+  #lastOffset = -1
+  #lastOwnOffset = -1
+  /** The number of records that other programs have written after `#lastOwnOffset`. */
+  #foreignRecords = 0
+  #reading: Promise<number> | undefined
+  #nextReading: Promise<number> | undefined
+  #isBehind = false
+
+  constructor(context: ServiceContext, settings: StoreSettings, admin: Admin) {
+    const { doors, kafka, logger } = context
+    this.#context = context
+    this.#settings = settings
+    this.#admin = admin
+    this.#clock = doors.clock
+    this.#logger = logger
+    this.#throttle = new LogThrottle(doors.clock, LOG_INTERVAL_MS)
+    this.#store = new TopicStore({
+      ...kafka,
+      admin: { ...kafka.admin, operationMsMax: settings.timeoutMs },
+      topic: settings.topic,
+      replay: (records) => this.#replay(records),
+      onError: (error) => this.#warn('cannot read the schemas topic', { reason: messageOf(error) }),
+    })
+  }
+
+  /** Replays the topic, and then follows it. May be called again after a failure. */
+  async load(topicId: Uuid): Promise<void> {
+    this.#topicId = topicId
+    await this.#store.start()
+    this.isLoaded = true
+    this.#loaded.resolve()
+  }
+
+  /** Replays all earlier writes of all instances, and resolves with the end offset. Rejects with `RegistryError`. */
+  catchUp(): Promise<number> {
+    const { timeoutMs, topic } = this.#settings
+    return waitAtMost(this.#clock, timeoutMs, this.#readSoon(), () => {
+      const problem = this.isLoaded ? 'check that Kafka is reachable.' : this.loadProblem
+      const message = `Topic ${topic} was not read to its end within ${timeoutMs} ms: ${problem}`
+      throw new RegistryError('timeout', message)
+    })
+  }
+
+  /** Like `catchUp`, but resolves with false instead of waiting for a cluster that is slow or down. */
+  async tryCatchUp(): Promise<boolean> {
+    if (!this.isLoaded) return (await this.catchUp()) >= 0
+    const reading = this.#readSoon().then(
+      () => true,
+      () => false,
+    )
+    if (this.#isBehind) return false
+    const isFresh = await waitAtMost(this.#clock, OPTIONAL_WAIT_MS_MAX, reading, () => false)
+    this.#isBehind = !isFresh
+    return isFresh
+  }
+
+  /** Reports what has happened since the last commit of a Samsa writer. The log must have caught up to `endOffset`. */
+  async readHistory(endOffset: number): Promise<TopicHistory> {
+    // A commit marker follows the last record of a Samsa writer.
+    const from = this.#lastOwnOffset < 0 ? 0 : this.#lastOwnOffset + 2
+    const gaps = Math.max(0, endOffset - from - this.#foreignRecords)
+    if (gaps === 0) return { unseenRecords: 0, aborted: [] }
+    const mayBeTakenOver = this.#lastOwnOffset < 0 || this.#foreignRecords > 0
+    const aborted = await this.#readAborted(from, endOffset)
+    return { unseenRecords: mayBeTakenOver ? gaps : 0, aborted }
+  }
+
+  close(): void {
+    this.#store.close()
+    this.#loaded.resolve()
+  }
+
+  async #readAborted(from: number, endOffset: number): Promise<readonly ConsumedRecord[]> {
+    const { timeoutMs, topic } = this.#settings
+    const partition = { topic, partition: 0 }
+    const consumer = new Consumer({
+      ...this.#context.kafka.consumer,
+      allowsTopicCreation: false,
+      offsetReset: 'earliest',
+      isolationLevel: 'read_uncommitted',
+      operationMsMax: timeoutMs,
+    })
+    try {
+      await consumer.assign([partition])
+      consumer.seek(partition, from)
+      const aborted: ConsumedRecord[] = []
+      const isAtEnd = (): boolean => consumer.position(partition) >= endOffset
+      while (!isAtEnd()) {
+        const records = await consumer.poll(timeoutMs, isAtEnd)
+        if (records.length === 0 && !isAtEnd())
+          throw new RegistryError('timeout', `Topic ${topic} was not read within ${timeoutMs} ms.`)
+        aborted.push(...records.filter((record) => record.offset < endOffset && isOwn(record)))
+      }
+      return aborted
+    } finally {
+      consumer.abort()
+    }
+  }
+
+  /** Callers share one read, but never one that began before their call, since it could miss a write. */
+  #readSoon(): Promise<number> {
+    const start = (): Promise<number> => {
+      this.#nextReading = undefined
+      return (this.#reading = this.#readToEnd().finally(() => (this.#reading = undefined)))
+    }
+    return (
+      this.#nextReading ??
+      (this.#reading === undefined
+        ? start()
+        : (this.#nextReading = this.#reading.then(start, start)))
+    )
+  }
+
+  async #readToEnd(): Promise<number> {
+    const { topic } = this.#settings
+    await this.#loaded.promise
+    const lastOffset = this.#lastOffset
+    try {
+      if (this.damage !== undefined) throw new Error(this.damage)
+      const [[endOffset]] = await Promise.all([this.#store.readToEndOffsets(), this.#checkTopic()])
+      if (this.damage !== undefined) throw new Error(this.damage)
+      // A former partition leader can report an old end, so this alone is not taken as lasting damage.
+      if (endOffset! <= lastOffset)
+        throw new Error(`it ends at offset ${endOffset}, but had a record at ${lastOffset}.`)
+      this.#isBehind = false
+      return endOffset!
+    } catch (cause) {
+      this.#warn('cannot read the schemas topic to its end', { reason: messageOf(cause) })
+      throw new RegistryError('store', `Topic ${topic} cannot be read: ${messageOf(cause)}`, {
+        cause,
+      })
+    }
+  }
+
+  async #checkTopic(): Promise<void> {
+    const { topic } = this.#settings
+    const { topicId } = valueOf((await this.#admin.describeTopics([topic])).get(topic)!)
+    if (topicId === this.#topicId) return
+    this.#onDamage('was deleted and created again')
+    throw new Error(this.damage)
+  }
+
+  #replay(records: readonly ConsumedRecord[]): void {
+    for (const record of records) {
+      const { offset } = record
+      // The consumer starts over if its position no longer exists.
+      if (offset <= this.#lastOffset) this.#onDamage('was truncated or created again')
+      if (this.damage !== undefined) return
+      this.#lastOffset = offset
+      if (isOwn(record)) [this.#lastOwnOffset, this.#foreignRecords] = [offset, 0]
+      else this.#onForeignRecord()
+      const problem = this.state.replay(record.key, record.value)
+      if (problem === undefined) continue
+      this.invalidRecords++
+      this.#warn('invalid record in the schemas topic', { offset, problem })
+    }
+  }
+
+  #onForeignRecord(): void {
+    this.#foreignRecords++
+    if (this.isLoaded) this.foreignWriteMs = this.#clock.monotonicMs()
+  }
+
+  #onDamage(event: string): void {
+    if (this.damage !== undefined) return
+    this.damage = `it ${event} while this instance ran. The instance still serves the schemas that it knows, and writes nothing. Save them with GET /schemas?deleted=true, restart all instances, and import the missing ones.`
+    const { topic } = this.#settings
+    this.#logger.log('error', 'the schemas topic has lost records', { topic, reason: this.damage })
+  }
+
+  #warn(message: string, fields: Readonly<Record<string, string | number>>): void {
+    if (this.#throttle.take(message))
+      this.#logger.log('warn', message, { topic: this.#settings.topic, ...fields })
+  }
+}
