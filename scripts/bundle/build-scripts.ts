@@ -14,6 +14,7 @@ export const scriptNames: readonly string[] = [
   ...commandsByScript.keys(),
   'schemas',
   'connectors',
+  'schema-worker',
   LAUNCHER,
 ]
 
@@ -22,6 +23,7 @@ const specialEntries: Readonly<Record<string, string>> = {
   node: `${ENTRIES}/node.ts`,
   schemas: 'packages/serde/src/text.ts',
   connectors: `${ENTRIES}/connectors.ts`,
+  'schema-worker': 'packages/registry/src/node/schema-worker.ts',
 }
 
 const launcherEntries: Readonly<Record<string, string>> = {

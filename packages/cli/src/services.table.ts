@@ -5,13 +5,13 @@
 import type { CommandEntry } from './frame/command.ts'
 
 /** The services that `samsa dev --with` and `startKafka({ with })` can run. */
-export type LocalServiceName = 'bridge' | 'exporter' | 'connect'
+export type LocalServiceName = 'bridge' | 'exporter' | 'connect' | 'registry'
 
 interface ServiceEntry {
   /** The service's commands. The first one runs the service, and takes `--ready-file`. */
   readonly commands: readonly [CommandEntry, ...CommandEntry[]]
   /** The other scripts that the service loads while it runs. `pnpm start --with` builds them too. */
-  readonly loads?: readonly ('schemas' | 'connectors')[]
+  readonly loads?: readonly ('schemas' | 'connectors' | 'schema-worker')[]
   readonly local?: LocalService
 }
 
@@ -125,6 +125,23 @@ export const services: Readonly<
       },
       // Connectors' clients do not inherit the worker's login.
       clientPrefixes: ['kafka.', 'producer.', 'consumer.'],
+    },
+  },
+  registry: {
+    commands: [
+      {
+        words: ['registry', 'start'],
+        summary: "run a schema registry with Confluent's REST API",
+        elsewhere: ['schema-registry-start', 'schema-registry'],
+        module: './commands/registry-start.ts',
+      },
+    ],
+    loads: ['schema-worker'],
+    local: {
+      module: '@samsa/registry/node',
+      title: 'Schema registry',
+      about: 'schema registry',
+      listeners: [{ name: 'http', usualPort: 8081, portKey: 'listeners', urlPrefix: 'http://' }],
     },
   },
 }

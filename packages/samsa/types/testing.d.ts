@@ -13,7 +13,7 @@ export interface TopicOptions {
 }
 
 /** The HTTP Bridge, the Prometheus exporter, or a Kafka Connect worker. */
-export type ServiceName = 'bridge' | 'exporter' | 'connect'
+export type ServiceName = 'bridge' | 'exporter' | 'connect' | 'registry'
 
 export interface KafkaOptions {
   /**
