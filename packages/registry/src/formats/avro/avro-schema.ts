@@ -13,19 +13,20 @@ import { explain } from './explain.ts'
 import { type AvroType, shorten } from './model.ts'
 import { AvroParser } from './parse.ts'
 import { writeTypeScript } from './to-typescript.ts'
-import { writeText } from './write-text.ts'
+import { NO_REFERENCES, type Referenced, writeText } from './write-text.ts'
 
 export const parseAvro: ParseSchema = (source, budget) => {
   const parser = new AvroParser(budget)
-  const referenced: AvroType[] = []
+  const roots: AvroType[] = []
   for (const [name, text] of source.references ?? []) {
     try {
-      referenced.push(parser.parse(text))
+      roots.push(parser.parse(text))
     } catch (error) {
       if (!(error instanceof InvalidSchemaError)) throw error
       throw new InvalidSchemaError(`in the reference "${shorten(name)}": ${error.message}`)
     }
   }
+  const referenced = { roots, namedTypes: parser.listNamedTypes() }
   return new ParsedAvroSchema(parser.parse(source.text), referenced, budget)
 }
 
@@ -33,16 +34,16 @@ class ParsedAvroSchema implements ParsedSchema {
   readonly format = 'AVRO'
   readonly text: string
   readonly #root: AvroType
-  /** The roots of the references. As in Confluent's registry, a type from inside a reference is written in full. */
-  readonly #referenced: readonly AvroType[]
+  readonly #referenced: Referenced
   readonly #resolvedText: string
 
-  constructor(root: AvroType, referenced: readonly AvroType[], budget: StepBudget) {
+  constructor(root: AvroType, referenced: Referenced, budget: StepBudget) {
     this.#root = root
     this.#referenced = referenced
     this.text = writeText(root, 'stored', referenced, budget)
     // Writing the resolved text now applies the limits on depth and work to the references too.
-    this.#resolvedText = referenced.length === 0 ? this.text : writeText(root, 'stored', [], budget)
+    this.#resolvedText =
+      referenced.roots.length === 0 ? this.text : writeText(root, 'stored', NO_REFERENCES, budget)
   }
 
   normalize(): string {

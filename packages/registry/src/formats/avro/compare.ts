@@ -25,6 +25,8 @@ const DIFFERENCES_MAX = 1000
 const COMPARISON_DEPTH_MAX = 4 * SCHEMA_DEPTH_MAX
 /** Java compares the fields of records whose names differ. In unions above this size, that would use up the budget. */
 const FULLY_COMPARED_BRANCHES_MAX = 32
+/** The result for each pair of types stays in memory, at a few hundred bytes if they differ. */
+const STEPS_PER_PAIR = 16
 
 /** The types of a writer that each type of a reader accepts besides its own. */
 const PROMOTIONS: Readonly<Partial<Record<AvroType['kind'], readonly string[]>>> = {
@@ -151,11 +153,12 @@ class Comparer {
   }
 
   compare(reader: AvroType, writer: AvroType, path: string): readonly Finding[] {
-    this.#budget.spend(2)
+    this.#budget.spend()
     let results = this.#results.get(reader)
     if (results === undefined) this.#results.set(reader, (results = new Map()))
     let findings = results.get(writer)
     if (findings !== undefined) return findings
+    this.#budget.spend(STEPS_PER_PAIR)
     results.set(writer, NONE)
     requireDepth(++this.#depth)
     findings = this.#compareOnce(reader, writer, path)
@@ -217,7 +220,7 @@ class Comparer {
     if (reader.kind === 'fixed' && writer.kind === 'fixed' && reader.size !== writer.size)
       report('FIXED_SIZE_MISMATCH', 'size', { kind: 'size', reader, writer })
     if (reader.kind === 'enum' && writer.kind === 'enum' && reader.default === undefined) {
-      this.#budget.spend(writer.symbols.size >> 2)
+      this.#budget.spend(writer.symbols.size)
       const missing = [...writer.symbols].filter((symbol) => !reader.symbols.has(symbol))
       if (missing.length > 0)
         report('MISSING_ENUM_SYMBOLS', 'symbols', { kind: 'symbols', reader, writer, missing })

@@ -1,6 +1,5 @@
 /** Writes values that a writer's schema allows and a reader fails on, in the JSON that `samsa consume` prints. */
-import type { StepBudget } from '../parsed-schema.ts'
-import { SCHEMA_DEPTH_MAX } from '../parsed-schema.ts'
+import { SCHEMA_DEPTH_MAX, type StepBudget } from '../parsed-schema.ts'
 import type { Cause, Difference, Step } from './compare.ts'
 import {
   type AvroType,

@@ -78,6 +78,10 @@ export class AvroParser {
     return root
   }
 
+  listNamedTypes(): Set<NamedType> {
+    return new Set(this.#defined.values())
+  }
+
   #parseType(json: JsonNode, scope: Scope): AvroType {
     this.#budget.spend()
     if (scope.depth > SCHEMA_DEPTH_MAX) failTooDeep()

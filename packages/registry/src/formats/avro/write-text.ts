@@ -21,11 +21,20 @@ const KINDS: ReadonlySet<string> = new Set([
 
 type Form = 'stored' | 'normalized' | 'signature'
 
-/** Defines each named type at its first use, except those in `referenced`, which are written by name. */
+/** What a schema's references define. */
+export interface Referenced {
+  /** As in Confluent's registry, only these are written by name. A type from inside a reference is written in full. */
+  readonly roots: readonly AvroType[]
+  readonly namedTypes: ReadonlySet<AvroType>
+}
+
+export const NO_REFERENCES: Referenced = { roots: [], namedTypes: new Set() }
+
+/** Defines each named type at its first use, and writes its name at the others. */
 export function writeText(
   root: AvroType,
   form: 'stored' | 'normalized',
-  referenced: readonly AvroType[],
+  referenced: Referenced,
   budget: StepBudget,
 ): string {
   return writeJson(new SchemaWriter(form, referenced, budget).build(root, '', 1))
@@ -33,7 +42,7 @@ export function writeText(
 
 /** Returns a text that is equal for two definitions of a name if Java accepts the second. Docs and aliases may differ. */
 export function writeSignature(type: NamedType, budget: StepBudget): string {
-  return writeJson(new SchemaWriter('signature', [], budget).build(type, '', 1))
+  return writeJson(new SchemaWriter('signature', NO_REFERENCES, budget).build(type, '', 1))
 }
 
 export function failTooDeep(): never {
@@ -43,13 +52,15 @@ export function failTooDeep(): never {
 }
 
 class SchemaWriter {
-  readonly #form: Form
+  #form: Form
+  readonly #referenced: Referenced
   readonly #known: Set<AvroType>
   readonly #budget: StepBudget
 
-  constructor(form: Form, referenced: readonly AvroType[], budget: StepBudget) {
+  constructor(form: Form, referenced: Referenced, budget: StepBudget) {
     this.#form = form
-    this.#known = new Set(referenced)
+    this.#known = new Set(referenced.roots)
+    this.#referenced = referenced
     this.#budget = budget
   }
 
@@ -62,7 +73,12 @@ class SchemaWriter {
       if (this.#form === 'signature' && depth > 1) return type.name.full
       if (this.#known.has(type)) return abbreviate(type.name, namespace)
       this.#known.add(type)
-      return this.#buildDefinition(type, namespace, depth)
+      const form = this.#form
+      // A parser takes the definition in the reference, so a normalized copy would not survive being parsed again.
+      if (this.#referenced.namedTypes.has(type)) this.#form = 'stored'
+      const definition = this.#buildDefinition(type, namespace, depth)
+      this.#form = form
+      return definition
     }
     const json: JsonMembers = new Map([['type', type.kind]])
     if (isCollection(type))
