@@ -19,6 +19,7 @@ export type ReleaseName =
   | 'registry'
   | 'prometheus'
   | 'python'
+  | 'avro'
 
 interface Release {
   /** Part of the installation's name in the cache. It must change whenever `install` installs something else. */
@@ -71,6 +72,11 @@ export const releases: Readonly<Record<ReleaseName, Release>> = {
         `confluent-kafka[avro,json,protobuf]==${version}`,
         'cruise-control-client==1.1.3',
       ]),
+  },
+  avro: {
+    version: '1.12.1',
+    install: (directory, version) =>
+      installJars(join(directory, 'libs'), [`org.apache.avro:avro:${version}`]),
   },
 }
 

@@ -1,0 +1,87 @@
+import { parseSchema, StepBudget } from '@samsa/registry/formats'
+import { parseJson, stringifyJson } from '@samsa/serde'
+import { avroFromJson, type AvroNode, AvroSchema, avroToJson } from '@samsa/serde/avro'
+import { expect, test } from 'vitest'
+import { generatePairs, type SchemaPair } from './avro-pairs.ts'
+
+const PROMOTION = /^(int long|(int|long) float|(int|long|float) double|string bytes|bytes string)$/
+
+function listAliases({ attributes }: Pick<AvroNode, 'attributes'>): readonly string[] {
+  return (attributes['aliases'] ?? []) as string[]
+}
+
+function matchesName(reader: AvroNode, writer: AvroNode): boolean {
+  const namespace = reader.name.slice(0, reader.name.lastIndexOf('.') + 1)
+  return (
+    reader.name.split('.').at(-1) === writer.name.split('.').at(-1) ||
+    listAliases(reader).some(
+      (alias) => writer.name === (alias.includes('.') ? alias : namespace + alias),
+    )
+  )
+}
+
+/** Applies the specification's "Schema Resolution" to one value. avsc decides by the schemas alone, so any value fails. */
+function canRead(reader: AvroNode, writer: AvroNode, value: unknown): boolean {
+  const members = value as Record<string, unknown>
+  if (writer.type === 'union') {
+    const [name, inner] = value === null ? ['null', null] : Object.entries(members)[0]!
+    return canRead(
+      reader,
+      writer.branches.find((branch) => branch.name === name)!,
+      inner,
+    )
+  }
+  if (reader.type === 'union') return reader.branches.some((each) => canRead(each, writer, value))
+  if (reader.type !== writer.type) return PROMOTION.test(`${writer.type} ${reader.type}`)
+  if (!matchesName(reader, writer)) return false
+  if ('items' in reader && 'items' in writer)
+    return Object.values(members).every((item) => canRead(reader.items, writer.items, item))
+  if (reader.type === 'fixed') return reader.size === (value as Buffer).length
+  if (reader.type === 'enum')
+    return reader.symbols.includes(value as string) || 'default' in reader.attributes
+  if (reader.type !== 'record' || writer.type !== 'record') return true
+  return reader.fields.every((field) => {
+    const [written] = [field.name, ...listAliases(field)].flatMap((name) =>
+      writer.fields.filter((each) => each.name === name),
+    )
+    if (written === undefined) return 'default' in field.attributes
+    return canRead(field.node, written.node, members[written.name])
+  })
+}
+
+/** Checks the examples of a pair, and returns them. */
+function expectBreakingExamples(pair: SchemaPair): (string | undefined)[] {
+  const budget = new StepBudget()
+  const examples = parseSchema(pair.reader, budget)
+    .compare(parseSchema(pair.writer, budget), { policy: 'STRICT', isReaderNew: true, budget })
+    .map(({ example }) => example)
+  if (examples.length === 0) return examples
+  const reader = new AvroSchema(pair.reader)
+  const writer = new AvroSchema(pair.writer)
+  for (const example of examples.filter((each) => each !== undefined)) {
+    const context = `${example}\nreader: ${pair.reader.text}\nwriter: ${pair.writer.text}`
+    const value = writer.decode(writer.encode(avroFromJson(writer.root, parseJson(example), true)))
+    expect(stringifyJson(avroToJson(writer.root, value, true)), context).toBe(example)
+    expect(canRead(reader.root, writer.root, value), context).toBe(false)
+    expect(canRead(writer.root, writer.root, value), context).toBe(true)
+  }
+  return examples
+}
+
+test('an example is what consume prints for a value that the writer writes and the reader fails on', () => {
+  const examples = generatePairs(2000).flatMap((pair) => expectBreakingExamples(pair))
+  expect(examples.filter((each) => each !== undefined).length / examples.length).toBeGreaterThan(
+    0.9,
+  )
+})
+
+test('the stored and the normalized text stay the same when they are parsed again', () => {
+  for (const { reader } of generatePairs(1000)) {
+    const parse = (text: string) => parseSchema({ ...reader, text }, new StepBudget())
+    const schema = parse(reader.text)
+    expect(parse(schema.text).text).toBe(schema.text)
+    const normalized = parse(schema.normalize())
+    expect(normalized.text).toBe(schema.normalize())
+    expect(normalized.normalize()).toBe(schema.normalize())
+  }
+})
