@@ -134,10 +134,7 @@ class Instance {
     const { doors, logger, settings } = this.#context
     const { listeners, store } = this.#config
     const pages = this.#createPages()
-    const routes = [
-      ...registryRoutes(this.#api, this.#store.admin, store.groupId),
-      ...pageRoutes(pages),
-    ]
+    const routes = [...registryRoutes(this.#api, this.#store, store.groupId), ...pageRoutes(pages)]
     const addresses: ServiceAddress[] = []
     for (const listener of listeners) {
       const server = await this.#startServer(listener, routes).catch(blame('listeners', listener))

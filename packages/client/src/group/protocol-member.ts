@@ -73,6 +73,11 @@ export class ProtocolMember {
     void this.#sendHeartbeats()
   }
 
+  /** The ID that the coordinator has given this member; '' if it has none. */
+  get memberId(): string {
+    return this.#memberId
+  }
+
   /**
    * Makes one attempt to join, with the metadata of each protocol in the order of preference. Resolves with undefined
    * if the group has moved on and the caller must try again.

@@ -1,9 +1,9 @@
 import { SAMSA_VERSION } from '@samsa/base'
-import type { Admin } from '@samsa/client'
 import type { Route } from '@samsa/service/http'
 import { decideDeleteContext } from '../decide/deletions.ts'
 import { RegistryError } from '../registry-error.ts'
 import { DEFAULT_CONTEXT } from '../state/subject-name.ts'
+import type { RegistryStore } from '../store/registry-store.ts'
 import { type Endpoints, toRoutes } from './endpoint.ts'
 import type { RegistryApi } from './registry-api.ts'
 import { jsonResponse } from './responses.ts'
@@ -22,7 +22,11 @@ const unsupportedPaths: Readonly<Record<string, string>> = {
     'changing tags. Register a version with metadata instead',
 }
 
-export function registryRoutes(api: RegistryApi, admin: Admin, groupId: string): readonly Route[] {
+export function registryRoutes(
+  api: RegistryApi,
+  { admin, election }: RegistryStore,
+  groupId: string,
+): readonly Route[] {
   const inContext = { ...schemaEndpoints(api), ...subjectEndpoints(api), ...settingEndpoints(api) }
   const others: Endpoints = {
     'GET /': () => jsonResponse({}),
@@ -37,7 +41,12 @@ export function registryRoutes(api: RegistryApi, admin: Admin, groupId: string):
     'GET /v1/metadata/id': async () => {
       const { clusterId } = await admin.describeCluster()
       const clusters = { 'kafka-cluster': clusterId, 'schema-registry-cluster': groupId }
-      return jsonResponse({ scope: { path: [], clusters }, id: clusterId })
+      // Local clusters can share an ID, so commands recognize an instance by its member ID.
+      return jsonResponse({
+        scope: { path: [], clusters },
+        id: clusterId,
+        samsaMemberId: election.memberId,
+      })
     },
     'GET /v1/metadata/version': () => jsonResponse({ version: SAMSA_VERSION, commitId: '' }),
   }

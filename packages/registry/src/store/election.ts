@@ -68,6 +68,10 @@ export class Election {
     return this.#role
   }
 
+  get memberId(): string {
+    return this.#member?.memberId ?? ''
+  }
+
   /** Resolves when the role changes, or after `waitMs`. */
   waitForChange(waitMs: number): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -82,6 +86,7 @@ export class Election {
     const { doors, kafka } = this.#context
     const { signal } = this.#closed
     if (signal.aborted) return
+    // Commands find a registry by the address in this client ID.
     const clientId = `${kafka.admin.clientId}@${addressText(address)}`
     const member = (this.#member = this.#createMember(clientId))
     if (await this.#mayWriteAtOnce(admin, address, clientId)) this.#setRole({ kind: 'writer' })
