@@ -348,12 +348,13 @@ describe('a lookup', () => {
   test('finds Protobuf text with a map and a Struct by its descriptor', () => {
     const registry = new Registry()
     const text = `syntax = "proto3"; import "google/protobuf/struct.proto";
-      message M { map<string, int32> counts = 1; google.protobuf.Struct more = 2; }`
+      message M { map<string, int32> counts = 1; google.protobuf.Struct more = 2; M next = 3; }`
     const schemaType = 'PROTOBUF'
     expect(registry.register('a', text, { schemaType })).toMatchObject({ schemaType })
     const source = { format: schemaType, text, key: 'M' } as const
     const schema = runTask({ kind: 'render', source, format: 'serialized' }).text
     expect(registry.lookUp('a', { schema, schemaType }, true)).toBe(1)
+    expect(registry.register('a', schema!, { schemaType })['id']).toBe(1)
   })
 })
 

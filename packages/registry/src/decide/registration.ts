@@ -40,7 +40,7 @@ export function decideRegister(view: CheckingView, request: SchemaRequest): Regi
   const live = state.versionsOf(subject, false)
   // A version whose ID another registry has also given to another schema must not be handed to producers.
   const usable = live.filter(({ id, content }) => space!.get(id)!.content === content)
-  const known = findVersion(view, proposal, usable)
+  const known = findRequested(view, request, usable)
   if (known !== undefined && (request.id ?? known.id) === known.id)
     return { records: [], response: describeVersion(known) }
   ensureWritable(view, subject)
@@ -69,6 +69,18 @@ export function decideRegister(view: CheckingView, request: SchemaRequest): Regi
   const { id, content } = space?.findByHash(proposed.digest)[0] ??
     findDeletedTwin(view, proposal, proposed) ?? { id: nextIdOf(view, context), content: proposed }
   return addVersion(view, { subject, version, id, content })
+}
+
+/** A Protobuf descriptor has lost the spelling of its file, such as relative type names, so it matches in normal form too. */
+function findRequested(
+  view: CheckingView,
+  request: SchemaRequest,
+  versions: readonly SchemaVersion[],
+): SchemaVersion | undefined {
+  const found = findVersion(view, propose(view, request), versions)
+  const isDescriptor = request.schemaType === 'PROTOBUF' && /^[\w+/]+=*$/.test(request.schema)
+  if (found !== undefined || !isDescriptor || versions.length === 0) return found
+  return findVersion(view, propose(view, { ...request, normalizes: true }), versions)
 }
 
 /** Finds the schema among the subject's soft-deleted versions, whose texts may be written differently. */
@@ -163,7 +175,8 @@ export function lookUp(
   includesDeleted: boolean,
 ): SchemaVersion {
   const versions = requireVersions(view.state, request.subject, includesDeleted)
-  const found = findVersion(view, propose(view, request), versions)
+  const isEmpty = request.schema.trim() === '' && request.metadata === undefined
+  const found = isEmpty ? undefined : findRequested(view, request, versions)
   if (found === undefined) throw new RegistryError('schemaNotFound', 'Schema not found')
   return found
 }

@@ -162,7 +162,10 @@ export class RegistryState {
 
   #replaySchema(subject: string, version: number, stored: JsonFields | null): string | undefined {
     const previous = this.versionOf(subject, version)
-    if (stored === null) return void (previous && this.#remove(previous))
+    if (stored === null) {
+      if (previous !== undefined) this.#remove(previous)
+      return undefined
+    }
     const { id } = stored
     if (!isId(id)) return 'its value has no ID'
     const space = this.#spaceOf(contextOf(subject))
