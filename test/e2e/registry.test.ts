@@ -254,13 +254,15 @@ test('after its topic is deleted or recreated, an instance serves known IDs and 
 
 test('while Kafka is down, known schemas are served and unknown ones get a 5xx', async () => {
   const own = await startInProcessNode(NODE_CONFIGS)
+  let stopped: Promise<void> | undefined
+  const stopBroker = (): Promise<void> => (stopped ??= own.dispose())
+  onTestFinished(stopBroker)
   const instance = await start('outage', [
     `kafkastore.bootstrap.servers=127.0.0.1:${own.address.port}`,
     'kafkastore.timeout.ms=300',
   ])
-  await eventually('a registration', async () => (await instance.register('a'))['id']).finally(() =>
-    own.dispose(),
-  )
+  await eventually('a registration', async () => (await instance.register('a'))['id'])
+  await stopBroker()
   const responses = await Promise.all([
     instance.call('GET /schemas/ids/1'),
     instance.register('a'),

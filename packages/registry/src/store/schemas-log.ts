@@ -89,7 +89,8 @@ export class SchemasLog {
       () => false,
     )
     if (this.#isBehind) return false
-    const isFresh = await waitAtMost(this.#clock, OPTIONAL_WAIT_MS_MAX, reading, () => false)
+    const waitMs = Math.min(OPTIONAL_WAIT_MS_MAX, this.#settings.timeoutMs)
+    const isFresh = await waitAtMost(this.#clock, waitMs, reading, () => false)
     this.#isBehind = !isFresh
     return isFresh
   }
