@@ -1,3 +1,11 @@
-export { type CredentialsSource, findCredentials } from './credentials.ts'
+export {
+  assumeRole,
+  type CredentialsSource,
+  type Environment,
+  findAccessKeys,
+  findCredentials,
+  findWebIdentity,
+} from './credentials.ts'
 export * from './object-store.ts'
 export { type S3Options, S3Store } from './s3-store.ts'
+export { signPost } from './signature.ts'

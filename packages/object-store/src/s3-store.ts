@@ -3,8 +3,9 @@ import { Agent as HttpAgent } from 'node:http'
 import { Agent as HttpsAgent } from 'node:https'
 import { type AWSHeaders, S3mini, type UploadPart } from 's3mini'
 import { sendAwsRequest } from './aws-request.ts'
-import { type AccessKeys, type CredentialsSource, hostOfService } from './credentials.ts'
+import { type CredentialsSource, hostOfService } from './credentials.ts'
 import { findKeyProblem, type ObjectStore, ObjectStoreError, type Upload } from './object-store.ts'
+import type { AccessKeys } from './signature.ts'
 
 export interface S3Options {
   readonly bucket: string
