@@ -365,6 +365,9 @@ importers:
       '@samsa/serde':
         specifier: workspace:*
         version: link:../serde
+      hyparquet-writer:
+        specifier: 0.17.0
+        version: 0.17.0
       mysql2:
         specifier: ^3.27.0
         version: 3.27.0(@types/node@24.19.2)
@@ -378,6 +381,9 @@ importers:
       '@types/pg':
         specifier: ^8.23.1
         version: 8.23.1
+      hyparquet:
+        specifier: 1.31.5
+        version: 1.31.5
 
   packages/coordinator:
     dependencies:
@@ -555,6 +561,9 @@ importers:
       '@samsa/exporter':
         specifier: workspace:*
         version: link:../exporter
+      '@samsa/registry':
+        specifier: workspace:*
+        version: link:../registry
       '@samsa/service':
         specifier: workspace:*
         version: link:../service
@@ -821,6 +830,9 @@ importers:
       '@samsa/monitor':
         specifier: workspace:*
         version: link:../packages/monitor
+      '@samsa/registry':
+        specifier: workspace:*
+        version: link:../packages/registry
       '@samsa/service':
         specifier: workspace:*
         version: link:../packages/service
@@ -1964,6 +1976,12 @@ packages:
   generate-function@2.3.1:
     resolution: {integrity: sha512-eeB5GfMNeevm/GRYq20ShmsaGcmI81kIX2K9XQx5miC8KdHaC6Jm0qQ8ZNeGOi7wYB8OsdxKs+Y2oVuTFuVwKQ==}
 
+  hyparquet-writer@0.17.0:
+    resolution: {integrity: sha512-GZ4QeopztjSli/Sz1dSOP/TrSKtwG2ydP2yuPMxeiZnho+PCXF7x+wx8OIVtpQn8rcv559IH1EJMHnTbv0sn+Q==}
+
+  hyparquet@1.31.5:
+    resolution: {integrity: sha512-KPVfaxW8xOiO2/4fjeiBfFNEXhGVw9tfcb9ha2iNZdJ3J/yBjEwIeAnTyyuhllFFTb9YO9wg0DfRAOnm6KCvBg==}
+
   iconv-lite@0.7.3:
     resolution: {integrity: sha512-IKXpvIzjnC9XTAUbVBcMfGS0EPaIXtW6v+zr+RRp+hqULEpo0owZax6wyRwPOJbWbzjYspQwusTsfVr0ifh4uQ==}
     engines: {node: '>=0.10.0'}
@@ -3053,6 +3071,12 @@ snapshots:
   generate-function@2.3.1:
     dependencies:
       is-property: 1.0.2
+
+  hyparquet-writer@0.17.0:
+    dependencies:
+      hyparquet: 1.31.5
+
+  hyparquet@1.31.5: {}
 
   iconv-lite@0.7.3:
     dependencies:

@@ -179,7 +179,7 @@ export const importRows: readonly ImportRow[] = [
     files: /^packages\/connectors\/src\//,
     may: only(
       'base protocol security client object-store serde',
-      `@samsa/connect/(api|formats|avro) node:.+ pg mysql2(/.+)? ${realDoors}`,
+      `@samsa/connect/(api|formats|avro) node:.+ pg mysql2(/.+)? hyparquet-writer ${realDoors}`,
     ),
   },
   {

@@ -260,7 +260,7 @@ test('many partitions stay within the memory limit', async () => {
 test.for([
   [{ 's3.bucket.name': 'missing' }, 'Bucket missing does not exist'],
   [{ 'aws.secret.access.key': 'wrong' }, 'HTTP 403'],
-  [format('Parquet'), 'ParquetFormat for configuration format.class'],
+  [format('Orc'), 'OrcFormat for configuration format.class'],
   [{ 'store.kafka.keys': 'true' }, 'does not support store.kafka.keys'],
   [{ 'topics.dir': '../x' }, 'topics.dir has . or ..'],
 ] as const)('the config %o fails for good', async ([more, message]) => {

@@ -8,7 +8,18 @@ import {
 } from './converters/json-writer.ts'
 
 export { formatAsJava } from './converters/value-text.ts'
-export { DAY_MS, timeMsOf } from './converters/values.ts'
+export {
+  applyDefault,
+  DAY_MS,
+  entriesOf,
+  failMismatch,
+  fitsInteger,
+  integerBits,
+  isList,
+  joinPath,
+  scaleOf,
+  timeMsOf,
+} from './converters/values.ts'
 export { compileDateFormat } from './transforms/date-format.ts'
 
 /** Returns a function that writes values as JsonConverter does with `schemas.enable=false`. */

@@ -1,7 +1,21 @@
 import { gunzipSync } from 'node:zlib'
-import { RetriableError } from '@samsa/connect/api'
+import {
+  type ConnectRecord,
+  Decimal,
+  type Field,
+  logicalTypes,
+  parseConfig,
+  type Properties,
+  RetriableError,
+  type Schema,
+} from '@samsa/connect/api'
+import { signPost } from '@samsa/object-store'
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { parquetReadObjects } from 'hyparquet'
+import { describe, expect, test } from 'vitest'
+import { readCredentials } from '../src/s3/credentials.ts'
+import { s3Keys } from '../src/s3/keys.table.ts'
+import { startHttpServer } from './sinks/http-server.ts'
 import { MemoryStore, readAvroObject, runS3Sink } from './sinks/memory-store.ts'
 import { of, struct } from './sinks/schemas.ts'
 import { place } from './sinks/sink-run.ts'
@@ -90,4 +104,157 @@ test('AvroFormat takes a namespace with a hyphen, and an invalid field name with
     await runS3Sink(store, 'Avro', { 'flush.size': '1', 'scrub.invalid.names': 'true' })
   ).write(records.slice(1))
   expect(store.list().map(readAvroObject)).toEqual([{ größe: 1 }, { a_b: 1 }])
+})
+
+describe('ParquetFormat', () => {
+  const read = (bytes: Buffer) =>
+    parquetReadObjects({ file: new Uint8Array(bytes).buffer, utf8: false })
+  const write = async (records: readonly Partial<ConnectRecord>[], properties: Properties) => {
+    const store = new MemoryStore()
+    const sink = await runS3Sink(store, 'Parquet', properties)
+    await sink.write(place(records))
+    return { store, rejected: sink.rejected }
+  }
+  const decimal = (parameters: Properties) => of('bytes', logicalTypes.decimal, { parameters })
+
+  test('nested and logical values are kept, and a replay writes the same object', async () => {
+    const valueSchema = struct({
+      id: of('int64'),
+      at: of('int64', logicalTypes.timestamp),
+      price: decimal({ scale: '1' }),
+      zero: of('float64'),
+      lines: of('array', undefined, { items: struct({ data: of('bytes') }) }),
+      tags: of('map', undefined, { keys: of('string'), values: of('int8') }),
+      note: of('string', undefined, { defaultValue: 'none' }),
+    })
+    const lines = [{ data: Uint8Array.of(255) }, { data: null }]
+    const full = { id: 2n ** 63n - 1n, zero: -0, lines, note: null }
+    const values = [
+      { ...full, at: -1, price: Decimal.parse('-2.5'), tags: new Map([['é', -128]]) },
+      ...Array.from({ length: 9 }, () => ({ zero: 0, lines: [] })),
+    ]
+    const records = values.map((value) => ({ value, valueSchema }))
+    const { store } = await write(records, { 'flush.size': '10' })
+    expect([...store.objects.keys()]).toEqual([
+      'topics/t/partition=0/t+0+0000000000.snappy.parquet',
+    ])
+    expect((await read(store.list()[0]!)).slice(0, 2)).toEqual([
+      { ...full, at: new Date(-1), price: -2.5, tags: { é: -128 } },
+      { id: null, at: null, price: null, zero: 0, lines: [], note: 'none' },
+    ])
+    expect((await write(records, { 'flush.size': '10' })).store.objects).toEqual(store.objects)
+  })
+
+  test('an older schema is written in the newer one, and a newer one starts an object', async () => {
+    const older = { ...struct({ a: of('int32') }), version: 1 }
+    const newer = { ...struct({ a: of('int64'), b: of('string') }), version: 2 }
+    const { store } = await write(
+      [older, newer, older].map((valueSchema, a) => ({ value: { a }, valueSchema })),
+      { 'flush.size': '2', 'schema.compatibility': 'BACKWARD', 'parquet.codec': 'none' },
+    )
+    expect(await Promise.all(store.list().map(read))).toEqual([
+      [{ a: 0 }],
+      [1n, 2n].map((a) => ({ a, b: null })),
+    ])
+  })
+
+  test('a record that Parquet cannot hold is rejected, and leaves the object intact', async () => {
+    const recursive = struct({}) as Schema & { fields: Field[] }
+    recursive.fields.push({ name: 'next', schema: recursive })
+    const valueSchema = struct({ a: of('int8'), d: decimal({ scale: '0' }) })
+    const { store, rejected } = await write(
+      [
+        { value: { a: 1 }, valueSchema },
+        { value: { a: 1 } },
+        { value: 'a', valueSchema: of('string') },
+        { value: {}, valueSchema: recursive },
+        { value: {}, valueSchema: struct({ empty: struct({}) }) },
+        { value: { a: 128 }, valueSchema },
+        { value: { a: 1, d: Decimal.parse('1e38') }, valueSchema },
+        { value: { a: 2 }, valueSchema },
+      ],
+      { 'flush.size': '2' },
+    )
+    const problems = ['schema', 'HoistField', 'recursive', 'without fields', 'INT8', '38 digits']
+    expect(rejected).toEqual(problems.map((text) => expect.stringContaining(text)))
+    expect(await read(store.list()[0]!)).toMatchObject([{ a: 1 }, { a: 2 }])
+  })
+
+  test('row groups are uploaded as parts, so a large object fits a small buffer', async () => {
+    const store = new MemoryStore()
+    const sink = await runS3Sink(store, 'Parquet', {
+      'flush.size': '13',
+      'parquet.codec': 'none',
+      'samsa.s3.buffer.bytes': String(9 * 2 ** 20),
+    })
+    const valueSchema = struct({ text: of('string') })
+    const texts = Array.from({ length: 13 }, (_, index) => index.toString(16).repeat(2 ** 20))
+    for (const record of place(texts.map((text) => ({ value: { text }, valueSchema }))))
+      await sink.write([record])
+    expect([sink.logs, store.objects.size]).toEqual([[], 1])
+    const rows = await read(store.list()[0]!)
+    expect(texts.map((text, index) => rows[index]!['text'] === text)).not.toContain(false)
+  })
+})
+
+describe('s3.credentials.provider.class', () => {
+  const env = { AWS_ACCESS_KEY_ID: 'worker', AWS_SECRET_ACCESS_KEY: 's' }
+  const assumeRole = 'io.confluent.connect.s3.auth.AwsAssumeRoleCredentialsProvider'
+  const role = { 's3.credentials.provider.sts.role.arn': 'archiver' }
+  const choose = (name: string, more: Properties = {}, variables: Properties = env) => {
+    const properties = { 's3.credentials.provider.class': name, ...more }
+    return readCredentials(parseConfig(s3Keys, properties).config, properties, variables)
+  }
+
+  test('a provider reads only its own variables', async () => {
+    const source = choose('com.amazonaws.auth.EnvironmentVariableCredentialsProvider')
+    expect(await source()).toMatchObject({ accessKeyId: 'worker' })
+    expect(() => choose('com.amazonaws.auth.WebIdentityTokenCredentialsProvider')).toThrow(
+      'give the worker AWS_WEB_IDENTITY_TOKEN_FILE',
+    )
+  })
+
+  test.for<[string, Properties, string]>([
+    ['com.amazonaws.auth.InstanceProfileCredentialsProvider', {}, 'metadata service'],
+    ['com.amazonaws.auth.profile.ProfileCredentialsProvider', {}, '~/.aws'],
+    ['com.example.Provider', {}, 'no Java classes'],
+    ['', role, 'needs s3.credentials.provider.class'],
+    [assumeRole, {}, 'needs s3.credentials.provider.sts.role.arn'],
+    [assumeRole, { ...role, 's3.credentials.provider.policy': 'x' }, 'does not support'],
+  ])('%s with %o is rejected', ([name, more, message]) => {
+    expect(() => choose(name, more)).toThrow(message)
+  })
+
+  test("a role is assumed once, in a request that the worker's keys sign", async () => {
+    const sts = await startHttpServer(() => ({
+      body: '<AccessKeyId>role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>',
+    }))
+    const source = choose(
+      assumeRole,
+      { ...role, 's3.credentials.provider.sts.role.external.id': 'x' },
+      { ...env, AWS_ENDPOINT_URL_STS: sts.url },
+    )
+    expect([await source(), await source()]).toMatchObject([{ accessKeyId: 'role' }, {}])
+    expect(sts.requests).toMatchObject([
+      {
+        body: expect.stringMatching(/Action=AssumeRole&RoleArn=archiver.*ExternalId=x$/),
+        headers: { authorization: expect.stringMatching(/Credential=worker\/\d+\/us-west-2\/sts/) },
+      },
+    ])
+  })
+
+  test("a request has the signature that AWS's test suite gives for a form", () => {
+    const { authorization } = signPost(
+      {
+        url: 'https://example.amazonaws.com/',
+        headers: { 'content-type': 'application/x-www-form-urlencoded' },
+        body: 'Param1=value1',
+      },
+      { accessKeyId: 'AKIDEXAMPLE', secretAccessKey: 'wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY' },
+      { region: 'us-east-1', service: 'service', timeMs: Date.parse('2015-08-30T12:36:00Z') },
+    )
+    expect(authorization).toMatch(
+      /=ff11897932ad3f4e8b18135d722051e5ac45fc38421b1da7b9d196a0fe09473a$/,
+    )
+  })
 })

@@ -7,7 +7,7 @@ export const s3Sink: SinkPlugin = defineSink({
   taskClass: 'io.confluent.connect.s3.S3SinkTask',
   config: s3Keys,
   unsupported: unsupportedS3Keys,
-  check: ({ config }) =>
-    listProblems(async () => (await import('./start.ts')).checkS3Config(config)),
+  check: ({ config, properties }) =>
+    listProblems(async () => (await import('./start.ts')).checkS3Config(config, properties)),
   start: async (context) => (await import('./start.ts')).startS3Task(context),
 })

@@ -5,30 +5,25 @@ import type { AvroEncoder } from '@samsa/connect/avro'
 import { createJsonFormatter } from '@samsa/connect/formats'
 import { SnappyBlockCompressor, snappyBound } from '@samsa/protocol'
 import { SerdeError } from '@samsa/serde'
+import type { Container, Format } from './format.ts'
 import type { S3Config } from './keys.table.ts'
 
-/** A file format of the S3 sink. The same records under the same object key always give the same bytes. */
-export interface Format {
-  readonly extension: string
-  /** The text that is written after each record in an S3 object, such as a newline. */
-  readonly separator: string
-  /** Serializes a record's value, and throws `DataError` if the file format cannot hold it. */
-  encode(value: Value, schema: Schema | undefined): string | Uint8Array
-  createContainer(key: string, schema: Schema | undefined): Container
-}
-
-/** The framing around the encoded records of one S3 object, such as gzip or an Avro container file. */
-export interface Container {
-  readonly header: Uint8Array
-  /** Frames and compresses a block of encoded records. The result must not share memory with `records`. */
-  wrapBlock(records: Buffer, count: number): Uint8Array
-  trailer(): Uint8Array
-}
-
+const BLOCK_BYTES = 64 * 1024
 const EMPTY = new Uint8Array()
 const GZIP_HEADER = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff)
 
+const PARQUET_EXTENSIONS: Readonly<Record<S3Config['parquet.codec'], string>> = {
+  none: '.parquet',
+  uncompressed: '.parquet',
+  snappy: '.snappy.parquet',
+  gzip: '.gz.parquet',
+  brotli: '.br.parquet',
+  zstd: '.zstd.parquet',
+}
+
 export function extensionOf(config: S3Config): string {
+  if (config['format.class'].endsWith('.ParquetFormat'))
+    return PARQUET_EXTENSIONS[config['parquet.codec']]
   if (config['format.class'].endsWith('.AvroFormat')) return '.avro'
   const isJson = config['format.class'].endsWith('.JsonFormat')
   const extension = isJson ? '.json' : config['format.bytearray.extension']
@@ -37,11 +32,14 @@ export function extensionOf(config: S3Config): string {
 
 export async function loadFormat(config: S3Config, properties: Properties): Promise<Format> {
   if (config['format.class'].endsWith('.AvroFormat')) return loadAvroFormat(config)
+  if (config['format.class'].endsWith('.ParquetFormat'))
+    return (await import('./parquet/format.ts')).createParquetFormat(config, extensionOf(config))
   const isJson = config['format.class'].endsWith('.JsonFormat')
   return {
     extension: extensionOf(config),
     // The record separator comes from the raw properties, because config parsing would trim its white space.
     separator: isJson ? '\n' : (properties['format.bytearray.separator'] ?? '\n'),
+    blockBytes: BLOCK_BYTES,
     encode: isJson ? createJsonFormatter(config['json.decimal.format']) : requireBytes,
     createContainer: () =>
       config['s3.compression.type'] === 'gzip'
@@ -101,6 +99,7 @@ async function loadAvroFormat(config: S3Config): Promise<Format> {
   return {
     extension: extensionOf(config),
     separator: '',
+    blockBytes: BLOCK_BYTES,
     encode(value, schema) {
       try {
         return encoderOf(schema).encode(value)

@@ -15,6 +15,26 @@ export const s3Keys = {
     about: "The access key, instead of the worker's `AWS_*` variables.",
   },
   'aws.secret.access.key': { type: 'password', default: null, about: 'The secret of that key.' },
+  's3.credentials.provider.class': {
+    type: 'string',
+    default: 'com.amazonaws.auth.DefaultAWSCredentialsProviderChain',
+    about: 'See [Credentials](#credentials).',
+  },
+  's3.credentials.provider.sts.role.arn': {
+    type: 'string',
+    default: null,
+    about: 'The role of `AwsAssumeRoleCredentialsProvider`.',
+  },
+  's3.credentials.provider.sts.role.session.name': {
+    type: 'string',
+    default: 'samsa',
+    about: "The name of that role's session.",
+  },
+  's3.credentials.provider.sts.role.external.id': {
+    type: 'password',
+    default: null,
+    about: 'The external ID that the role requires.',
+  },
   's3.ssea.name': {
     type: 'string',
     default: '',
@@ -49,6 +69,7 @@ export const s3Keys = {
     oneOf: [
       'io.confluent.connect.s3.format.json.JsonFormat',
       'io.confluent.connect.s3.format.avro.AvroFormat',
+      'io.confluent.connect.s3.format.parquet.ParquetFormat',
       'io.confluent.connect.s3.format.bytearray.ByteArrayFormat',
     ],
     about: 'The format of objects. See [Formats](#formats).',
@@ -87,6 +108,19 @@ export const s3Keys = {
     default: 'null',
     oneOf: ['null', 'deflate', 'snappy', 'zstandard'],
     about: 'The compression of Avro.',
+  },
+  'parquet.codec': {
+    type: 'string',
+    default: 'snappy',
+    oneOf: ['none', 'uncompressed', 'snappy', 'gzip', 'brotli', 'zstd'],
+    about: 'The compression of Parquet.',
+  },
+  'samsa.parquet.decimal.precision': {
+    type: 'int',
+    default: 38,
+    min: 1,
+    max: 1000,
+    about: 'The digits of a Parquet decimal whose schema has no `connect.decimal.precision`.',
   },
   'enhanced.avro.schema.support': {
     type: 'boolean',
@@ -216,15 +250,6 @@ const off = ['false']
 
 export const unsupportedS3Keys: readonly UnsupportedKey[] = [
   { key: 'storage.class', unless: ['io.confluent.connect.s3.storage.S3Storage'] },
-  {
-    key: 's3.credentials.provider.class',
-    unless: [
-      'com.amazonaws.auth.DefaultAWSCredentialsProviderChain',
-      'software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider',
-    ],
-    advice: 'Use aws.access.key.id, or the AWS_* variables of the worker.',
-  },
-  { key: 's3.credentials.provider.*' },
   { key: 's3.sse.customer.key' },
   { key: 's3.proxy.*' },
   { key: 's3.wan.mode', unless: off },

@@ -1,8 +1,7 @@
 import type { Schema } from '@samsa/connect/api'
 import type { ObjectStore, Upload } from '@samsa/object-store'
-import type { Container, Format } from './formats.ts'
+import type { Container, Format } from './format.ts'
 
-const BLOCK_BYTES = 64 * 1024
 /** An estimate of the heap that an unfinished S3 object takes besides its buffered bytes. */
 const OVERHEAD_BYTES = 1024
 const EMPTY = Buffer.alloc(0)
@@ -15,6 +14,7 @@ export class OpenObject {
   readyBytes = 0
   readonly #container: Container
   readonly #separator: string
+  readonly #blockBytesMax: number
   #ready: Uint8Array[] = []
   #block: Buffer = EMPTY
   #blockBytes = 0
@@ -26,18 +26,22 @@ export class OpenObject {
     this.schema = schema
     this.#container = format.createContainer(key, schema)
     this.#separator = format.separator
+    this.#blockBytesMax = format.blockBytes
     this.#addReady(this.#container.header)
   }
 
   get memoryBytes(): number {
-    return OVERHEAD_BYTES + this.readyBytes + this.#block.length
+    return (
+      OVERHEAD_BYTES + this.readyBytes + this.#block.length + (this.#container.memoryBytes ?? 0)
+    )
   }
 
   /** Copies the record, because a view would keep a whole fetch response in memory. */
   append(record: string | Uint8Array): void {
     const end = this.#blockBytes + Buffer.byteLength(record) + Buffer.byteLength(this.#separator)
     if (end > this.#block.length) {
-      const larger = Buffer.allocUnsafeSlow(Math.max(end, this.#block.length * 2))
+      const doubled = Math.min(this.#block.length * 2, this.#blockBytesMax)
+      const larger = Buffer.allocUnsafeSlow(Math.max(end, doubled))
       this.#block.copy(larger, 0, 0, this.#blockBytes)
       this.#block = larger
     }
@@ -48,7 +52,7 @@ export class OpenObject {
     }
     this.#blockBytes = end
     this.#blockCount++
-    if (end >= BLOCK_BYTES) this.#endBlock()
+    if (end >= this.#blockBytesMax) this.#endBlock()
   }
 
   /** Adds the S3 object's last block and its trailer. Call it once, before `complete` uploads them. */

@@ -1,25 +1,21 @@
-import { ConfigError, type SinkContext, type SinkTask } from '@samsa/connect/api'
-import {
-  type CredentialsSource,
-  findCredentials,
-  type S3Options,
-  S3Store,
-} from '@samsa/object-store'
+import { ConfigError, type Properties, type SinkContext, type SinkTask } from '@samsa/connect/api'
+import { type S3Options, S3Store } from '@samsa/object-store'
 import { parseHttpUrl } from '../sinks/records.ts'
+import { readCredentials } from './credentials.ts'
 import { extensionOf, loadFormat } from './formats.ts'
 import type { S3Config } from './keys.table.ts'
 import { compileLayout } from './layout.ts'
 import { S3Task, translateStoreError } from './task.ts'
 
 /** Validates the S3 sink's config without contacting S3, so that a connector can be created during an outage. */
-export function checkS3Config(config: S3Config): void {
+export function checkS3Config(config: S3Config, properties: Properties): void {
   compileLayout(config, extensionOf(config))
-  readStoreOptions(config)
+  readStoreOptions(config, properties)
 }
 
 export async function startS3Task(context: SinkContext<S3Config>): Promise<SinkTask> {
   const { config, properties, signal } = context
-  const store = new S3Store({ ...readStoreOptions(config), signal })
+  const store = new S3Store({ ...readStoreOptions(config, properties), signal })
   try {
     await store.check()
     return new S3Task(context, store, await loadFormat(config, properties))
@@ -29,7 +25,7 @@ export async function startS3Task(context: SinkContext<S3Config>): Promise<SinkT
   }
 }
 
-function readStoreOptions(config: S3Config): S3Options {
+function readStoreOptions(config: S3Config, properties: Properties): S3Options {
   for (const key of ['s3.bucket.name', 's3.region'] as const)
     if (!/^\w[\w.-]*$/.test(config[key]))
       throw new ConfigError(key, `${key} must consist of letters, digits, dots and hyphens.`)
@@ -43,27 +39,10 @@ function readStoreOptions(config: S3Config): S3Options {
     region: config['s3.region'],
     endpoint: config['store.url'] ? parseHttpUrl('store.url', config['store.url']).href : undefined,
     isPathStyle: config['s3.path.style.access.enabled'],
-    credentials: readCredentials(config),
+    credentials: readCredentials(config, properties, process.env),
     objectHeaders: Object.fromEntries(
       Object.entries(headers).flatMap(([name, value]) => (value ? [[name, value]] : [])),
     ),
     requestMsMax: config['samsa.s3.request.timeout.ms'],
   }
-}
-
-function readCredentials(config: S3Config): CredentialsSource {
-  const { 'aws.access.key.id': accessKeyId, 'aws.secret.access.key': secretAccessKey } = config
-  if (accessKeyId && secretAccessKey) {
-    const keys = { accessKeyId, secretAccessKey }
-    return () => Promise.resolve(keys)
-  }
-  const found =
-    accessKeyId || secretAccessKey ? undefined : findCredentials(process.env, config['s3.region'])
-  if (found !== undefined) return found
-  throw new ConfigError(
-    'aws.access.key.id',
-    'No credentials for S3. Set both aws.access.key.id and aws.secret.access.key, or give the worker ' +
-      'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN. ' +
-      'Instance profiles are not supported.',
-  )
 }

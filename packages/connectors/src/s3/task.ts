@@ -10,7 +10,7 @@ import {
 } from '@samsa/connect/api'
 import { type ObjectStore, ObjectStoreError, PART_BYTES_MIN } from '@samsa/object-store'
 import { isTolerant } from '../sinks/records.ts'
-import type { Format } from './formats.ts'
+import type { Format } from './format.ts'
 import type { S3Config } from './keys.table.ts'
 import { compileLayout, type Layout } from './layout.ts'
 import { OpenObject } from './open-object.ts'

@@ -43,7 +43,7 @@ export class MemoryStore implements ObjectStore {
 
 export function runS3Sink(
   store: MemoryStore,
-  format: 'Json' | 'Avro' | 'ByteArray',
+  format: 'Json' | 'Avro' | 'Parquet' | 'ByteArray',
   properties: Properties,
 ): Promise<SinkRun> {
   const plugin = defineSink({
