@@ -165,3 +165,23 @@ test.for([
     expect(await converter.encode('t', { n: 1 }, schema)).toHaveLength(8)
   },
 )
+
+test("Apicurio's AvroConverter has Confluent's bytes, and uses the compatible API", async () => {
+  const { url, requests } = await startHttpServer(() => ({ body: '{"id":7}' }))
+  const converter = createConverter('utils.converter.Avro', {
+    'apicurio.registry.url': `${url}/apis/registry/v3/`,
+    'apicurio.registry.auto-register': 'true',
+    'apicurio.registry.find-latest': 'true',
+    'apicurio.registry.auth.username': 'u',
+    'apicurio.registry.auth.password': 'p',
+  })
+  const bytes = await converter.encode('t', 1, { type: 'int32', isOptional: false })
+  expect([...bytes!]).toEqual([0, 0, 0, 0, 7, 2])
+  expect(requests).toMatchObject([
+    {
+      method: 'POST',
+      path: expect.stringMatching(/^\/apis\/ccompat\/v7\/subjects\/t-value\/versions/),
+      headers: { authorization: 'Basic dTpw' },
+    },
+  ])
+})

@@ -15,6 +15,12 @@ const optionalEndings: Readonly<Record<Plugin['kind'], string>> = {
   converter: 'Converter',
 }
 
+/** Classes whose short names mean Confluent's AvroConverter and Apache's ByteArrayConverter. */
+const withoutShortName: ReadonlySet<string> = new Set([
+  'io.apicurio.registry.utils.converter.AvroConverter',
+  'io.debezium.converters.ByteArrayConverter',
+])
+
 /**
  * Returns the plug-ins that a name in a config stands for: the first with that name or alias, or else all with that
  * short name, such as `FileStreamSinkConnector` or `FileStreamSink`. Several results mean that the name is ambiguous.
@@ -32,6 +38,7 @@ export function matchPlugins<Each extends NamedPlugin>(
   if (exact !== undefined) return [exact]
   return candidates.filter(({ kind, name: fullName, aliases = [] }) =>
     [fullName, ...aliases].some((each) => {
+      if (withoutShortName.has(each)) return false
       const short = each.slice(each.lastIndexOf('.') + 1)
       const inner = short.slice(short.lastIndexOf('$') + 1)
       return short === wanted || inner === wanted || short === wanted + optionalEndings[kind]

@@ -12,6 +12,7 @@ import {
 } from '../api/index.ts'
 import { matchPlugins } from '../common/index.ts'
 import type { HostEnvironment } from './environment.ts'
+import { missingPlugins } from './missing-plugins.table.ts'
 import type { PluginInfo } from './plugin-host.ts'
 
 export type ConnectorPlugin = SourcePlugin | SinkPlugin
@@ -41,6 +42,8 @@ export function requirePlugin<Kind extends Plugin['kind']>(
     const names = matches.map((plugin) => plugin.name).join(', ')
     throw new ConfigError(key, `More than one ${what} matches ${name}. Use one of: ${names}.`)
   }
+  const advice = missingPlugins.get(name.trim())
+  if (advice !== undefined) throw new ConfigError(key, `Samsa does not have ${name}. ${advice}`)
   const names = plugins
     .filter(({ kind }) => kinds.includes(kind as Kind))
     .map((plugin) => plugin.name)

@@ -126,7 +126,7 @@ function createConverter(
   }
 }
 
-const avroConverter = defineConverter({
+export const avroConverter: ConverterPlugin = defineConverter({
   name: 'io.confluent.connect.avro.AvroConverter',
   config: {
     ...registryKeys,

@@ -1,6 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { DataError, Decimal, type Schema, type TypedValue } from '../../src/api/index.ts'
+import {
+  DataError,
+  Decimal,
+  type Properties,
+  type Schema,
+  type TypedValue,
+} from '../../src/api/index.ts'
+import { findPlugin } from '../../src/common/index.ts'
+import { corePlugins } from '../../src/core-plugins.ts'
 import { createAvroEncoder, createAvroMapping } from '../../src/registry-converters/avro.ts'
 import { createJsonSchemaMapping } from '../../src/registry-converters/json-schema.ts'
 import { createProtobufMapping } from '../../src/registry-converters/protobuf.ts'
@@ -174,5 +182,134 @@ describe('the mappings of the registry converters', () => {
     )
     expect(typed.value).toEqual({ o_0: { a: 0, b: null }, m: new Map([[7, 'x']]), e: 'Y' })
     expect(roundTrip('PROTOBUF', typed).value).toEqual(typed.value)
+  })
+})
+
+describe("Confluent's transforms", () => {
+  const value = {
+    op: 'u',
+    id: 2n ** 63n - 1n,
+    price: Decimal.parse('0.10'),
+    before: null,
+    after: { 'first name': 'Ann', tags: ['a', 'b'], lines: [{ n: 1 }, { n: 5 }] },
+    map: new Map([['k', true]]),
+  }
+  const filter = (condition: string, more: Properties = {}) =>
+    createTransform('Filter$Value', {
+      'filter.condition': condition,
+      'filter.type': 'include',
+      ...more,
+    })
+
+  test.for<[string, boolean | 'missing']>([
+    [`$[?(@.op == 'u')]`, true],
+    [`$.[?(@.op != "u")]`, false],
+    [`$[?(@.id == 9223372036854775807 && @.id > 9223372036854775806)]`, true],
+    [`$[?(@.price == 0.1 && @.price == '0.1' && @.price !== '0.1')]`, true],
+    [`$[?(@.op IN ['c', 'u'] && @.op nin ['d'] && @.before == null)]`, true],
+    [`$.after[?(@['first name'] =~ /a.*/i)]`, true],
+    [`$.after[?(@['first name'] =~ /n/)]`, false],
+    [`$.after.lines[?(@.n >= 5 && $.map.k == true)]`, true],
+    [`$.after.lines[?(@.n < 1)]`, false],
+    [`$.after[?(@.tags contains 'b' && @.tags size 2 && @.tags[-1] == 'b')]`, true],
+    [`$.after[?(@.lines[*].n anyof [5] && @.tags subsetof ['a'] || @.tags empty true)]`, false],
+    [`$..[?(@.n == 5)]`, true],
+    [`$..absent`, false],
+    [`$[?(!@.absent && !(@.op == 'c' || @.op == 'd'))]`, true],
+    [`$[?(@.absent == 1 || @.op == 'u')]`, true],
+    [`$[?(@.constructor)]`, false],
+    [`$.after.tags`, true],
+    [`$[?(@.absent != 1)]`, 'missing'],
+    [`$.before[?(@.id == 1)]`, 'missing'],
+    [`$.before`, 'missing'],
+  ])('Filter with %s gives %s', ([condition, expected]) => {
+    const keeps = (more?: Properties) => filter(condition, more)({ topic: 't', value }) !== null
+    if (expected === 'missing') {
+      expect(keeps).toThrow(DataError)
+      const behaviors = ['include', 'exclude'].map((each) => ({ 'missing.or.null.behavior': each }))
+      expect(behaviors.map(keeps)).toEqual([true, false])
+    } else expect([keeps(), keeps({ 'filter.type': 'exclude' })]).toEqual([expected, !expected])
+  })
+
+  test.for([
+    '',
+    '$.a.length()',
+    '$.a[0:2]',
+    '$[?(@.a = 1)]',
+    `$[?(@.a == 'b)]`,
+    '$[?(@.a in [1)]',
+    '$[?(@.a =~ /(?=a)/)]',
+    `$[?${'('.repeat(40)}@.a${')'.repeat(40)}]`,
+  ])('Filter rejects the condition %s', (condition) => {
+    expect(() => filter(condition)).toThrow(/filter.condition: at character \d+, expected/)
+  })
+
+  test('ExtractTopic reads a key, a nested field or the last header', () => {
+    const headers = ['old', 'new'].map((each) => ({ key: 'to', value: each }))
+    const extract = (part: string, properties: Properties) =>
+      createTransform(`ExtractTopic$${part}`, properties)({ topic: 't', key: 7, value, headers })!
+    expect([
+      extract('Key', {}),
+      extract('Value', { field: 'op' }),
+      extract('Value', { field: '["after"]["first name"]', 'field.format': 'JSON_PATH' }),
+      extract('Header', { field: 'to' }),
+      extract('Value', { field: 'before', 'skip.missing.or.null': 'true' }),
+    ]).toMatchObject(['7', 'u', 'Ann', 'new', 't'].map((topic) => ({ topic })))
+    expect(() => extract('Value', { field: 'absent' })).toThrow('skip.missing.or.null=true')
+    expect(() => extract('Value', { field: 'after' })).toThrow('found an object')
+  })
+
+  test('TombstoneHandler drops a tombstone or fails', () => {
+    const tombstone = { topic: 't', value: null }
+    const failing = createTransform('TombstoneHandler', { behavior: 'fail' })
+    expect(createTransform('TombstoneHandler')(tombstone)).toBeNull()
+    expect(() => failing(tombstone)).toThrow(DataError)
+    expect(failing({ topic: 't', value })).toEqual({ topic: 't', value })
+  })
+})
+
+describe("Debezium's and Apicurio's converters", () => {
+  test.for([
+    ['io.debezium.converters.ByteBufferConverter', 'io.debezium.converters.BinaryDataConverter'],
+    ['AvroConverter', 'io.confluent.connect.avro.AvroConverter'],
+    ['ByteArrayConverter', 'org.apache.kafka.connect.converters.ByteArrayConverter'],
+  ])('%s names %s', ([given, name]) => {
+    expect(findPlugin(corePlugins, ['converter'], given!)?.name).toBe(name)
+  })
+
+  test('BinaryDataConverter passes bytes on, and other values to its delegate', () => {
+    const converter = createConverter('BinaryDataConverter', {
+      'delegate.converter.type': 'org.apache.kafka.connect.json.JsonConverter',
+      'delegate.converter.type.schemas.enable': 'false',
+    })
+    const bytes = Buffer.of(0, 255)
+    expect(converter.encode('t', bytes, { type: 'bytes', isOptional: true })).toBe(bytes)
+    expect(converter.encode('t', { a: 1 }, undefined)).toEqual(Buffer.from('{"a":1}'))
+    expect(() => createConverter('BinaryDataConverter').encode('t', 'a', undefined)).toThrow(
+      'value.converter.delegate.converter.type',
+    )
+  })
+
+  const v2 = { 'as-confluent': 'true', 'use-id': 'contentId', 'headers.enabled': 'false' }
+  test.for<[string, Properties, string | undefined]>([
+    ['v2', v2, undefined],
+    ['v2', {}, 'global ID of 8 bytes'],
+    ['v2', { ...v2, 'use-id': 'globalId' }, 'writes global IDs'],
+    ['v3', { 'headers.enabled': 'true' }, 'into a header'],
+    ['v3', { 'id-handler': 'io.apicurio.registry.serde.Legacy8ByteIdHandler' }, 'another length'],
+    ['v3', { 'tls.trust-all': 'true' }, 'does not support apicurio.registry.tls.trust-all'],
+    ['v1', {}, 'ends in /apis/registry/v3'],
+  ])("Apicurio's %s with %o has the problem: %s", ([version, settings, problem]) => {
+    const entries = Object.entries({
+      url: `http://127.0.0.1/apis/registry/${version}`,
+      ...settings,
+    })
+    const create = () =>
+      createConverter(
+        'utils.converter.AvroConverter',
+        Object.fromEntries(entries.map(([name, text]) => [`apicurio.registry.${name}`, text])),
+      )
+    if (problem === undefined) expect(create).not.toThrow()
+    else expect(create).toThrow(problem)
   })
 })
