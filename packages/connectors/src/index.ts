@@ -1,7 +1,11 @@
 import type { Plugin } from '@samsa/connect/api'
+import { extractChangedRecordState } from './cdc-transforms/extract-changed-record-state.ts'
 import { extractNewRecordState } from './cdc-transforms/extract-new-record-state.ts'
+import { headerToValue } from './cdc-transforms/header-to-value.ts'
 import { logicalTableRouters } from './cdc-transforms/logical-table-router.ts'
 import { outboxRouter } from './cdc-transforms/outbox-router.ts'
+import { partitionRouting } from './cdc-transforms/partition-routing.ts'
+import { timezoneConverter } from './cdc-transforms/timezone-converter.ts'
 import { fileSink } from './file/file-sink.ts'
 import { fileSource } from './file/file-source.ts'
 import { aivenHttpSink, confluentHttpSink } from './http/connector.ts'
@@ -28,4 +32,8 @@ export const builtInConnectors: readonly Plugin[] = [
   extractNewRecordState,
   outboxRouter,
   ...logicalTableRouters,
+  extractChangedRecordState,
+  headerToValue,
+  partitionRouting,
+  timezoneConverter,
 ]

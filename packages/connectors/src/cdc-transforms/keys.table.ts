@@ -156,3 +156,57 @@ export const routerKeys = {
     about: 'How to replace characters of schema names that Avro does not allow.',
   },
 } as const
+
+export const changedStateKeys = {
+  'header.changed.name': {
+    type: 'string',
+    default: null,
+    about: 'The header that lists the columns that an update changed.',
+  },
+  'header.unchanged.name': {
+    type: 'string',
+    default: null,
+    about: 'The header that lists the other columns.',
+  },
+} as const
+
+export const headerToValueKeys = {
+  headers: { type: 'list', about: 'The headers that become fields.' },
+  fields: {
+    type: 'list',
+    about: 'The fields, in the order of `headers`. They may be nested, as in `source.trace`.',
+  },
+  operation: {
+    type: 'string',
+    oneOf: ['move', 'copy'],
+    about: 'Whether the headers are removed or kept.',
+  },
+} as const
+
+export const partitionRoutingKeys = {
+  'partition.payload.fields': {
+    type: 'list',
+    about:
+      'The fields to hash, such as `change.id`. `change` is `before` in a delete, else `after`.',
+  },
+  'partition.topic.num': { type: 'int', min: 1, about: "The number of the topic's partitions." },
+  'partition.hash.function': {
+    type: 'string',
+    default: 'java',
+    oneOf: ['java', 'murmur'],
+    about: 'The hash function.',
+  },
+} as const
+
+export const timezoneKeys = {
+  'converted.timezone': {
+    type: 'string',
+    about: 'A time zone such as `Europe/Prague`, or an offset such as `+05:30`.',
+  },
+  'include.list': {
+    type: 'list',
+    default: [],
+    about: 'What to convert, as `source:TABLE` or `topic:TOPIC` with an optional `:FIELD`.',
+  },
+  'exclude.list': { type: 'list', default: [], about: 'What not to convert, in the same form.' },
+} as const
