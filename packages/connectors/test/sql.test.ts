@@ -24,3 +24,22 @@ test.for([
   expect(() => parse(`jdbc:${url}`)).toThrow(problem)
   expect(() => parse(`jdbc:${url}`)).not.toThrow('secret')
 })
+
+test.for([
+  'postgresql://h/d?tcpNoDelay=true&targetServerType=any&useSSL=false&readOnly=false',
+  'mysql://h/d?maxReconnects=3&testOnBorrow=true&enabledTLSProtocols=TLSv1.2,TLSv1.3',
+])('the parameters of jdbc:%s change nothing', (url) => {
+  expect(parse(`jdbc:${url}`).properties).toEqual(parse(`jdbc:${url.split('?')[0]}`).properties)
+})
+
+test.for([
+  ['postgresql://h/d?requireSSL=true', 'Use sslmode'],
+  ['postgresql://h/d?channelBinding=require', 'weaken or change the login'],
+  ['postgresql://h/d?readOnly=true', 'allow writes'],
+  ['mysql://h/d?ssl=true', 'Use sslMode'],
+  ['mysql://h/d?tlsVersions=TLSv1.3', 'allows both'],
+  ['mysql://h/d?yearIsDateType=false', 'change the values'],
+  ['mysql://h/d?unheardOf=1', 'Remove it'],
+])('jdbc:%s is rejected with the reason', ([url, reason]) => {
+  expect(() => parse(`jdbc:${url}`)).toThrow(reason)
+})

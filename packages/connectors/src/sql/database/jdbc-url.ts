@@ -1,5 +1,6 @@
 import { ConfigError, type Properties } from '@samsa/connect/api'
-import { CONNECTOR_KEY, ignoredParameters, knownParameters } from './parameters.table.ts'
+import { ignoredParameters, restrictedParameters } from './ignored-parameters.table.ts'
+import { CONNECTOR_KEY, knownParameters } from './parameters.table.ts'
 
 export type Dialect = 'postgres' | 'mysql'
 
@@ -65,15 +66,22 @@ function readParameters(dialect: Dialect, query: string, config: Properties): Ma
   const accepted = new Set<string>([...knownParameters[dialect], ...ignoredParameters])
   const parameters = new Map<string, string>()
   for (const [name = '', value = ''] of pairs) {
-    if (!accepted.has(name.toLowerCase()))
-      throw invalid(`has the driver parameter ${name}, which Samsa does not support. Remove it`)
-    parameters.set(name.toLowerCase(), value)
+    if (accepted.has(name.toLowerCase())) parameters.set(name.toLowerCase(), value)
+    else requireHarmless(name, value)
   }
   if (!TLS_MODES[dialect].test(parameters.get('sslmode')?.toLowerCase() ?? 'disable'))
     throw invalid('has an unknown sslmode')
   if (!/^(\s*-c\s*[\w.]+=\S+)*\s*$/.test(parameters.get('options') ?? ''))
     throw invalid('may have only settings of the form -c NAME=VALUE in options')
   return parameters
+}
+
+function requireHarmless(name: string, value: string): void {
+  const rule = restrictedParameters.find(({ names }) => names.test(name))
+  if (rule?.harmless?.test(value.trim())) return
+  const subject = rule?.harmless === undefined ? name : `${name} with a value`
+  const reason = rule?.reason ?? 'Remove it'
+  throw invalid(`has the driver parameter ${subject} that Samsa does not support. ${reason}`)
 }
 
 type TlsKeys = Record<string, string | undefined>
