@@ -46,8 +46,15 @@ export const postgresKeys = {
   'plugin.name': {
     type: 'string',
     default: 'pgoutput',
-    oneOf: ['pgoutput', 'decoderbufs'],
-    about: 'A new slot uses pgoutput with either value, and an existing slot must use it.',
+    oneOf: [
+      'pgoutput',
+      'decoderbufs',
+      'wal2json',
+      'wal2json_rds',
+      'wal2json_streaming',
+      'wal2json_rds_streaming',
+    ],
+    about: 'A new slot uses pgoutput with any value, and an existing slot must use it.',
   },
   'slot.name': {
     type: 'string',
