@@ -49,6 +49,8 @@ export interface GroupMember {
   readonly memberEpoch: number | null
   /** The partitions that the member will own when the rebalance is complete; null in a classic group. */
   readonly targetAssignment: readonly TopicPartition[] | null
+  /** The JoinGroup metadata, in a classic group of other members than consumers. Empty during a rebalance. */
+  readonly metadata?: Uint8Array
 }
 
 export interface GroupDescription {
@@ -164,6 +166,7 @@ function descriptionOf(group: DescribeGroupsResponseGroup): GroupDescription {
       groupProtocol: 'classic',
       memberEpoch: null,
       targetAssignment: null,
+      ...(!isOfConsumers && { metadata: member.memberMetadata }),
     })),
   }
 }
