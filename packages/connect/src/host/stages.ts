@@ -34,6 +34,8 @@ export const conditionKeys = {
   negate: { type: 'boolean', default: false, about: 'Whether to invert the predicate.' },
 } as const
 
+const REGISTRY_KEY = 'schema.registry.url'
+
 const defaultConverters: Readonly<Record<RecordPart, string>> = {
   key: 'org.apache.kafka.connect.json.JsonConverter',
   value: 'org.apache.kafka.connect.json.JsonConverter',
@@ -59,7 +61,14 @@ export function findConverter(
   const key = `${part}.converter`
   const { name, source } = converterSourceOf(environment.worker, connector, part)
   const plugin = requirePlugin(environment, ['converter'], key, name)
-  return { plugin, prefix: `${key}.`, properties: withPrefix(source, `${key}.`) }
+  const properties = withPrefix(source, `${key}.`)
+  const registry = environment.worker[`samsa.${REGISTRY_KEY}`]
+  const isDefaulted = registry && REGISTRY_KEY in plugin.config && !(REGISTRY_KEY in properties)
+  return {
+    plugin,
+    prefix: `${key}.`,
+    properties: isDefaulted ? { ...properties, [REGISTRY_KEY]: registry } : properties,
+  }
 }
 
 export function findTransform(

@@ -99,6 +99,12 @@ export const workerKeys: readonly ServiceKey[] = [
     'org.apache.kafka.connect.storage.SimpleHeaderConverter',
     'The default converter of headers.',
   ),
+  key(
+    'samsa.schema.registry.url',
+    'string',
+    null,
+    'The `schema.registry.url` of every converter that does not set one.',
+  ),
   key('plugin.path', 'list', null, 'Where to load plug-ins from.'),
   count('offset.flush.interval.ms', 60_000, 0, 'How often tasks commit offsets.'),
   count('offset.flush.timeout.ms', 5000, 0, 'How long a commit may take.'),
