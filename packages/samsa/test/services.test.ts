@@ -1,3 +1,5 @@
+import { once } from 'node:events'
+import { createServer } from 'node:net'
 import { expect, test } from 'vitest'
 import { startKafka } from '../src/testing.ts'
 import type { KafkaOptions } from '../types/testing.d.ts'
@@ -14,3 +16,32 @@ test('urlOf a service that was not requested says how to start it', async () => 
   await using kafka = await startKafka({ storage: 'memory' })
   expect(() => kafka.urlOf('bridge')).toThrow("Pass with: ['bridge'] to startKafka.")
 })
+
+test(
+  'the registry takes port 8081 if that is free, and keeps its schemas on another port otherwise',
+  { tags: 'thorough' },
+  async () => {
+    const listen = () => {
+      const server = createServer().listen(8081, 'localhost')
+      return once(server, 'listening').then(
+        () => server,
+        () => undefined,
+      )
+    }
+    const probe = await listen()
+    await probe?.[Symbol.asyncDispose]()
+    await using kafka = await startKafka({ storage: 'memory', with: ['registry'] })
+    expect(kafka.urlOf('registry') === 'http://localhost:8081').toBe(probe !== undefined)
+    const registered = await fetch(`${kafka.urlOf('registry')}/subjects/a/versions`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ schema: '"long"' }),
+    })
+    expect(await registered.json()).toMatchObject({ id: 1 })
+    await kafka.stop()
+    await using _other = await listen()
+    await kafka.start()
+    expect(kafka.urlOf('registry')).not.toBe('http://localhost:8081')
+    expect(await (await fetch(`${kafka.urlOf('registry')}/subjects`)).json()).toEqual(['a'])
+  },
+)

@@ -12,7 +12,7 @@ export interface TopicOptions {
   readonly configs?: Configs | undefined
 }
 
-/** The HTTP Bridge, the Prometheus exporter, or a Kafka Connect worker. */
+/** The HTTP Bridge, the Prometheus exporter, a Kafka Connect worker, or the schema registry. */
 export type ServiceName = 'bridge' | 'exporter' | 'connect' | 'registry'
 
 export interface KafkaOptions {
@@ -28,6 +28,7 @@ export interface KafkaOptions {
   /**
    * Services to run on free ports of localhost: a list of names, or each service's config keys by name, such as
    * `{ bridge: { 'http.cors.enabled': true } }`. They connect as the first user. `urlOf` returns their URLs.
+   * The registry takes port 8081 if that is free, and the bridge and Connect use it.
    */
   readonly with?:
     | readonly ServiceName[]
@@ -219,7 +220,8 @@ export interface TestKafka {
 
   /**
    * Returns the URL of a service from the `with` option: the bridge's base URL, such as `http://localhost:41234`, or
-   * the exporter's metrics page. The bridge also has a `'management'` port. URLs stay the same across restarts.
+   * the exporter's metrics page. The bridge also has a `'management'` port. URLs stay the same across restarts,
+   * unless another program has taken the registry's port 8081 meanwhile.
    */
   urlOf(service: ServiceName, listener?: 'management'): string
 

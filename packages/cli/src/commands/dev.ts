@@ -79,9 +79,9 @@ export const devCommand: Command = command({
       about: 'enable ACLs, and make the first user a super user',
     }),
   },
-  notes: `With --with, the HTTP Bridge listens on localhost:8080, Connect on 8083 and the exporter on 9308, or on free ports if
-those are in use or --port is 0. To configure a service, put its name before the key: -o bridge:http.port=8000. The
-services connect as the first user.
+  notes: `With --with, the HTTP Bridge listens on localhost:8080, the schema registry on 8081, Connect on 8083 and the exporter
+on 9308, or on free ports if those are in use or --port is 0. To configure a service, put its name before the key:
+-o bridge:http.port=8000. The services connect as the first user, and the bridge and Connect use the registry.
 
 With any security option, client settings are written to the data directory: client.properties for
 --command-config and client.conf for kcat -F. The CA (ca.pem) and SCRAM users persist across restarts.

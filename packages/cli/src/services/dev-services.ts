@@ -68,7 +68,12 @@ export class DevServices {
       options.overrides.entries().map(([name, overrides]) => [name, { overrides }]),
     )
     this.#options = options
-    this.#services = new LocalServices({ ...options, sources, clock: new NodeClock() })
+    this.#services = new LocalServices({
+      sources,
+      onUsualPorts: options.usesFreePorts ? [] : localServiceNames,
+      clock: new NodeClock(),
+      logger: options.logger,
+    })
   }
 
   /** Each service's URLs, for the ready file. */

@@ -5,16 +5,25 @@ import { type LocalServiceName, services } from '../services.table.ts'
 
 const HOST = 'localhost'
 
+/** The key under which a service gets the URL of the registry that runs beside it. */
+const registryUrlKeys: Readonly<Partial<Record<LocalServiceName, string>>> = {
+  bridge: 'schema.registry.url',
+  connect: 'samsa.schema.registry.url',
+}
+
 export interface LocalServicesOptions {
   /** The services to run, each with the user's settings. */
   readonly sources: ReadonlyMap<LocalServiceName, Omit<SettingsSources, 'defaults' | 'readFile'>>
-  /** If false, a service gets its usual ports unless they are in use. */
-  readonly usesFreePorts: boolean
+  /** The services that get their usual ports unless those are in use. The others get free ports. */
+  readonly onUsualPorts: readonly LocalServiceName[]
   readonly clock: Clock
   readonly logger: Logger
 }
 
-/** The services of `samsa dev` or `startKafka`, on the loopback interface. They keep their ports across restarts. */
+/**
+ * The services of `samsa dev` or `startKafka`, on the loopback interface. They keep their ports across restarts,
+ * except a usual port that another program has taken.
+ */
 export class LocalServices {
   readonly #options: LocalServicesOptions
   readonly #threads = new Map<LocalServiceName, ServiceThread>()
@@ -35,11 +44,13 @@ export class LocalServices {
   start(client: Readonly<Record<string, string>>): Promise<void> {
     return this.#changes.run(async () => {
       const names = [...this.#options.sources.keys()].filter((name) => !this.#threads.has(name))
-      const results = await Promise.allSettled(names.map((name) => this.#startOne(name, client)))
-      const failed = results.find((result) => result.status === 'rejected')
-      if (failed === undefined) return
-      await this.#stopAll()
-      throw failed.reason
+      for (const stage of groupByStartOrder(names)) {
+        const results = await Promise.allSettled(stage.map((name) => this.#startOne(name, client)))
+        const failed = results.find((result) => result.status === 'rejected')
+        if (failed === undefined) continue
+        await this.#stopAll()
+        throw failed.reason
+      }
     })
   }
 
@@ -48,20 +59,24 @@ export class LocalServices {
   }
 
   async #startOne(name: LocalServiceName, client: Readonly<Record<string, string>>): Promise<void> {
-    const { clock, logger, sources, usesFreePorts } = this.#options
+    const { clock, logger, sources, onUsualPorts } = this.#options
     const { local } = services[name]
     const login = (local.clientPrefixes ?? ['kafka.']).flatMap((prefix) =>
       Object.entries(client).map(([key, value]) => [prefix + key, value] as const),
     )
     const defaults: Record<string, string> = { ...local.defaults, ...Object.fromEntries(login) }
+    const [registry] = this.addressesOf('registry')
+    const registryKey = registryUrlKeys[name]
+    if (registry !== undefined && registryKey !== undefined) defaults[registryKey] = registry.url
     const fallbacks: Record<string, string> = {}
     for (const { hostKey, name: listener, portKey, urlPrefix = '', usualPort } of local.listeners) {
       const textOf = (port: number): string =>
         hostKey === undefined ? `${urlPrefix}${HOST}:${port}` : `${port}`
       const last = this.addressesOf(name).find((address) => address.name === listener)
-      defaults[portKey] = textOf(last?.port ?? (usesFreePorts ? 0 : usualPort))
+      const isUsual = onUsualPorts.includes(name) && !this.#isTakenByOther(name, usualPort)
+      defaults[portKey] = textOf(last?.port ?? (isUsual ? usualPort : 0))
       if (hostKey !== undefined) defaults[hostKey] = HOST
-      if (last === undefined) fallbacks[portKey] = textOf(0)
+      if (last === undefined || last.port === usualPort) fallbacks[portKey] = textOf(0)
     }
     try {
       const options = { name, sources: { ...sources.get(name), defaults }, fallbacks }
@@ -74,8 +89,28 @@ export class LocalServices {
     }
   }
 
+  /** Whether another of the services listens on the port, or the user has chosen it for one. */
+  #isTakenByOther(name: LocalServiceName, port: number): boolean {
+    return this.#options.sources.entries().some(([other, { overrides = [], properties = [] }]) => {
+      if (other === name) return false
+      const given = [...overrides, ...properties.map(({ key, value }) => `${key}=${value}`)]
+      const isChosen = ({ portKey }: { readonly portKey: string }): boolean =>
+        given.some((it) => it.includes(`${portKey}=`) && /(\d+)\s*$/.exec(it)?.[1] === `${port}`)
+      return (
+        this.addressesOf(other).some((address) => address.port === port) ||
+        services[other].local.listeners.some(isChosen)
+      )
+    })
+  }
+
   async #stopAll(): Promise<void> {
-    await Promise.all(this.#threads.values().map((thread) => thread.stop()))
+    for (const stage of groupByStartOrder([...this.#threads.keys()]).reverse())
+      await Promise.all(stage.map((name) => this.#threads.get(name)!.stop()))
     this.#threads.clear()
   }
+}
+
+/** The registry starts first, because the others need its URL and the bridge would take its usual port. */
+function groupByStartOrder(names: readonly LocalServiceName[]): (readonly LocalServiceName[])[] {
+  return [names.filter((name) => name === 'registry'), names.filter((name) => name !== 'registry')]
 }

@@ -56,9 +56,14 @@ async function startOnFreePorts(
   } catch (error) {
     if (!(error instanceof SettingsError) || error.source !== undefined) throw error
     const { [error.key]: fallback, ...others } = fallbacks
-    if (!(error.cause instanceof NetError) || fallback === undefined) throw error
+    if (!isFromNetwork(error) || fallback === undefined) throw error
     const defaults = { ...sources.defaults, [error.key]: fallback }
     const next = { ...data, sources: { ...sources, defaults }, fallbacks: others }
     return startOnFreePorts(definition, next, logger)
   }
+}
+
+/** A service that names the key of a busy port itself has its `SettingsError` wrapped in a second one. */
+function isFromNetwork({ cause }: SettingsError): boolean {
+  return cause instanceof SettingsError ? isFromNetwork(cause) : cause instanceof NetError
 }

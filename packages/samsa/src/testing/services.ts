@@ -24,7 +24,8 @@ export class TestServices extends LocalServices {
         return [name, { properties, rejectsUnknownKeys: true }]
       }),
     )
-    super({ sources, usesFreePorts: true, clock, logger })
+    // Serializers and their examples have port 8081 built in.
+    super({ sources, onUsualPorts: ['registry'], clock, logger })
     this.isEmpty = sources.size === 0
   }
 
