@@ -141,6 +141,10 @@ export const consumeCommand: Command = command({
       line: 'samsa consume orders --from -10 -e',
       about: 'print the last 10 records of each partition',
     },
+    {
+      line: 'samsa consume orders --value-format auto',
+      about: "decode values with the cluster's schema registry",
+    },
     { line: "samsa consume orders -f '%t-%p %o %k: %v\\n'" },
     { line: 'samsa consume orders -o json -e | samsa produce copies -f json' },
   ],

@@ -9,8 +9,9 @@ import type {
   TextEncoder,
   TextSerde,
 } from '@samsa/serde/text'
+import type { ConnectionArgs } from '../connection/broker-options.ts'
 import { CommandError } from '../frame/command-error.ts'
-import { oneOf, type Option, text } from '../frame/option.ts'
+import { oneOf, type Option, text, valued } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { describeSystemError } from '../frame/system-error.ts'
 import type { InputBatch } from './inputs.ts'
@@ -30,17 +31,28 @@ const FORMATS: ReadonlyMap<string, SchemaFormat> = new Map([
 type Part = (typeof PARTS)[number]
 type FormatName = (typeof FORMAT_NAMES)[number]
 
+/** Only the flag turns on conversion, so that a shell's variable does not change what a command reads or writes. */
+interface GivenRegistry {
+  readonly url: string
+  readonly isFromFlag: boolean
+}
+
 export const schemaOptions: {
-  readonly 'schema-registry': Option<string | undefined>
+  readonly 'schema-registry': Option<GivenRegistry | undefined>
   readonly 'key-format': Option<FormatName | undefined>
   readonly 'value-format': Option<FormatName | undefined>
 } = {
-  'schema-registry': text({
-    value: 'URL',
-    about: 'convert values between JSON and the schemas in this schema registry',
-    without: 'schema.registry.url from --command-config, if a format or schema is given',
-    section,
-  }),
+  'schema-registry': valued(
+    {
+      value: 'URL',
+      about: 'convert values between JSON and the schemas in this schema registry',
+      environment: ['SAMSA_SCHEMA_REGISTRY_URL'],
+      without:
+        "if a format or schema is given, schema.registry.url from --command-config, else the cluster's own registry",
+      section,
+    },
+    (url, label) => ({ url, isFromFlag: label.startsWith('-') }),
+  ),
   'key-format': oneOf(FORMAT_NAMES, {
     value: 'FORMAT',
     about: "the keys' format; auto is that of the registered schema",
@@ -80,9 +92,8 @@ export const schemaFileOptions: Readonly<
   }),
 }
 
-export type SchemaArgs = Readonly<
-  Record<'schema-registry' | 'command-config', string | undefined>
-> &
+export type SchemaArgs = ConnectionArgs &
+  Readonly<Record<'schema-registry', GivenRegistry | undefined>> &
   Readonly<Record<`${Part}-format`, FormatName | undefined>> &
   Readonly<Partial<Record<keyof typeof schemaFileOptions, string | undefined>>>
 
@@ -93,7 +104,7 @@ function listParts(given: SchemaArgs): Part[] {
     if (format === 'raw' && hasSchema)
       throw new UsageError(`--${part}-format raw cannot be used with a schema.`)
     if (format !== undefined) return format !== 'raw'
-    return hasSchema || (part === 'value' && given['schema-registry'] !== undefined)
+    return hasSchema || (part === 'value' && given['schema-registry']?.isFromFlag === true)
   })
 }
 
@@ -108,12 +119,11 @@ function explain(error: unknown, where: string): CommandError {
 }
 
 async function openSerde(given: SchemaArgs): Promise<TextSerde> {
-  const { 'schema-registry': url, 'command-config': path } = given
-  const { readRegistryProperties } = await import('../connection/command-config.ts')
-  const properties = new Map(path === undefined ? [] : await readRegistryProperties(path))
-  if (url !== undefined) properties.set('schema.registry.url', url)
-  if (!properties.has('schema.registry.url'))
-    throw new UsageError('A format or schema needs --schema-registry URL.')
+  const { readRegistryConnection } = await import('../connection/find-service.ts')
+  const properties = await readRegistryConnection({
+    ...given,
+    'schema-registry': given['schema-registry']?.url,
+  })
   const { TextSerde } = await import('@samsa/serde/text')
   try {
     return new TextSerde(properties, 'plain')
@@ -134,7 +144,11 @@ async function readRequest(given: SchemaArgs, part: Part): Promise<Omit<EncoderR
       cause: error,
     })
   })
-  return { ...request, schemaText }
+  const { findImports } = await import('@samsa/serde/text')
+  const imports = await findImports({ path, format, text: schemaText }).catch((error: unknown) => {
+    throw explain(error, path)
+  })
+  return { ...request, schemaText, imports }
 }
 
 /** Encodes the JSON of keys and values with their schemas, if the options ask for that. */
@@ -185,6 +199,7 @@ export async function createDecoder(given: SchemaArgs): Promise<RecordDecoder | 
   const parts = listParts(given)
   if (parts.length === 0) return undefined
   const serde = await openSerde(given)
+  const { findSchemaHeader } = await import('@samsa/serde/text')
   return async (record) => {
     const { topic, partition, offset } = record
     const decoded = {
@@ -202,7 +217,9 @@ export async function createDecoder(given: SchemaArgs): Promise<RecordDecoder | 
     for (const part of parts) {
       const bytes = record[part]
       try {
-        if (bytes !== null) decoded[part] = Buffer.from(await serde.decode(bytes))
+        if (bytes === null) continue
+        const header = findSchemaHeader(record.headers, part)
+        decoded[part] = Buffer.from(await serde.decode(bytes, header))
       } catch (error) {
         throw explain(
           error,
