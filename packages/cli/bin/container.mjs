@@ -5,6 +5,7 @@ import { accessSync, constants as fileConstants } from 'node:fs'
 import { constants } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import v8 from 'node:v8'
+import { chooseCommand } from '../src/container/choose-command.ts'
 import { services } from '../src/services.table.ts'
 import { prepare } from './prepare.mjs'
 import { runBundle } from './run-bundle.mjs'
@@ -27,6 +28,8 @@ const strimziScripts = new Map([
 const operator = strimziScripts.get(process.argv[2])
 if (operator !== undefined) process.argv.splice(2, 1, 'operator', operator)
 
+process.argv.splice(2, Infinity, ...chooseCommand(process.argv.slice(2), process.env))
+
 function isWritable(directory) {
   try {
     accessSync(directory, fileConstants.W_OK)
@@ -37,7 +40,7 @@ function isWritable(directory) {
 }
 
 const serviceWords = Object.values(services).map(({ commands }) => commands[0].words)
-const service = serviceWords.find((words) =>
+const service = [...serviceWords, ['container', 'registry']].find((words) =>
   words.every((each, at) => process.argv[2 + at] === each),
 )
 
@@ -60,6 +63,7 @@ if (isOperator) {
 
 /** Names the V8 code cache to use. The image has one for a broker, one for each service, and one for all other commands. */
 function chooseCodeCache(command) {
+  if (command === 'container' && process.argv[3] === 'registry') return 'registry'
   if (serviceWords.some(([first]) => first === command)) return command
   const brokerCommands = ['broker', 'container', 'kafka-server-start']
   return word === 'start-node' || brokerCommands.includes(command) ? 'broker' : 'command'

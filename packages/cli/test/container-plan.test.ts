@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { loadStaticConfig } from '@samsa/broker'
 import { expect, test } from 'vitest'
+import { chooseCommand } from '../src/container/choose-command.ts'
 import { IMAGE_FILE, ORIGINAL_FILE, planStart } from '../src/container/plan-start.ts'
 import { Settings } from '../src/container/settings.ts'
+import { run } from './support/run.ts'
 
 const defaults = readFileSync(new URL('../../../docker/server.properties', import.meta.url), 'utf8')
 const formatted = 'version=1\nnode.id=1\ncluster.id=old\n'
@@ -151,4 +153,41 @@ test('dedicated controllers and brokers get only the listeners of their role', (
     plan({ ...voters, KAFKA_PROCESS_ROLES: role, KAFKA_NODE_ID: id }).value('listeners')
   expect(listenersOf('controller', '1')).toBe('CONTROLLER://:19093')
   expect(listenersOf('broker', '4')).toBe('PLAINTEXT://:9092')
+})
+
+const STORE = 'SCHEMA_REGISTRY_KAFKASTORE_'
+const registryStore = { [`${STORE}BOOTSTRAP_SERVERS`]: 'kafka' }
+
+test.for([
+  ['container start -o a=b', registryStore, 'container registry -o a=b'],
+  ['container start', { [`${STORE}CONNECTION_URL`]: 'zookeeper:2181' }, 'container registry'],
+  ['container start', { ...registryStore, KAFKA_NODE_ID: '1' }, 'container start'],
+  ['container start', { SCHEMA_REGISTRY_URL: 'http://registry:8081' }, 'container start'],
+  ['topic list', registryStore, 'topic list'],
+] as const)('the image runs "%s" with %j as "%s"', ([given, environment, expected]) => {
+  expect(chooseCommand(given.split(' '), environment).join(' ')).toBe(expected)
+})
+
+test('the variables of Confluent’s registry image become properties, except those that are none', async () => {
+  const print = (environment: Record<string, string>) =>
+    run(['container', 'registry', '--print-config'], environment)
+  const zooKeeperStore = { [`${STORE}CONNECTION_URL`]: 'zookeeper:2181' }
+  const { stdout } = await print({
+    ...registryStore,
+    ...zooKeeperStore,
+    [`${STORE}A__B___C`]: 'one \\\n  two',
+    SCHEMA_REGISTRY_HOST_NAME: 'registry',
+    SCHEMA_REGISTRY_DEBUG: '',
+    SCHEMA_REGISTRY_HEAP_OPTS: '-Xmx1g',
+    SCHEMA_REGISTRY_LOG4J_ROOT_LOGLEVEL: 'WARN',
+    SCHEMA_REGISTRY_PORT: 'tcp://10.0.0.1:8081',
+    SCHEMA_REGISTRY_SERVICE_HOST: '10.0.0.1',
+  })
+  expect(stdout).toBe(
+    'host.name=registry\nkafkastore.a_b-c=one two\nkafkastore.bootstrap.servers=kafka\n',
+  )
+  expect(await print(zooKeeperStore)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(`Set ${STORE}BOOTSTRAP_SERVERS`),
+  })
 })

@@ -44,7 +44,12 @@ test("in a container, the script paths of Strimzi's Deployments map to operator 
 }) => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-container-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  for (const path of ['bin', 'src/services.table.ts', 'package.json']) {
+  for (const path of [
+    'bin',
+    'src/services.table.ts',
+    'src/container/choose-command.ts',
+    'package.json',
+  ]) {
     cpSync(new URL(`../${path}`, import.meta.url), join(folder, path), { recursive: true })
   }
   writeFileSync(join(folder, 'bin/samsa.cjs'), "console.log(process.argv.slice(2).join(' '))")
