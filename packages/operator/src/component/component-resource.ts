@@ -3,6 +3,7 @@ import type { Condition, Fields, KubeObject, Secret } from '../kube/objects.ts'
 import type { ComponentType } from '../model/metadata.ts'
 import type { ComponentStatus } from '../resources/shared.ts'
 import type { Warning } from '../runtime/conditions.ts'
+import type { OperatorContext } from '../runtime/context.ts'
 import type { Component } from './component.ts'
 import type { Owner } from './owner.ts'
 
@@ -17,6 +18,11 @@ export interface ComponentDefinition<Of extends ComponentResource> {
   readonly type: ComponentType
   /** The kind of the object that has the pods: Deployment or StrimziPodSet. */
   readonly workloadKind: Kind
+  /**
+   * Fills in the fields that derive from other resources, before the methods below get the resource. It is repeated
+   * now and then, because those resources are not watched. May reject with `InvalidResourceError`.
+   */
+  prepare?(context: OperatorContext, owner: Owner<Of>): Promise<Preparation<Of>>
   /** Lists the Secrets that the resource refers to. Throws `InvalidResourceError`. */
   listSecretNames(resource: Of): readonly string[]
   /**
@@ -29,6 +35,14 @@ export interface ComponentDefinition<Of extends ComponentResource> {
   /** Works with the API at `url`, once the pods are ready. A rejection counts as an API that is not reachable yet. */
   useApi?(url: string, resource: Of): Promise<ApiOutcome>
 }
+
+export type Preparation<Of extends ComponentResource> =
+  | { readonly pending: string }
+  | {
+      readonly resource: Of
+      /** Deletes what only the previous pods needed. Called once the rollout is complete. */
+      readonly cleanUp?: () => Promise<void>
+    }
 
 export interface ApiOutcome {
   /** Further fields of the status. */

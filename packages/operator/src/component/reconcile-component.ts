@@ -4,7 +4,7 @@ import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import { type Condition, keyOf } from '../kube/objects.ts'
 import { selectorOf } from '../kube/selector.ts'
 import { componentName, selectorLabels } from '../model/metadata.ts'
-import { podSetKind } from '../resources/kinds.ts'
+import { kafkaKind, podSetKind } from '../resources/kinds.ts'
 import { annotation, label } from '../resources/labels.ts'
 import type { ComponentStatus } from '../resources/shared.ts'
 import { awaitAll } from '../runtime/await-all.ts'
@@ -29,6 +29,7 @@ import type {
   ComponentDefinition,
   ComponentPlan,
   ComponentResource,
+  Preparation,
 } from './component-resource.ts'
 import { fetchLogging } from './fetch-logging.ts'
 import { removeInitBinding } from './init-binding.ts'
@@ -56,7 +57,7 @@ export interface ReconcileOptions extends OperatorScope {
   readonly operationMsMax: number
 }
 
-/** No watch event reports that a Service has begun to route to its ready pods. */
+/** No watch event reports that a Service has begun to route to its ready pods, or that a preparation can go on. */
 const API_RETRY_MS = 3000
 
 interface ComponentPass {
@@ -88,7 +89,8 @@ export async function reconcileComponent<Of extends ComponentResource>(
   try {
     const waitMs = await runPass(pass)
     // Poll the Secrets that users provide, because watching them would mean receiving every Secret in the namespace.
-    const pollMs = definition.listSecretNames(resource).length > 0 ? RECHECK_MS : Infinity
+    const isPolled = 'prepare' in definition || definition.listSecretNames(resource).length > 0
+    const pollMs = isPolled ? RECHECK_MS : Infinity
     return { againMs: Math.min(options.resyncMs, waitMs ?? pollMs) }
   } catch (error) {
     // A write conflict is harmless, and the next reconciliation retries. If writing the status fails too, throw the
@@ -112,8 +114,9 @@ async function runPass(pass: ComponentPass): Promise<number | undefined> {
   const isRunByUs = workload !== undefined && isOwn(owner, workload)
   const mayTakeOver = resource.metadata.annotations?.[annotation.takeOver]?.toLowerCase() === 'true'
   const isStrimzis = workload !== undefined && isFromStrimzi(owner, workload)
+  const isStrimziKind = definition.kind.group === kafkaKind.group
   const conflict =
-    (await findRunningOperator(api, options, resource, isRunByUs)) ??
+    (isStrimziKind ? await findRunningOperator(api, options, resource, isRunByUs) : undefined) ??
     (isStrimzis && !mayTakeOver ? buildStrimziConflict(pass) : undefined)
   if (conflict !== undefined) {
     await reportOperatorConflict(context, definition.kind, resource, conflict)
@@ -122,9 +125,16 @@ async function runPass(pass: ComponentPass): Promise<number | undefined> {
   const { readyPods = 0 } = (workload as StrimziPodSet | undefined)?.status ?? {}
   // The steps below meet the cause of a failure again, and report it.
   if (isRunByUs && readyPods > 0) await definition.halt?.(owner).catch(() => {})
-  const names = definition.listSecretNames(resource)
+  const prepared: Preparation<ComponentResource> = (await definition.prepare?.(context, owner)) ?? {
+    resource,
+  }
+  if ('pending' in prepared) {
+    await report(pass, buildWaitingCondition(pass, prepared.pending))
+    return API_RETRY_MS
+  }
+  const names = definition.listSecretNames(prepared.resource)
   const secrets = await awaitAll(names.map((name) => api.get(secretKind, { name, namespace })))
-  const logging = await fetchLogging(api, resource, isRunByUs ? [workload] : [])
+  const logging = await fetchLogging(api, prepared.resource, isRunByUs ? [workload] : [])
   const planned = definition.plan(
     { ...owner, resource: logging.resource },
     secrets.filter((secret) => secret !== undefined),
@@ -132,7 +142,10 @@ async function runPass(pass: ComponentPass): Promise<number | undefined> {
   const plan = { ...planned, warnings: [...planned.warnings, ...logging.warnings] }
   const takeoverWait = mayTakeOver && !isRunByUs ? await takeOver(pass, plan.component) : undefined
   const pending = takeoverWait ?? (await rollOut(pass, plan.component))
-  if (pending === undefined) return reportRunning(pass, plan)
+  if (pending === undefined) {
+    await prepared.cleanUp?.()
+    return reportRunning(pass, plan)
+  }
   await report(pass, buildWaitingCondition(pass, pending), plan)
   return RECHECK_MS
 }

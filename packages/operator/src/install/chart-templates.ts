@@ -77,7 +77,7 @@ const definitions = `{{- if and .Values.crds.install .Values.createGlobalResourc
 {{- range lookup $crd.apiVersion $crd.kind "" $crd.metadata.name | dig "spec" "versions" list }}
 {{- if and .storage (has .name $names) }}{{ $stored = .name }}{{ end }}
 {{- end }}
-{{- $stored = $.Values.crds.storageVersion | default $stored }}
+{{- if has $.Values.crds.storageVersion $names }}{{ $stored = $.Values.crds.storageVersion }}{{ end }}
 {{- range $crd.spec.versions }}{{ $_ := set . "storage" (eq .name $stored) }}{{ end }}
 ---
 {{ toYaml $crd }}

@@ -1,8 +1,7 @@
 import { failure, type Result, success } from '@samsa/base'
 import type { KubeObject } from '../kube/objects.ts'
 import { type SchemaViolation, validateSchema, withoutNulls } from './check-schema.ts'
-import type { CrdDefinition } from './definitions.ts'
-import type { Schema } from './schema.ts'
+import type { CrdDefinition, Schema } from './schema.ts'
 
 const text: Schema = { type: 'string' }
 const texts: Schema = { type: 'object', additionalProperties: text }

@@ -1,5 +1,5 @@
 import { definitionKind, type Kind, typeOf } from '../kube/kinds.ts'
-import type { Fields, KubeObject, Labels } from '../kube/objects.ts'
+import type { KubeObject, Labels } from '../kube/objects.ts'
 import {
   bridgeKind,
   connectKind,
@@ -14,20 +14,8 @@ import {
 } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import { packedDefinitions } from './definitions.table.ts'
-import type { Schema } from './schema.ts'
-
-/**
- * The CRD of one Strimzi kind. All versions share one schema, so that no version drops fields written through
- * another.
- */
-export interface CrdDefinition {
-  readonly kind: Kind
-  readonly names: Fields
-  readonly versions: readonly string[]
-  readonly subresources: Fields
-  readonly columns: readonly Fields[]
-  readonly schema: Schema
-}
+import { buildRegistryDefinition } from './registry-definition.ts'
+import type { CrdDefinition, Schema } from './schema.ts'
 
 type Reference = NonNullable<Schema['type']> | number
 
@@ -38,7 +26,13 @@ interface Packed {
   readonly shapes: readonly Schema<Reference>[]
 }
 
+/** Returns Strimzi's CRDs, and then Samsa's own. */
 export function unpackDefinitions(): CrdDefinition[] {
+  const strimzis = unpackStrimziDefinitions()
+  return [...strimzis, buildRegistryDefinition(strimzis.find(({ kind }) => kind === bridgeKind)!)]
+}
+
+export function unpackStrimziDefinitions(): CrdDefinition[] {
   const { resources, shapes } = JSON.parse(packedDefinitions) as Packed
   const schemas: Schema[] = []
   const resolve = (part: Schema | Reference): Schema => {

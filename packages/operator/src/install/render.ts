@@ -9,6 +9,8 @@ import { kafkaMirrorMaker } from '../mirrors/kafka-mirror-maker.ts'
 import { listLoggingConfigMaps, resolveLogging } from '../model/external-logging.ts'
 import { defaultModelSettings, type ModelSettings } from '../model/settings.ts'
 import { planRebalance, warnOfIgnoredFields } from '../rebalances/plan-rebalance.ts'
+import { planAccess } from '../registries/cluster-access.ts'
+import { kafkaSchemaRegistry } from '../registries/kafka-schema-registry.ts'
 import { usesConnectorResources } from '../resources/connect.ts'
 import type { Kafka } from '../resources/kafka.ts'
 import {
@@ -18,20 +20,23 @@ import {
   nodePoolKind,
   podSetKind,
   rebalanceKind,
+  registryKind,
   topicKind,
   userKind,
 } from '../resources/kinds.ts'
 import { annotation, label } from '../resources/labels.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
 import { isTemplate, type KafkaRebalance } from '../resources/rebalance.ts'
+import type { KafkaSchemaRegistry } from '../resources/schema-registry.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { kafkaBridge } from '../services/kafka-bridge.ts'
 import { kafkaConnect } from '../services/kafka-connect.ts'
 import { checkManifest } from './check-manifest.ts'
-import { type CrdDefinition, unpackDefinitions } from './definitions.ts'
+import { unpackDefinitions } from './definitions.ts'
 import { pathText } from './field-path.ts'
 import { type Manifest, readLocatedManifests } from './read-manifests.ts'
 import { type Remark, renderCluster, type RenderedResource } from './render-cluster.ts'
+import type { CrdDefinition } from './schema.ts'
 
 export interface Source {
   readonly name: string
@@ -135,6 +140,8 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
       add(title, object, () => checkConnector(resource, object, resources))
     if (kind === rebalanceKind.name)
       add(title, object, () => checkRebalance(resource, object, kafkas))
+    if (kind === registryKind.name)
+      add(title, object, (resolved) => renderRegistry(resolved, kafkas, model))
   }
   return rendering
 }
@@ -179,6 +186,29 @@ function checkRebalance(
     warnings.push({ message: 'it does not run until its Kafka has spec.cruiseControl.' })
   }
   return { objects: [], warnings }
+}
+
+/** If the registry's Kafka is not in the manifests, it may be defined elsewhere. */
+function renderRegistry(
+  registry: KafkaSchemaRegistry,
+  kafkas: readonly Resource[],
+  settings: ModelSettings,
+): RenderedResource {
+  const name = registry.spec?.cluster
+  const key = name && keyOf({ ...registry.metadata, name })
+  const kafka = kafkas.find(({ cluster }) => cluster === key)?.object as Kafka | undefined
+  if (kafka === undefined) {
+    const { objects, warnings } = renderComponent(kafkaSchemaRegistry, registry, settings)
+    const message = `Kafka ${name} is not in these files, so the connection and the KafkaUser are left out.`
+    return {
+      objects,
+      warnings: [...warnings, ...(name ? [{ message, isNote: true } as const] : [])],
+    }
+  }
+  const access = planAccess(ownerOf(registry, settings), kafka)
+  const connected = access.connect(access.user?.metadata.name ?? '')
+  const { objects, warnings } = renderComponent(kafkaSchemaRegistry, connected, settings)
+  return { objects: [...(access.user ? [access.user] : []), ...objects], warnings }
 }
 
 function renderComponent(
@@ -324,7 +354,9 @@ function kindErrorOf(
   const kinds = [...definitions.map((one) => one.kind.name), ...OTHER_KINDS]
   if (kinds.includes(kind)) return undefined
   const byLowerCase = new Map(kinds.map((name) => [name.toLowerCase(), name]))
-  const isOfGroup = apiVersion.startsWith(`${kafkaKind.group}/`)
+  const isOfGroup = [kafkaKind, registryKind].some(({ group }) =>
+    apiVersion.startsWith(`${group}/`),
+  )
   if (!isOfGroup && !byLowerCase.has(kind.toLowerCase())) return undefined
   const meant = byLowerCase.get(nearestName(kind.toLowerCase(), byLowerCase.keys()) ?? '')
   return `unknown kind. ${meant ? `Did you mean ${meant}?` : `Use one of ${kinds.join(', ')}.`}`

@@ -33,6 +33,7 @@ import {
   nodePoolKind,
   podSetKind,
   rebalanceKind,
+  registryKind,
   topicKind,
   userKind,
 } from '../resources/kinds.ts'
@@ -66,10 +67,11 @@ function namespacedRules(): Fields[] {
     mirrorMakerKind,
     rebalanceKind,
     podSetKind,
+    registryKind,
   ]
   return [
     ...rules([...read, 'patch'], [kafkaKind, nodePoolKind, connectorKind, mirrorMakerKind]),
-    ...rules(read, [bridgeKind, connectKind]),
+    ...rules(read, [bridgeKind, connectKind, registryKind]),
     ...rules(manage, [rebalanceKind]),
     ...rules([...manage, 'update'], [topicKind, userKind, secretKind]),
     ...rules(['get', 'patch', 'update'], withStatus, '/status'),

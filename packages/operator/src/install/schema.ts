@@ -1,3 +1,6 @@
+import type { Kind } from '../kube/kinds.ts'
+import type { Fields } from '../kube/objects.ts'
+
 /** The part of OpenAPI that Strimzi's CRDs use. */
 export interface Schema<Part = never> {
   readonly type?: 'object' | 'array' | 'string' | 'integer' | 'number' | 'boolean'
@@ -13,4 +16,17 @@ export interface Schema<Part = never> {
   readonly minItems?: number
   readonly 'x-kubernetes-int-or-string'?: boolean
   readonly 'x-kubernetes-preserve-unknown-fields'?: boolean
+}
+
+/**
+ * The CRD of one kind. All versions share one schema, so that no version drops fields written through
+ * another.
+ */
+export interface CrdDefinition {
+  readonly kind: Kind
+  readonly names: Fields
+  readonly versions: readonly string[]
+  readonly subresources: Fields
+  readonly columns: readonly Fields[]
+  readonly schema: Schema
 }

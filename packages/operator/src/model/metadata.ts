@@ -12,6 +12,7 @@ export type ComponentType =
   | 'kafka-bridge'
   | 'kafka-connect'
   | 'kafka-mirror-maker-2'
+  | 'schema-registry'
   | 'certificate-authority'
 
 const LABEL_LENGTH_MAX = 63

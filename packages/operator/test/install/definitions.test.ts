@@ -5,7 +5,11 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { packedDefinitions } from '../../src/install/definitions.table.ts'
-import { definitionObjectOf, unpackDefinitions } from '../../src/install/definitions.ts'
+import {
+  definitionObjectOf,
+  unpackDefinitions,
+  unpackStrimziDefinitions,
+} from '../../src/install/definitions.ts'
 import { readManifests } from '../../src/install/read-manifests.ts'
 import type { Schema } from '../../src/install/schema.ts'
 
@@ -52,7 +56,7 @@ test('the table stays small, and each CRD fits into the annotation of kubectl ap
   }
 })
 
-test('all kinds are served as v1 and v1beta2, topics and users in older versions too', () => {
+test("Strimzi's kinds are served as v1 and v1beta2, topics and users in older versions too", () => {
   expect(unpackDefinitions().map(({ kind, versions }) => [kind.name, ...versions])).toEqual([
     ['Kafka', 'v1', 'v1beta2'],
     ['KafkaNodePool', 'v1', 'v1beta2'],
@@ -64,6 +68,7 @@ test('all kinds are served as v1 and v1beta2, topics and users in older versions
     ['KafkaConnector', 'v1', 'v1beta2'],
     ['KafkaMirrorMaker2', 'v1', 'v1beta2'],
     ['KafkaRebalance', 'v1', 'v1beta2'],
+    ['KafkaSchemaRegistry', 'v1'],
   ])
 })
 
@@ -76,7 +81,7 @@ test(
     const fresh = promisify(execFile)(process.execPath, [script, strimzi, '--check'])
     for (const release of ['0.45.2', '0.51.0', '1.2.0']) {
       const folder = join(strimzi, release, 'install/cluster-operator')
-      for (const { kind, names, versions, subresources, schema } of unpackDefinitions()) {
+      for (const { kind, names, versions, subresources, schema } of unpackStrimziDefinitions()) {
         const ending = `Crd-${kind.name.toLowerCase()}.yaml`
         const file = readdirSync(folder).find((name) => name.endsWith(ending))!
         const [definition] = readManifests(readFileSync(join(folder, file), 'utf8'), file)

@@ -7,6 +7,7 @@ import { mirrorFieldSupport } from '../../src/mirrors/mirror-fields.table.ts'
 import type { FieldSupport } from '../../src/model/field-support.ts'
 import { kafkaFieldSupport, nodePoolFieldSupport } from '../../src/model/field-support.table.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
+import { registryFieldSupport } from '../../src/registries/registry-fields.table.ts'
 import { annotation } from '../../src/resources/labels.ts'
 import { InvalidResourceError } from '../../src/runtime/invalid-resource-error.ts'
 import { bridgeFieldSupport } from '../../src/services/bridge-fields.table.ts'
@@ -58,6 +59,7 @@ test.for([
   ['KafkaBridge', bridgeFieldSupport],
   ['KafkaConnect', connectFieldSupport],
   ['KafkaMirrorMaker2', mirrorFieldSupport],
+  ['KafkaSchemaRegistry', registryFieldSupport],
 ] as const)('the %s schema and its support table have the same fields', ([name, support]) => {
   const { schema } = unpackDefinitions().find(({ kind }) => kind.name === name)!
   const ofKind = fieldsOf({
@@ -65,7 +67,7 @@ test.for([
     schema: schema.properties?.['spec'],
     support,
   })
-  expect(ofKind.length).toBeGreaterThan(100)
+  expect(ofKind.length).toBeGreaterThan(80)
   expect(ofKind.filter((field) => !field.support || !field.schema).map(textOf)).toEqual([])
 })
 

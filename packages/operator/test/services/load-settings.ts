@@ -32,7 +32,7 @@ export async function loadInPod(
 ): Promise<{ readonly settings: LoadedSettings; readonly context: ServiceContext }> {
   const [container] = pod.deployment.spec.template.spec.containers
   const args = container!['args'] as string[]
-  const [command, path = ''] = args.filter((arg) => arg !== '--config-file')
+  const [command, path = ''] = args.filter((arg) => !['--config-file', 'start'].includes(arg))
   if (command !== service.name) throw new Error(`the pod runs ${args.join(' ')}`)
   const files = mountedFiles(pod)
   const readFile = (name: string): Buffer => {

@@ -1,0 +1,55 @@
+import { registryKind } from '../resources/kinds.ts'
+import type { CrdDefinition, Schema } from './schema.ts'
+
+const text: Schema = { type: 'string' }
+const objectName: Schema = { type: 'string', pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$' }
+/** These names become the resources of ACLs, in which `*` would match everything. */
+const kafkaName: Schema = { type: 'string', pattern: '^[-._a-zA-Z0-9]{1,249}$' }
+
+const SPEC_FIELDS = `replicas image bootstrapServers tls authentication config resources jvmOptions logging
+  livenessProbe readinessProbe`
+const TEMPLATE_FIELDS = 'deployment pod apiService podDisruptionBudget serviceAccount'
+
+const fieldOf = (schema: Schema, name: string): Schema => schema.properties![name]!
+
+function pick(schema: Schema, names: string, more: Record<string, Schema> = {}): Schema {
+  const picked = names.split(/\s+/).map((name) => [name, fieldOf(schema, name)] as const)
+  return { type: 'object', properties: { ...more, ...Object.fromEntries(picked) } }
+}
+
+/** Builds the CRD of `KafkaSchemaRegistry`. The fields that `KafkaBridge` has too take their schemas from its CRD. */
+export function buildRegistryDefinition(bridge: CrdDefinition): CrdDefinition {
+  const { name, plural, versions } = registryKind
+  const bridgeSpec = fieldOf(bridge.schema, 'spec')
+  const template = fieldOf(bridgeSpec, 'template')
+  const tls = pick(fieldOf(fieldOf(bridgeSpec, 'http'), 'tls'), 'certificateAndKey')
+  const spec = pick(bridgeSpec, SPEC_FIELDS, {
+    cluster: objectName,
+    listener: text,
+    topic: kafkaName,
+    groupId: kafkaName,
+    http: { type: 'object', properties: { tls: { ...tls, required: ['certificateAndKey'] } } },
+    template: pick(template, TEMPLATE_FIELDS, {
+      registryContainer: fieldOf(template, 'bridgeContainer'),
+    }),
+  })
+  return {
+    kind: registryKind,
+    names: {
+      kind: name,
+      listKind: `${name}List`,
+      singular: name.toLowerCase(),
+      plural,
+      shortNames: ['ksr'],
+      categories: bridge.names['categories'],
+    },
+    versions,
+    subresources: bridge.subresources,
+    columns: [
+      { name: 'Cluster', jsonPath: '.spec.cluster', type: 'string' },
+      ...bridge.columns,
+      { name: 'URL', jsonPath: '.status.url', type: 'string' },
+    ],
+    schema: { ...bridge.schema, properties: { ...bridge.schema.properties, spec } },
+  }
+}

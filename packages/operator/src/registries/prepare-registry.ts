@@ -1,0 +1,58 @@
+import type { Preparation } from '../component/component-resource.ts'
+import type { Owner } from '../component/owner.ts'
+import { componentName } from '../model/metadata.ts'
+import { kafkaKind, userKind } from '../resources/kinds.ts'
+import { label } from '../resources/labels.ts'
+import type { KafkaSchemaRegistry } from '../resources/schema-registry.ts'
+import type { KafkaUser } from '../resources/user.ts'
+import { applyChanged } from '../runtime/apply-changed.ts'
+import type { OperatorContext } from '../runtime/context.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
+import { deleteObject, isOriginal } from '../runtime/ownership.ts'
+import { planAccess, REGISTRY_TYPE, requireSpec } from './cluster-access.ts'
+
+/**
+ * Resolves `spec.cluster`, and applies the registry's `KafkaUser`. The schemas topic gets no `KafkaTopic`, which would
+ * delete the schemas together with the resource: the registry creates it.
+ */
+export async function prepareRegistry(
+  context: OperatorContext,
+  owner: Owner<KafkaSchemaRegistry>,
+): Promise<Preparation<KafkaSchemaRegistry>> {
+  const { api } = context
+  const { kind, namespace, resource } = owner
+  const { cluster } = requireSpec(resource)
+  const name = componentName(owner, REGISTRY_TYPE)
+  const live = await api.get(userKind, { name, namespace })
+  const isOwn = live?.metadata.labels?.[label.kind] === kind && isOriginal(live)
+  const removeUser = async (): Promise<void> => {
+    if (isOwn)
+      await deleteObject(context, userKind, live.metadata, `its ${kind} no longer needs it`)
+  }
+  if (cluster === undefined) return { resource, cleanUp: removeUser }
+  const kafka = await api.get(kafkaKind, { name: cluster, namespace })
+  if (kafka === undefined)
+    return { pending: `Kafka ${cluster} of spec.cluster does not exist in namespace ${namespace}.` }
+  const access = planAccess(owner, kafka)
+  // The registry gives a new topic at most as many replicas as there are running brokers.
+  if (kafka.status?.operatorLastSuccessfulVersion === undefined)
+    return { pending: `Kafka ${cluster} has not become ready yet.` }
+  if (access.user === undefined) return { resource: access.connect(''), cleanUp: removeUser }
+  if (live !== undefined && !isOwn) {
+    throw new InvalidResourceError(
+      `The ${kind} needs the name of KafkaUser ${name}, which this operator did not create. Log in as that user with spec.authentication, or delete it.`,
+      'ForeignObjects',
+    )
+  }
+  const user = await applyChanged(api, userKind, access.user, live)
+  const { secret, observedGeneration } = user.status ?? {}
+  if (secret === undefined || observedGeneration !== user.metadata.generation)
+    return { pending: describeWait(user, cluster) }
+  return { resource: access.connect(secret) }
+}
+
+function describeWait({ metadata, status }: KafkaUser, cluster: string): string {
+  const problem = status?.conditions?.find(({ type }) => type === 'NotReady')?.message
+  const advice = `If this persists, check that Kafka ${cluster} has spec.entityOperator.userOperator.`
+  return `KafkaUser ${metadata.name} is not ready yet. ${problem ?? advice}`
+}
