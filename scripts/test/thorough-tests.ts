@@ -10,6 +10,7 @@ const thoroughFiles = [
   'test/e2e/kill-compaction.test.ts',
   'test/e2e/oauth-listeners.test.ts',
   'test/e2e/operations-page.test.ts',
+  'test/e2e/registry-acls.test.ts',
   'test/e2e/rolling-security.test.ts',
   'test/e2e/security-page.test.ts',
   'test/sim/mirror/exactly-once.test.ts',

@@ -9,7 +9,7 @@ const root = new URL('../../', import.meta.url)
 /** The docs pages whose commands this file runs. Pages that form a single script have their own tests. */
 const pages = ['README.md', ...globSync('docs/*.md', { cwd: fileURLToPath(root) })].filter(
   (page) =>
-    !/^docs\/(security|operator|operations|bridge|connect|schemas|queues|mirroring|balancing)\.md$/.test(
+    !/^docs\/(security|operator|operations|bridge|connect|queues|mirroring|balancing)\.md$/.test(
       page,
     ),
 )
@@ -33,7 +33,10 @@ const given: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** Pages on which a `text` block directly after commands must match their output exactly. */
-const exactOutputPages: ReadonlySet<string> = new Set(['docs/producing-and-consuming.md'])
+const exactOutputPages: ReadonlySet<string> = new Set([
+  'docs/producing-and-consuming.md',
+  'docs/schemas.md',
+])
 
 /** The pages that a new user starts with. Only a thorough run tries the commands of the others. */
 const firstPages: ReadonlySet<string> = new Set(['README.md', 'docs/clusters.md'])

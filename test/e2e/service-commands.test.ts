@@ -87,3 +87,25 @@ test('a service starts without a cluster, names a port that is in use, and stops
   expect(samsa(fileURLToPath(healthCheck), readyFile).status).toBe(0)
   expect([await endProcess(child, 'SIGTERM'), existsSync(readyFile)]).toEqual([0, false])
 })
+
+test(
+  "the bridge's management port yields 8081 to the registry, unless the user has chosen it",
+  { tags: 'thorough' },
+  async ({ skip }) => {
+    const server = createServer().listen(8081, 'localhost')
+    await once(server, 'listening').catch(() => skip('port 8081 is in use'))
+    await server[Symbol.asyncDispose]()
+    const [port] = await freePorts(1)
+    const ownerOf8081 = async (options: string): Promise<string | undefined> => {
+      const { child, ready } = await start<{ services: Record<string, object> }>(
+        `dev -p ${port} -d usual -o samsa.http.address= -o bridge:http.port=0 --with ${options}`,
+      )
+      expect(await endProcess(child, 'SIGTERM')).toBe(0)
+      const { services } = ready
+      return Object.keys(services).find((name) => JSON.stringify(services[name]).includes(':8081"'))
+    }
+    expect(await ownerOf8081('bridge')).toBe('bridge')
+    expect(await ownerOf8081('bridge,registry')).toBe('registry')
+    expect(await ownerOf8081('bridge,registry -o bridge:management.port=8081')).toBe('bridge')
+  },
+)

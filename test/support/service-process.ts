@@ -26,6 +26,8 @@ export interface ServiceOptions {
 export class ServiceProcess implements AsyncDisposable {
   /** Addresses as `host:port`, by names such as `http` and `management`. With port 0, each start changes them. */
   listeners: Readonly<Record<string, string>> = {}
+  /** The URLs of the services of `samsa dev --with`, by name. */
+  serviceUrls: Readonly<Record<string, string>> = {}
   /** The path of the properties file. */
   readonly file: string
   readonly #args: readonly string[]
@@ -86,9 +88,14 @@ export class ServiceProcess implements AsyncDisposable {
     this.#child = spawn(process.execPath, argv, { stdio: ['ignore', output, output] })
     closeSync(output)
     await this.#waitUntil('has started', () => existsSync(readyFile))
-    this.listeners = (
-      JSON.parse(readFileSync(readyFile, 'utf8')) as Pick<this, 'listeners'>
-    ).listeners
+    const { listeners, services = {} } = JSON.parse(readFileSync(readyFile, 'utf8')) as {
+      listeners: Record<string, string>
+      services?: Record<string, { url: string }>
+    }
+    this.listeners = listeners
+    this.serviceUrls = Object.fromEntries(
+      Object.entries(services).map(([name, { url }]) => [name, url]),
+    )
     if (healthUrl !== undefined) await this.waitUntilReady(healthUrl)
   }
 

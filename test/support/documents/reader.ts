@@ -28,6 +28,7 @@ const needsStoppedNode = /^samsa (log (verify|repair)|storage)\b/
 const DOCUMENTED = 'localhost:9092'
 const DOCUMENTED_HTTP = 'localhost:9404'
 const DOCUMENTED_EXPORTER = 'localhost:9308'
+const DOCUMENTED_SERVICES = { bridge: 'localhost:8080', registry: 'localhost:8081' }
 const COMMAND_MS_MAX = 60_000
 
 /**
@@ -43,6 +44,7 @@ export class DocumentReader {
   #nodeOutput: string
   #bootstrap: string
   #http: string
+  #services: Readonly<Record<string, { readonly url: string }>> = {}
   #printed: string
 
   constructor() {
@@ -100,7 +102,11 @@ export class DocumentReader {
   }
 
   #replaced(text: string): string {
-    return text
+    const withServices = Object.entries(DOCUMENTED_SERVICES).reduce((result, [name, address]) => {
+      const url = this.#services[name]?.url
+      return url === undefined ? result : result.replaceAll(address, new URL(url).host)
+    }, text)
+    return withServices
       .replaceAll(DOCUMENTED, this.#bootstrap)
       .replaceAll(DOCUMENTED_HTTP, this.#http)
       .replaceAll(DOCUMENTED_EXPORTER, this.#exporter?.listeners['metrics'] ?? DOCUMENTED_EXPORTER)
@@ -125,10 +131,12 @@ export class DocumentReader {
       return JSON.parse(readFileSync(this.#readyFile, 'utf8')) as {
         listeners: Record<string, string>
         http?: string
+        services?: Record<string, { url: string }>
       }
     })
     this.#bootstrap = ready.listeners['PLAINTEXT'] ?? ''
     this.#http = ready.http ?? DOCUMENTED_HTTP
+    this.#services = ready.services ?? {}
   }
 
   async #startExporter(text: string): Promise<undefined> {
