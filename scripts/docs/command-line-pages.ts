@@ -22,7 +22,8 @@ const groups: readonly (readonly [page: string, title: string, firstWords: reado
   ['cluster', 'Nodes and clusters', ['status', 'cluster', 'broker', 'controller', 'container']],
   ['partitions', 'Partitions and balancing', ['partition', 'balance']],
   ['storage', 'Storage', ['storage', 'dump', 'log']],
-  ['services', 'Services', ['bridge', 'exporter', 'balancer', 'connect', 'mirror']],
+  ['services', 'Services', ['bridge', 'exporter', 'balancer', 'connect', 'connector', 'mirror']],
+  ['schemas', 'Schemas', ['schema', 'registry']],
   ['operator', 'The Kubernetes operator', ['operator']],
 ]
 

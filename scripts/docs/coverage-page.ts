@@ -39,6 +39,7 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 | [Dynamic quorum](operations/voters.md) | Adding, removing and replacing voters at runtime (KIP-853) |
 | [Reassignment](operations/reassignment.md) | Reassigning partitions between brokers, and changing the replication factor |
 | [Client metrics](client-metrics.md) | Subscriptions and pushes (KIP-714), served in Prometheus' format |
+| [Schema registry](registry.md) | Confluent's REST API for Avro, JSON Schema and Protobuf, which Apache Kafka does not have |
 | [Security](security.md) | TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas |
 
 ## Not supported

@@ -7,6 +7,7 @@ import { corePlugins } from '@samsa/connect/plugins'
 import { builtInConnectors } from '@samsa/connectors'
 import { exporter } from '@samsa/exporter'
 import { mirrorConnectors } from '@samsa/mirror'
+import { registryKeys } from '@samsa/registry'
 import type { ServiceKey } from '@samsa/service'
 import {
   code,
@@ -102,6 +103,7 @@ function keyPage(name: string, subject: string, guide: string, ...blocks: readon
 export const keyPages: readonly Page[] = [
   keyPage('bridge', 'the HTTP Bridge', 'bridge.md', serviceKeyTable(bridge.keys)),
   keyPage('exporter', 'the exporter', 'exporter.md', serviceKeyTable(exporter.keys)),
+  keyPage('registry', 'the schema registry', 'registry.md', serviceKeyTable(registryKeys)),
   keyPage(
     'balancer',
     'the balancer',

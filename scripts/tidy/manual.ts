@@ -11,11 +11,11 @@ const INDEX = 'docs/README.md'
 const wordBudgets: Readonly<Record<string, number>> = {
   'Start and develop': 11_100,
   'Operate and secure': 24_800,
-  Kubernetes: 17_000,
-  Services: 24_000,
+  Kubernetes: 17_300,
+  Services: 25_600,
   Performance: 2800,
   Reference: 46_700,
-  Contributors: 43_000,
+  Contributors: 43_900,
 }
 
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0
