@@ -52,8 +52,6 @@ function compileWithAjv(schema: Schema): (value: string) => boolean {
       return true
     } catch (error) {
       if (!(error instanceof SerdeError)) throw error
-      // Since draft 2019-09, ajv crashes on some schemas with `patternProperties` beside a union. Those are skipped.
-      fc.pre(!error.message.includes('Cannot set properties of undefined'))
       if (error.message.startsWith('Invalid JSON')) throw error
       return false
     }

@@ -1,5 +1,5 @@
 import { compilePattern } from '@samsa/base/pattern'
-import { Ajv, type Options, type ValidateFunction } from 'ajv'
+import { _, Ajv, type CodeKeywordDefinition, Name, type Options, type ValidateFunction } from 'ajv'
 import { Ajv2019 } from 'ajv/dist/2019.js'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { isJsonObject, type Json, parseJson } from '../json.ts'
@@ -55,6 +55,20 @@ function upgradeDraft4(value: unknown, hasNames = false): unknown {
   return schema
 }
 
+/**
+ * Since draft 2019-09, ajv collects the evaluated properties in a variable. After a union or a `$ref` that evaluated
+ * none, the variable is undefined, and the code that ajv generates for `patternProperties` throws when it adds one.
+ */
+function repairPatternProperties(ajv: Ajv): void {
+  const keyword = ajv.getKeyword('patternProperties') as CodeKeywordDefinition
+  const { code } = keyword
+  keyword.code = (context, ruleType) => {
+    const { props } = context.it
+    if (props instanceof Name) context.gen.assign(props, _`${props} || {}`)
+    code(context, ruleType)
+  }
+}
+
 /** A JSON schema of draft 4, 6, 7, 2019-09 or 2020-12. A `$ref` is never fetched from the network. */
 export class JsonSchema {
   readonly root: Json
@@ -90,6 +104,7 @@ export class JsonSchema {
     const draft = isJsonObject(this.root) ? JSON.stringify(this.root['$schema'] ?? '') : ''
     const Draft = draft.includes('2020-12') ? Ajv2020 : draft.includes('2019-09') ? Ajv2019 : Ajv
     const ajv = new Draft(OPTIONS)
+    repairPatternProperties(ajv)
     const mayBeDraft4 = !/draft-0[67]|20(19|20)-/.test(draft)
     const parse = (text: string): object =>
       (mayBeDraft4 ? upgradeDraft4(JSON.parse(text)) : JSON.parse(text)) as object
