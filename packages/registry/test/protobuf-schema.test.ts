@@ -1,3 +1,4 @@
+import { KNOWN_FILES } from '@samsa/serde/known-files'
 import { ProtobufSchema } from '@samsa/serde/protobuf'
 import { describe, expect, test } from 'vitest'
 import {
@@ -6,7 +7,6 @@ import {
   SchemaTooComplexError,
   StepBudget,
 } from '../src/formats/parsed-schema.ts'
-import { KNOWN_FILES } from '../src/formats/protobuf/known-files.table.ts'
 import { parseProtobuf } from '../src/formats/protobuf/protobuf-schema.ts'
 import { checkSeeds, choose, CUSTOM_OPTIONS, generateFile } from './support/protobuf-files.ts'
 

@@ -1,3 +1,5 @@
+import { SerdeError } from './serde-error.ts'
+
 export type SchemaFormat = 'AVRO' | 'JSON' | 'PROTOBUF'
 
 export interface SchemaSource {
@@ -5,8 +7,48 @@ export interface SchemaSource {
   readonly text: string
   /** The texts of all schemas that this schema references, by name and with dependencies first. */
   readonly references?: ReadonlyMap<string, string>
+  /** The schemas that this one uses directly. Registering the schema needs them, and parsing it needs `references`. */
+  readonly imports?: readonly SchemaImport[]
 }
 
 export interface RegisteredSchema extends SchemaSource {
   readonly id: number
+}
+
+/** A schema that another one uses, and that becomes a reference in a registry. */
+export interface SchemaImport {
+  /** The path of a Protobuf import, the URL of a `$ref`, or the full name of an Avro type. */
+  readonly name: string
+  readonly subject: string
+  /** Undefined if the schema may still have to be registered. */
+  readonly version?: number | undefined
+  /** The file that the schema was read from, if any. */
+  readonly path?: string | undefined
+  readonly text: string
+  readonly imports: readonly SchemaImport[]
+}
+
+/** Returns a schema with the `references` that follow from its imports. Throws `SerdeError` if two have one name. */
+export function withImports(
+  format: SchemaFormat,
+  text: string,
+  imports: readonly SchemaImport[],
+): SchemaSource {
+  const found = new Map<string, SchemaImport>()
+  const visit = (imported: SchemaImport): void => {
+    const { name, path } = imported
+    const known = found.get(name)
+    if (known === undefined) {
+      imported.imports.forEach(visit)
+      found.set(name, imported)
+    } else if (path !== undefined && known.path !== undefined && known.text !== imported.text) {
+      throw new SerdeError(
+        'schema',
+        `${known.path} and ${path} are both referenced as ${name}, but a registry has one schema for each name. Rename one of them.`,
+      )
+    }
+  }
+  imports.forEach(visit)
+  const references = new Map(found.values().map((each) => [each.name, each.text]))
+  return { format, text, references, imports }
 }

@@ -6,10 +6,17 @@ import { BoundedCache } from './bounded-cache.ts'
 import { type Json, JsonNumber, parseJson, stringifyJson } from './json.ts'
 import { CACHED_SCHEMAS_MAX, RegistryClient } from './registry/client.ts'
 import { readRegistrySettings } from './registry/settings.ts'
-import type { SchemaFormat, SchemaSource } from './schema-source.ts'
+import {
+  type SchemaFormat,
+  type SchemaImport,
+  type SchemaSource,
+  withImports,
+} from './schema-source.ts'
 import { SerdeError, translateErrors } from './serde-error.ts'
-import { frame, unframe } from './wire.ts'
+import { frame, unframe, unframeHeader } from './wire.ts'
 
+export { findImports } from './imports/find-imports.ts'
+export { findSchemaHeader } from './wire.ts'
 export type { SchemaFormat, SerdeError }
 
 export interface EncoderRequest {
@@ -19,6 +26,8 @@ export interface EncoderRequest {
   readonly format: SchemaFormat | undefined
   /** The schema to serialize with. If neither it nor a schema ID is given, the subject's latest schema is used. */
   readonly schemaText?: string | undefined
+  /** The schemas that `schemaText` uses. They are registered first, and become its references. */
+  readonly imports?: readonly SchemaImport[] | undefined
   readonly schemaId?: number | undefined
   /**
    * The name of the Protobuf message type to encode. It is also the record name from which RecordNameStrategy and
@@ -49,7 +58,7 @@ function parse(text: string): Json {
 export class TextSerde {
   readonly #registry: RegistryClient
   readonly #isPlain: boolean
-  readonly #byId = new AsyncCache<number, Codec>(CACHED_SCHEMAS_MAX)
+  readonly #byId = new AsyncCache<number | string, Codec>(CACHED_SCHEMAS_MAX)
   readonly #byText = new BoundedCache<string, Codec>(CACHED_TEXT_LENGTH_MAX)
 
   /** `avroStyle` selects Avro's JSON encoding, or plain JSON with unwrapped optional values and numeric decimals. */
@@ -59,9 +68,10 @@ export class TextSerde {
   }
 
   async createEncoder(request: EncoderRequest): Promise<TextEncoder> {
-    const { format, schemaText: text, schemaId, recordName } = request
+    const { format, schemaText: text, imports = [], schemaId, recordName } = request
     const registry = this.#registry
-    const own = text === undefined || schemaId !== undefined ? undefined : { format: format!, text }
+    const own =
+      text === undefined || schemaId !== undefined ? undefined : withImports(format!, text, imports)
     const ownCodec = own && (await this.#compileOnce(own))
     const fullName = ownCodec?.resolveName(recordName) ?? recordName
     const chosen = await (schemaId === undefined
@@ -74,15 +84,25 @@ export class TextSerde {
     return { schemaId: chosen.id, encode: (json) => frame(chosen.id, encode(json)) }
   }
 
-  /** Decodes an Avro, Protobuf or JSON Schema key or value to one line of JSON, using the schema ID in its prefix. */
-  decode(bytes: Uint8Array): Awaitable<string> {
-    const { schemaId, payload } = unframe(bytes)
-    const load = async (): Promise<Codec> => this.#compile(await this.#registry.getById(schemaId))
+  /**
+   * Decodes an Avro, Protobuf or JSON Schema key or value to one line of JSON. The schema is named by the prefix of
+   * `bytes`, or by `header`, which comes from `findSchemaHeader`.
+   */
+  decode(bytes: Uint8Array, header?: Uint8Array): Awaitable<string> {
+    const { schemaId, payload } =
+      header === undefined ? unframe(bytes) : unframeHeader(header, bytes)
+    const registry = this.#registry
+    const load = async (): Promise<Codec> =>
+      this.#compile(
+        await (typeof schemaId === 'number'
+          ? registry.getById(schemaId)
+          : registry.getByGuid(schemaId)),
+      )
     return whenReady(this.#byId.get(schemaId, load), (codec) => codec.decode(payload))
   }
 
   async #compileOnce(source: SchemaSource): Promise<Codec> {
-    const key = source.format + source.text
+    const key = [source.format, source.text, ...(source.references ?? [])].join('\0')
     return this.#byText.get(key) ?? this.#byText.set(key, await this.#compile(source), key.length)
   }
 

@@ -1,7 +1,13 @@
-// Confluent's wire format: a zero byte, the schema's ID in four bytes, and the payload.
+// Confluent's wire format: a zero byte, the schema's ID in four bytes, and the payload. Since Confluent 8, a
+// record header may have the prefix instead, with a byte of 1 and the schema's GUID in place of the zero and the ID.
 import { SerdeError } from './serde-error.ts'
 
 const PREFIX_BYTES = 5
+const GUID_PREFIX_BYTES = 17
+const HEADER_NAMES = {
+  key: Buffer.from('__key_schema_id'),
+  value: Buffer.from('__value_schema_id'),
+}
 
 export function frame(schemaId: number, payload: Uint8Array): Buffer {
   const bytes = Buffer.allocUnsafe(PREFIX_BYTES + payload.length)
@@ -20,6 +26,33 @@ export function unframe(bytes: Uint8Array): { schemaId: number; payload: Buffer 
     )
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   return { schemaId: buffer.readInt32BE(1), payload: buffer.subarray(PREFIX_BYTES) }
+}
+
+/** Returns the header that names the schema of a record's key or value, if the record has one. */
+export function findSchemaHeader(
+  headers: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[],
+  part: 'key' | 'value',
+): Uint8Array | undefined {
+  if (headers.length === 0) return undefined
+  return headers.findLast(({ key }) => HEADER_NAMES[part].equals(key))?.value ?? undefined
+}
+
+/** Like `unframe` for a record whose prefix is in a header. The schema's ID is then a GUID, unless it is a number. */
+export function unframeHeader(
+  header: Uint8Array,
+  bytes: Uint8Array,
+): { schemaId: number | string; payload: Buffer } {
+  const hasGuid = header[0] === 1 && header.length >= GUID_PREFIX_BYTES
+  if (!hasGuid && (header[0] !== 0 || header.length < PREFIX_BYTES))
+    throw new SerdeError('record', 'The schema header has neither a schema GUID nor a schema ID.')
+  // Protobuf's message indexes are in the header too.
+  const joined = Buffer.concat([header, bytes])
+  if (!hasGuid) return unframe(joined)
+  const hex = joined.toString('hex', 1, GUID_PREFIX_BYTES)
+  return {
+    schemaId: hex.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+    payload: joined.subarray(GUID_PREFIX_BYTES),
+  }
 }
 
 /** Reads the zigzag varints of Avro and of Protobuf's message indexes, and never past the end. */

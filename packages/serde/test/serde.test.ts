@@ -5,8 +5,10 @@ import { expect, onTestFinished, test } from 'vitest'
 import { avroFromJson, AvroSchema } from '../src/formats/avro.ts'
 import { JsonSchema } from '../src/formats/json-schema.ts'
 import { ProtobufSchema } from '../src/formats/protobuf.ts'
+import { KNOWN_FILES } from '../src/formats/known-files.table.ts'
+import { outlineSchema } from '../src/imports/outline.ts'
 import { frame } from '../src/index.ts'
-import { TextSerde } from '../src/text.ts'
+import { findSchemaHeader, TextSerde } from '../src/text.ts'
 
 type Response = readonly [status: number, body: unknown] | 'silence'
 
@@ -129,4 +131,57 @@ test('a union takes an integer as a long if its floating-point branch would roun
     { long: 16_777_217 },
     { long: 2n ** 53n + 1n },
   ])
+})
+
+test('a schema GUID in a header names the schema, and Protobuf has its message indexes there', async () => {
+  const guid = '00010203-0405-0607-0809-0a0b0c0d0e0f'
+  const schema = 'syntax="proto3"; message A {} message B { int32 n = 1; }'
+  const serde = open(
+    await serve(({ url }) =>
+      url === `/schemas/guids/${guid}` ? [200, { schemaType: 'PROTOBUF', schema }] : [500, {}],
+    ),
+  )
+  const value = Buffer.from(`01${guid.replaceAll('-', '')}0202`, 'hex')
+  const headers = [{ key: Buffer.from('__value_schema_id'), value }]
+  expect(findSchemaHeader(headers, 'key')).toBeUndefined()
+  expect(await serde.decode(Buffer.of(8, 7), findSchemaHeader(headers, 'value'))).toBe('{"n":7}')
+  expect(() => serde.decode(Buffer.of(8, 7), value.subarray(0, 9))).toThrow('neither a schema GUID')
+})
+
+test('a Protobuf schema may import every file that the registry has built in', () => {
+  const imports = [...KNOWN_FILES.keys()].map((name) => `import "${name}";`).join('')
+  const text = `syntax="proto3"; ${imports} message A { google.type.Color c = 1; google.protobuf.Api a = 2; }`
+  const schema = new ProtobufSchema({ format: 'PROTOBUF', text })
+  const value = { c: { alpha: { value: 0.5 } }, a: { name: 'x' } }
+  expect(schema.decode(schema.encode(schema.findMessage()!, value)).value).toMatchObject(value)
+})
+
+test('patternProperties beside a union that has evaluated no property validates', () => {
+  const text = JSON.stringify({
+    $schema: 'https://json-schema.org/draft/2019-09/schema',
+    anyOf: [{ required: ['x'], properties: { x: { type: 'null' } } }, { minProperties: 1 }],
+    patternProperties: { '^a': { type: 'integer' } },
+    unevaluatedProperties: false,
+  })
+  const schema = new JsonSchema({ format: 'JSON', text })
+  schema.validate('{"ab":1}')
+  expect(() => schema.validate('{"ab":"1"}')).toThrow('Field ab must be integer')
+  expect(() => schema.validate('{"ab":1,"b":1}')).toThrow('unevaluated properties')
+})
+
+test.for([
+  [
+    'PROTOBUF',
+    `package p; // import "no";\n import public 'a'; /* import "no"; */ option x = "; import \\"no\\";";`,
+  ],
+  [
+    'JSON',
+    '{"$id":"p","const":{"$ref":"no"},"properties":{"const":{"$ref":"a#/b"},"b":{"$ref":"p#/c"}}}',
+  ],
+  [
+    'AVRO',
+    '{"type":"record","name":"p","fields":[{"name":"no","type":["int","p",{"type":"map","values":"a"}]}]}',
+  ],
+] as const)('only the real imports of a %s schema are listed', ([format, text]) => {
+  expect(outlineSchema(format, text)).toEqual({ name: 'p', uses: ['a'] })
 })

@@ -40,6 +40,16 @@ export function parseAvroTree({ text, references }: SchemaSource): AvroNode {
   return parser.parse(documents.at(-1), '')
 }
 
+/** Lists the full names that a schema defines, outermost first, and those that it uses without defining them. */
+export function listAvroNames(text: string): {
+  readonly defined: readonly string[]
+  readonly missing: readonly string[]
+} {
+  const parser = new TreeParser()
+  parser.declare(parseJson(removeComments(text)), '')
+  return parser.listNames()
+}
+
 /**
  * Replaces the comments in an Avro schema with spaces. The regex also matches unclosed strings and comments, because
  * rescanning them from each later position would take quadratic time.
@@ -80,9 +90,13 @@ function requireDistinct(names: readonly unknown[], subject: string): void {
 class TreeParser {
   readonly #definitions = new Map<string, JsonObject>()
   readonly #nodes = new Map<JsonObject, AvroNode>()
+  /** The full name of each use of a named type, and the name as written. */
+  readonly #uses = new Map<string, string>()
 
   /** Collects an Avro schema's named types in a first pass, so that a type can be used before its definition. */
   declare(json: Json | undefined, outer: string): void {
+    if (typeof json === 'string' && !PRIMITIVES.some((each) => each === json))
+      this.#uses.set(qualify(json, outer), json)
     if (isJsonArray(json)) for (const branch of json) this.declare(branch, outer)
     if (!isJsonObject(json)) return
     const { type, items, values, fields } = json
@@ -92,6 +106,13 @@ class TreeParser {
     this.#definitions.set(name, json)
     for (const field of isJsonArray(fields) ? fields.filter(isJsonObject) : [])
       this.declare(field['type'], namespaceOf(name))
+  }
+
+  listNames(): ReturnType<typeof listAvroNames> {
+    const missing = [...this.#uses]
+      .filter((names) => !names.some((name) => this.#definitions.has(name)))
+      .map(([fullName]) => fullName)
+    return { defined: [...this.#definitions.keys()], missing }
   }
 
   parse(json: Json | undefined, namespace: string): AvroNode {

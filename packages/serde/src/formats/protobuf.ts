@@ -4,40 +4,12 @@ import { isJsonArray, isJsonObject, type Json, JsonNumber } from '../json.ts'
 import type { SchemaSource } from '../schema-source.ts'
 import { SerdeError, translateErrors } from '../serde-error.ts'
 import { VarintReader, writeVarints } from '../wire.ts'
+import { KNOWN_FILES } from './known-files.table.ts'
 
 export type { Enum as ProtobufEnum, Field as ProtobufField, Type as ProtobufMessage }
 
-const optionsOf = (names: string): string =>
-  names.replace(/\w+/g, 'message $&Options { extensions 1000 to max; }')
-
-/** Well-known `.proto` files that a schema may import without a registry reference, and that protobufjs lacks. */
-const KNOWN_FILES: ReadonlyMap<string, string> = new Map([
-  ['confluent/meta.proto', ''],
-  [
-    'confluent/type/decimal.proto',
-    'package confluent.type; message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }',
-  ],
-  [
-    'google/type/date.proto',
-    'package google.type; message Date { int32 year = 1; int32 month = 2; int32 day = 3; }',
-  ],
-  [
-    'google/type/timeofday.proto',
-    'package google.type; message TimeOfDay { int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4; }',
-  ],
-  [
-    'google/type/money.proto',
-    'package google.type; message Money { string currency_code = 1; int64 units = 2; int32 nanos = 3; }',
-  ],
-  [
-    'google/type/latlng.proto',
-    'package google.type; message LatLng { double latitude = 1; double longitude = 2; }',
-  ],
-  [
-    'google/protobuf/descriptor.proto',
-    `package google.protobuf; ${optionsOf('File Message Field Oneof Enum EnumValue Service Method')}`,
-  ],
-])
+/** These files only declare options or Protobuf's own types, so a registered copy of one is not parsed. */
+const FIXED_FILE = /^(google\/protobuf\/|confluent\/meta\.proto$)/
 
 function messagesIn(parent: protobuf.NamespaceBase): Type[] {
   return parent.nestedArray.filter((each) => each instanceof protobuf.Type)
@@ -109,7 +81,7 @@ function compile({ text, references }: SchemaSource, prepare?: (message: Type) =
       loaded.add(name)
       const common = protobuf.common.get(name)
       const known = KNOWN_FILES.get(name)
-      const imported = known === undefined ? references?.get(name) : `syntax = "proto3"; ${known}`
+      const imported = (FIXED_FILE.test(name) ? known : undefined) ?? references?.get(name) ?? known
       if (common?.nested) root.addJSON(common.nested)
       else if (imported !== undefined) load(imported)
       else throw new Error(`it imports ${name}, which must be registered and listed as a reference`)

@@ -1,6 +1,11 @@
 import { AsyncCache, type Awaitable } from '../async-cache.ts'
 import { isJsonArray, isJsonObject, type JsonObject } from '../json.ts'
-import type { RegisteredSchema, SchemaFormat, SchemaSource } from '../schema-source.ts'
+import type {
+  RegisteredSchema,
+  SchemaFormat,
+  SchemaImport,
+  SchemaSource,
+} from '../schema-source.ts'
 import { SerdeError, type SerdeErrorKind } from '../serde-error.ts'
 import { RegistryHttp, type RegistryResponse } from './http.ts'
 import type { RegistrySettings } from './settings.ts'
@@ -21,6 +26,7 @@ export class RegistryClient {
   readonly #http: RegistryHttp
   readonly #byId = new AsyncCache<number, RegisteredSchema>(CACHED_SCHEMAS_MAX)
   readonly #ids = new AsyncCache<string, number>(CACHED_SCHEMAS_MAX)
+  readonly #versions = new AsyncCache<string, number>(CACHED_SCHEMAS_MAX)
   readonly #latest: AsyncCache<string, RegisteredSchema>
 
   constructor(settings: RegistrySettings) {
@@ -43,6 +49,11 @@ export class RegistryClient {
     )
   }
 
+  async getByGuid(guid: string): Promise<SchemaSource> {
+    const body = await this.#request('record', `find schema ${guid}`, `/schemas/guids/${guid}`)
+    return this.#resolveSource(guid, body)
+  }
+
   getLatest(subject: string): Awaitable<RegisteredSchema> {
     return this.#latest.get(subject, async () => {
       const body = await this.#getVersion(subject, 'latest')
@@ -50,22 +61,12 @@ export class RegistryClient {
     })
   }
 
-  /** Registers a schema under a subject or, with `auto.register.schemas=false`, looks it up there. */
-  getId(subject: string, { format, text }: SchemaSource): Awaitable<number> {
-    return this.#ids.get(JSON.stringify([subject, format, text]), async () => {
-      const { registersSchemas, normalizes } = this.settings
-      const path = `/subjects/${encodeURIComponent(subject)}${registersSchemas ? '/versions' : ''}`
-      const action = `${registersSchemas ? 'register' : 'find'} the schema under subject ${subject}`
-      const body = { schema: text, schemaType: format === 'AVRO' ? undefined : format }
-      const response = await this.#http.send(`${path}?normalize=${normalizes}`, body)
-      if (response.status === 200) return readId(response.body)
-      const problem = describeFailure(action, response)
-      if (response.status !== (registersSchemas ? 409 : 404))
-        throw new SerdeError('schema', problem)
-      const advice = registersSchemas
-        ? `If the topic's consumers can read the new schema, send {"compatibility":"NONE"} with PUT /config/${encodeURIComponent(subject)}, try again, and then restore the level. Otherwise write to a new topic.`
-        : 'Register it, or set auto.register.schemas=true.'
-      throw new SerdeError('subject', `${problem} ${advice}`)
+  /** Registers a schema and its imports or, with `auto.register.schemas=false`, looks them up. */
+  getId(subject: string, source: SchemaSource): Awaitable<number> {
+    const { format, text, references = [] } = source
+    return this.#ids.get(JSON.stringify([subject, format, text, ...references]), async () => {
+      const body = await this.#describe(source)
+      return readId(await this.#submit(subject, body, this.settings.registersSchemas))
     })
   }
 
@@ -77,12 +78,55 @@ export class RegistryClient {
     return { ...own, id: await this.getId(subject, own) }
   }
 
+  /** Returns the body of a request with a schema. `versions` keeps a schema that several import from being visited again. */
+  async #describe(
+    { format, text, imports = [] }: SchemaSource,
+    versions: Map<SchemaImport, number> = new Map(),
+  ): Promise<JsonObject> {
+    const references: JsonObject[] = []
+    for (const imported of imports) {
+      const { name, subject } = imported
+      const version =
+        imported.version ??
+        versions.get(imported) ??
+        (await this.#findVersion(subject, await this.#describe({ ...imported, format }, versions)))
+      versions.set(imported, version)
+      references.push({ name, subject, version })
+    }
+    return describeSchema(format, text, references)
+  }
+
+  /** Older registries respond to a registration with only the ID, so the version takes a lookup. */
+  #findVersion(subject: string, body: JsonObject): Awaitable<number> {
+    return this.#versions.get(JSON.stringify([subject, body]), async () => {
+      if (this.settings.registersSchemas) await this.#submit(subject, body, true)
+      return Number((await this.#submit(subject, body, false))['version'])
+    })
+  }
+
+  async #submit(subject: string, body: JsonObject, registers: boolean): Promise<JsonObject> {
+    const path = `/subjects/${encodeURIComponent(subject)}${registers ? '/versions' : ''}`
+    const action = `${registers ? 'register' : 'find'} the schema under subject ${subject}`
+    const response = await this.#http.send(`${path}?normalize=${this.settings.normalizes}`, body)
+    if (response.status === 200) return response.body
+    const problem = describeFailure(action, response)
+    if (response.status !== (registers ? 409 : 404)) throw new SerdeError('schema', problem)
+    const advice = registers
+      ? `If the topic's consumers can read the new schema, send {"compatibility":"NONE"} with PUT /config/${encodeURIComponent(subject)}, try again, and then restore the level. Otherwise write to a new topic.`
+      : 'Register it, or set auto.register.schemas=true.'
+    throw new SerdeError('subject', `${problem} ${advice}`)
+  }
+
   #getVersion(subject: string, version: number | 'latest'): Promise<JsonObject> {
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`
     return this.#request('schema', `find version ${version} of subject ${subject}`, path)
   }
 
   async #resolve(id: number, body: JsonObject): Promise<RegisteredSchema> {
+    return { id, ...(await this.#resolveSource(id, body)) }
+  }
+
+  async #resolveSource(id: number | string, body: JsonObject): Promise<SchemaSource> {
     const references = new Map<string, string>()
     const seen = new Set<string>()
     const visit = async ({ references: listed }: JsonObject): Promise<void> => {
@@ -99,13 +143,26 @@ export class RegistryClient {
     }
     const text = readText(body)
     await visit(body)
-    return { id, format: (body['schemaType'] || 'AVRO') as SchemaFormat, text, references }
+    return { format: (body['schemaType'] || 'AVRO') as SchemaFormat, text, references }
   }
 
   async #request(kind: SerdeErrorKind, action: string, path: string): Promise<JsonObject> {
     const response = await this.#http.send(path)
     if (response.status === 200) return response.body
     throw new SerdeError(kind, describeFailure(action, response))
+  }
+}
+
+/** Returns the body of a request that registers, looks up or checks a schema. */
+export function describeSchema(
+  format: SchemaFormat,
+  text: string,
+  references: readonly JsonObject[],
+): JsonObject {
+  return {
+    schema: text,
+    schemaType: format === 'AVRO' ? undefined : format,
+    references: references.length === 0 ? undefined : references,
   }
 }
 

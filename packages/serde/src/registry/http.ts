@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { backoffMs, type TlsSettings, tryParseObject } from '@samsa/base'
-import { fetchHttp, readSmallFile } from '@samsa/base/node'
+import { backoffMs, isObject, type TlsSettings, tryParseJson } from '@samsa/base'
+import { readSmallFile, sendHttp } from '@samsa/base/node'
 import { readTlsSettings } from '@samsa/security'
-import type { JsonObject } from '../json.ts'
+import type { Json, JsonObject } from '../json.ts'
 import { SerdeError } from '../serde-error.ts'
 import type { RegistrySettings } from './settings.ts'
 
@@ -15,7 +15,17 @@ const UNAVAILABLE_STATUSES: readonly number[] = [401, 403, 408, 429]
 export interface RegistryResponse {
   readonly url: string
   readonly status: number
+  /** The response if it is a JSON object, and otherwise an empty object. */
   readonly body: JsonObject
+  readonly json: Json
+}
+
+export interface RequestOptions {
+  /** Without a method, a request with a body is a POST. */
+  readonly method?: 'DELETE'
+  /** Whether some registries lack the route. Their 404 or 405 is then returned, instead of meaning a wrong URL. */
+  readonly isOptional?: boolean
+  readonly responseBytesMax?: number
 }
 
 /** Sends HTTP requests to a schema registry, with retries and failover between its URLs. */
@@ -32,7 +42,11 @@ export class RegistryHttp {
    * "subject not found". Network, authentication and server errors are retried, and then reject with a `SerdeError` of
    * the kind `unavailable`.
    */
-  async send(path: string, body?: JsonObject): Promise<RegistryResponse> {
+  async send(
+    path: string,
+    body?: JsonObject,
+    options: RequestOptions = {},
+  ): Promise<RegistryResponse> {
     const { urls, retriesMax, retryWaitMs } = this.#settings
     const failures = new Map<string, string>()
     for (let round = 0; round <= retriesMax; round++) {
@@ -41,7 +55,7 @@ export class RegistryHttp {
       for (let step = 0; step < urls.length; step++) {
         const index = (first + step) % urls.length
         try {
-          const response = await this.#sendTo(urls[index]!, path, body)
+          const response = await this.#sendTo(urls[index]!, path, body, options)
           this.#current = index
           return response
         } catch (error) {
@@ -57,26 +71,37 @@ export class RegistryHttp {
     )
   }
 
-  async #sendTo(url: string, path: string, body?: JsonObject): Promise<RegistryResponse> {
-    const { status, text } = await fetchHttp({
+  async #sendTo(
+    url: string,
+    path: string,
+    body: JsonObject | undefined,
+    { method, isOptional = false, responseBytesMax = RESPONSE_BYTES_MAX }: RequestOptions,
+  ): Promise<RegistryResponse> {
+    const { status, text } = await sendHttp({
+      method,
       url: url + path,
       headers: { ...this.#settings.headers, accept: MEDIA_TYPE, 'content-type': MEDIA_TYPE },
       ...(body && { body: JSON.stringify(body) }),
       tls: url.startsWith('https:') ? await this.#readTls() : undefined,
       timeMsMax: this.#settings.requestMsMax,
-      responseBytesMax: RESPONSE_BYTES_MAX,
+      responseBytesMax,
     })
-    if (status === 401 || status === 403)
+    const json = tryParseJson(text) as Json | undefined
+    const fields = (isObject(json) ? json : {}) as JsonObject
+    const { message, error_code: code } = fields
+    const reason = typeof message === 'string' ? message.slice(0, 300) : undefined
+    if (status === 401 || (status === 403 && reason === undefined))
       throw new Error(`HTTP ${status}: check basic.auth.user.info or bearer.auth.token`)
-    if (status >= 500 || UNAVAILABLE_STATUSES.includes(status)) throw new Error(`HTTP ${status}`)
-    const json = tryParseObject(text) as JsonObject | undefined
+    if (status >= 500 || UNAVAILABLE_STATUSES.includes(status))
+      throw new Error(`HTTP ${status}${reason === undefined ? '' : `: ${reason}`}`)
     // A schema registry reports a missing subject or schema with a specific `error_code`, such as 40403. An HTTP 404
     // without such a code means that the configured registry URL is wrong.
-    const isOwnError =
-      status >= 400 && json?.['error_code'] !== undefined && json['error_code'] !== 404
-    if (json === undefined || (status !== 200 && !isOwnError))
+    const isOwnError = status >= 400 && code !== undefined && code !== 404
+    // Only a deletion of a version responds with a number.
+    const isResult = status === 200 && (typeof json === 'object' || method === 'DELETE')
+    if (!isResult && !isOwnError && !(isOptional && (status === 404 || status === 405)))
       throw new Error(`HTTP ${status} is not a registry's response: check the URL`)
-    return { url, status, body: json }
+    return { url, status, body: fields, json: json ?? null }
   }
 
   /** Rereads the keystore and truststore for each of the rare registry requests, to pick up renewed certificates. */

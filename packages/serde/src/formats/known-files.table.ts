@@ -1,6 +1,6 @@
 /**
- * The files that a schema may import without a reference, because Confluent's serializers never register them. They
- * have names, numbers and types only.
+ * The `.proto` files that a schema may import without a reference, because Confluent's serializers never register
+ * them. They have names, numbers and types only. The schema registry accepts the same files.
  */
 
 /** Expands `'type name, type name = 5'` into fields. A field without a number follows the one before it. */

@@ -1,0 +1,160 @@
+/** Finds the files that a schema file uses. Nothing is fetched from the network. */
+import { readdir, stat } from 'node:fs/promises'
+import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path'
+import { decodeTextFile, messageOf } from '@samsa/base'
+import { readSmallFile } from '@samsa/base/node'
+import { KNOWN_FILES } from '../formats/known-files.table.ts'
+import type { SchemaFormat, SchemaImport } from '../schema-source.ts'
+import { SerdeError } from '../serde-error.ts'
+import { outlineSchema } from './outline.ts'
+
+const FILES_MAX = 200
+const EXTENSIONS: Readonly<Record<SchemaFormat, string>> = {
+  AVRO: '.avsc',
+  JSON: '.json',
+  PROTOBUF: '.proto',
+}
+
+export interface SchemaFile {
+  readonly path: string
+  readonly format: SchemaFormat
+  readonly text: string
+  /** The folders to search after the file's own. */
+  readonly folders?: readonly string[]
+  /** Registered schemas, which take the place of files with their names. */
+  readonly registered?: readonly SchemaImport[]
+}
+
+/**
+ * Reads the files that a schema imports, directly or through others. A Protobuf import and a `$ref` are paths, and an
+ * Avro type or an `$id` is searched among the files of the folders. A name that is not found is left for the schema's
+ * parser to report. Rejects with `SerdeError`.
+ */
+export function findImports(file: SchemaFile): Promise<readonly SchemaImport[]> {
+  return new ImportFinder(file).listImports(file.path, file.text, [])
+}
+
+class ImportFinder {
+  readonly #file: SchemaFile
+  readonly #folders: readonly string[]
+  /** The imports that were read, by name and path. */
+  readonly #imports = new Map<string, SchemaImport>()
+  #pathsByName: Promise<ReadonlyMap<string, readonly string[]>> | undefined
+
+  constructor(file: SchemaFile) {
+    const { format, path, text, folders = [] } = file
+    const own = dirname(path)
+    // The folders of Protobuf files usually repeat their package, and imports then start above those folders.
+    const packages =
+      format === 'PROTOBUF' ? outlineSchema(format, text).name?.split('.') : undefined
+    const isInPackage = packages !== undefined && resolve(own).endsWith(sep + packages.join(sep))
+    this.#file = file
+    this.#folders = [
+      own,
+      ...(isInPackage ? [join(own, ...packages.map(() => '..'))] : []),
+      ...folders,
+    ]
+  }
+
+  /** `importers` are the files through which the first file imports this one. */
+  async listImports(
+    path: string,
+    text: string,
+    importers: readonly string[],
+  ): Promise<readonly SchemaImport[]> {
+    const { format, registered = [] } = this.#file
+    const imports: SchemaImport[] = []
+    for (const name of outlineSchema(format, text).uses) {
+      const found =
+        registered.find((each) => each.name === name) ?? (await this.#read(name, path, importers))
+      if (found !== undefined) imports.push(found)
+    }
+    return imports
+  }
+
+  async #read(
+    name: string,
+    importer: string,
+    outer: readonly string[],
+  ): Promise<SchemaImport | undefined> {
+    const path = await this.#locate(name, importer)
+    if (path === undefined || resolve(path) === resolve(importer)) return undefined
+    const importers = [...outer, importer]
+    if (importers.some((each) => resolve(each) === resolve(path))) {
+      const cycle = [...importers, path].join(', ')
+      throw new SerdeError(
+        'schema',
+        `The imports form a cycle: ${cycle}. A registry cannot store that, so move the shared types into one file.`,
+      )
+    }
+    const key = `${name}\0${resolve(path)}`
+    const known = this.#imports.get(key)
+    if (known !== undefined) return known
+    if (this.#imports.size + importers.length > FILES_MAX)
+      throw new SerdeError('schema', `${this.#file.path} imports more than ${FILES_MAX} files.`)
+    const text = await readText(path)
+    const imports = await this.listImports(path, text, importers)
+    const found = { name, subject: this.#nameSubject(name, path), path, text, imports }
+    this.#imports.set(key, found)
+    return found
+  }
+
+  /** As in Confluent's serializers, the subject is the import's name. A relative `$ref` differs between its users. */
+  #nameSubject(name: string, path: string): string {
+    if (this.#file.format !== 'JSON' || URL.canParse(name)) return name
+    const steps = relative(dirname(this.#file.path), path).split(sep)
+    return steps.filter((step) => step !== '..').join('/')
+  }
+
+  async #locate(name: string, importer: string): Promise<string | undefined> {
+    const { format } = this.#file
+    if (format === 'PROTOBUF' && KNOWN_FILES.has(name)) return undefined
+    if (format === 'AVRO' || URL.canParse(name)) return this.#locateByName(name)
+    const folders = format === 'JSON' ? [dirname(importer), ...this.#folders] : this.#folders
+    for (const folder of folders) if (await isFile(join(folder, name))) return join(folder, name)
+    return undefined
+  }
+
+  async #locateByName(name: string): Promise<string | undefined> {
+    const paths = (await (this.#pathsByName ??= this.#indexFolders())).get(name) ?? []
+    const nearest = paths.filter((path) => dirname(path) === dirname(paths[0]!))
+    if (nearest.length <= 1) return nearest[0]
+    const stems = [name, name.split('.').at(-1)!].map((stem) => stem.toLowerCase())
+    const named = nearest.find((path) =>
+      stems.includes(basename(path, extname(path)).toLowerCase()),
+    )
+    if (named !== undefined) return named
+    throw new SerdeError(
+      'schema',
+      `${name} is defined in several files: ${nearest.join(', ')}. Move the others to another folder.`,
+    )
+  }
+
+  async #indexFolders(): Promise<ReadonlyMap<string, readonly string[]>> {
+    const { format } = this.#file
+    const pathsByName = new Map<string, string[]>()
+    for (const folder of new Set(this.#folders.map((each) => join(each, '.')))) {
+      for (const entry of (await readdir(folder).catch((): string[] => [])).sort()) {
+        const path = join(folder, entry)
+        if (extname(entry) !== EXTENSIONS[format] || !(await isFile(path))) continue
+        // A folder may also have files that are unreadable or not schemas, such as large JSON data.
+        const { name } = outlineSchema(format, await readText(path).catch(() => ''))
+        if (name !== undefined) pathsByName.set(name, [...(pathsByName.get(name) ?? []), path])
+      }
+    }
+    return pathsByName
+  }
+}
+
+function isFile(path: string): Promise<boolean> {
+  return stat(path).then(
+    (stats) => stats.isFile(),
+    () => false,
+  )
+}
+
+function readText(path: string): Promise<string> {
+  return readSmallFile(path).then(decodeTextFile, (error: unknown) => {
+    throw new SerdeError('schema', `Cannot read ${path}: ${messageOf(error)}.`)
+  })
+}
