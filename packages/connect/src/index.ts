@@ -1,3 +1,4 @@
+export { findEmbeddedSecrets, isSecretKey } from './common/index.ts'
 export { createDedicatedService } from './dedicated/service.ts'
 export type { CreateHost } from './herder/herder.ts'
 export type { PluginHost, TaskCounts } from './host/plugin-host.ts'
