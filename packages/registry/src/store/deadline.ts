@@ -9,7 +9,7 @@ export function waitAtMost<Value>(
 ): Promise<Value> {
   return new Promise((resolve, reject) => {
     const timer = clock.setTimer(Math.max(0, Math.ceil(waitMs)), () =>
-      resolve(Promise.try(onTimeout)),
+      resolve(new Promise<Value>((settle) => settle(onTimeout()))),
     )
     work.finally(() => timer.cancel()).then(resolve, reject)
   })
