@@ -3,7 +3,7 @@
  * and runs again once the result is there. So its last run sees one state from start to end, and a slow check holds
  * up no other write.
  */
-import type { Clock } from '@samsa/base'
+import { type Clock, SerialQueue } from '@samsa/base'
 import { BoundedCache } from '@samsa/serde'
 import { RegistryError } from '../registry-error.ts'
 import type { RunTasks, SchemaTask, TaskResult, TaskRunner } from './schema-task.ts'
@@ -11,6 +11,21 @@ import type { RunTasks, SchemaTask, TaskResult, TaskRunner } from './schema-task
 const CACHED_CHARACTERS_MAX = 4_000_000
 /** The time for all checks of one request, such as those against every version of a subject. */
 const REQUEST_MS_MAX = 30_000
+/** Each waiting task holds its request's schema in memory. */
+const WAITING_MAX = 256
+/** A task that ran out of time may succeed when the machine is less busy, so its result expires. */
+const OVER_LIMIT_MS = 60_000
+
+interface Cached {
+  readonly result: TaskResult
+  readonly expiresAtMs: number
+}
+
+interface Waiting {
+  readonly result: Promise<TaskResult>
+  /** The latest deadline of the requests that need the result. */
+  deadlineMs: number
+}
 
 class MissingResults extends Error {
   readonly tasks: readonly SchemaTask[]
@@ -31,7 +46,9 @@ function keyOf(task: SchemaTask): string {
 export class TaskResults {
   readonly #runner: TaskRunner
   readonly #clock: Clock
-  readonly #cache = new BoundedCache<string, TaskResult>(CACHED_CHARACTERS_MAX)
+  readonly #cache = new BoundedCache<string, Cached>(CACHED_CHARACTERS_MAX)
+  readonly #waiting = new Map<string, Waiting>()
+  readonly #queue = new SerialQueue()
 
   constructor(runner: TaskRunner, clock: Clock) {
     this.#runner = runner
@@ -45,7 +62,7 @@ export class TaskResults {
     const own = new Map<string, TaskResult>()
     const run: RunTasks = (tasks) => {
       const results = tasks.map(keyOf).map((key) => {
-        const result = own.get(key) ?? this.#cache.get(key)
+        const result = own.get(key) ?? this.#findCached(key)
         if (result !== undefined) own.set(key, result)
         return result
       })
@@ -58,22 +75,53 @@ export class TaskResults {
       } catch (error) {
         if (!(error instanceof MissingResults)) throw error
         // One task at a time, so that the tasks of other requests run in between.
-        for (const task of error.tasks) own.set(keyOf(task), await this.#compute(task, deadlineMs))
+        let failed: TaskResult | undefined
+        for (const task of error.tasks) {
+          const result = failed ?? (await this.#compute(task, deadlineMs))
+          own.set(keyOf(task), result)
+          // A comparison over the limit fails the request, whatever the later ones yield.
+          if (task.kind === 'compare' && result.isOverLimit === true) failed = result
+        }
       }
     }
   }
 
+  #findCached(key: string): TaskResult | undefined {
+    const cached = this.#cache.get(key)
+    return cached && cached.expiresAtMs > this.#clock.monotonicMs() ? cached.result : undefined
+  }
+
+  /** Requests that need the same result share one task. */
   async #compute(task: SchemaTask, deadlineMs: number): Promise<TaskResult> {
-    if (this.#clock.monotonicMs() > deadlineMs) {
-      throw new RegistryError(
-        'timeout',
-        `The request's schemas were not checked within ${REQUEST_MS_MAX} ms. Retry, which continues the checks.`,
-      )
-    }
     const key = keyOf(task)
-    const result = await this.#runner.run(task)
-    // A task that ran out of time may succeed on a machine that is less busy.
-    if (result.isOverLimit === true) return result
-    return this.#cache.set(key, result, key.length + JSON.stringify(result).length)
+    const cached = this.#findCached(key)
+    if (cached !== undefined) return cached
+    const shared = this.#waiting.get(key)
+    if (shared !== undefined) {
+      shared.deadlineMs = Math.max(shared.deadlineMs, deadlineMs)
+      return shared.result
+    }
+    if (this.#waiting.size >= WAITING_MAX)
+      throw new RegistryError('overloaded', 'Too many schemas are being checked. Retry later.')
+    const result = this.#queue.run(() => this.#runNow(task, key))
+    this.#waiting.set(key, { result, deadlineMs })
+    return result
+  }
+
+  async #runNow(task: SchemaTask, key: string): Promise<TaskResult> {
+    try {
+      if (this.#clock.monotonicMs() > this.#waiting.get(key)!.deadlineMs) {
+        throw new RegistryError(
+          'timeout',
+          `The request's schemas were not checked within ${REQUEST_MS_MAX} ms. Retry, which continues the checks.`,
+        )
+      }
+      const result = await this.#runner.run(task)
+      const lifeMs = result.isOverLimit === true ? OVER_LIMIT_MS : Infinity
+      const cached = { result, expiresAtMs: this.#clock.monotonicMs() + lifeMs }
+      return this.#cache.set(key, cached, key.length + JSON.stringify(result).length).result
+    } finally {
+      this.#waiting.delete(key)
+    }
   }
 }

@@ -5,8 +5,6 @@ import type { SchemaTask, TaskResult, TaskRunner } from '../checks/schema-task.t
 import { RegistryError } from '../registry-error.ts'
 
 const HEAP_MIB_MAX = 256
-/** Each waiting task holds its request's schema in memory. */
-const WAITING_MAX = 256
 /** An idle thread ends after this time, and gives back its memory. */
 const IDLE_MS_MAX = 30_000
 
@@ -28,8 +26,6 @@ export class SchemaThread implements TaskRunner {
   }
 
   async run(task: SchemaTask): Promise<TaskResult> {
-    if (this.#waiting >= WAITING_MAX)
-      throw new RegistryError('overloaded', 'Too many schemas are being checked. Retry later.')
     this.#waiting++
     this.#idleTimer?.cancel()
     try {
