@@ -44,20 +44,21 @@ export async function readRegistryConfig(context: ServiceContext): Promise<Regis
   const isSecure = listeners.some(({ scheme }) => scheme === 'https')
   const level = keyInUse(settings, 'schema.compatibility.level', 'avro.compatibility.level')
   const schemaBytesMax = settings.number('samsa.registry.max.schema.bytes')
+  const login = readLoginSettings({ name: 'registry', keys: registryKeys }, settings)
   return {
     listeners,
     peerListener: choosePeerListener(settings, listeners),
     tls: isSecure ? await readServerTls(context, mapTlsKeys(context, tlsNames)) : undefined,
     cors: readCors(context),
     limits: readLimits(settings, schemaBytesMax),
-    login: readLoginSettings({ name: 'registry', keys: registryKeys }, settings),
+    login,
     policy: {
       compatibilityLevel: settings.text(level)!.toUpperCase(),
       isModeMutable: settings.boolean('mode.mutability'),
       schemaBytesMax,
       importsDeletedIds: settings.boolean('samsa.registry.import.deleted.ids'),
     },
-    store: readStoreSettings(settings, schemaBytesMax),
+    store: readStoreSettings(settings, schemaBytesMax, login !== undefined),
   }
 }
 
@@ -89,7 +90,11 @@ function choosePeerListener(settings: ServiceSettings, listeners: readonly Liste
   return found ?? listeners[0]!
 }
 
-function readStoreSettings(settings: ServiceSettings, schemaBytesMax: number): StoreSettings {
+function readStoreSettings(
+  settings: ServiceSettings,
+  schemaBytesMax: number,
+  hasLogin: boolean,
+): StoreSettings {
   const topic = settings.text('kafkastore.topic')!
   const problem = topicNameProblem(topic)
   if (problem !== null) throw new SettingsError('kafkastore.topic', problem)
@@ -98,12 +103,14 @@ function readStoreSettings(settings: ServiceSettings, schemaBytesMax: number): S
   return {
     topic,
     replicationFactor: settings.number('kafkastore.topic.replication.factor'),
+    isFactorSet: settings.isSet('kafkastore.topic.replication.factor'),
     timeoutMs: settings.number('kafkastore.timeout.ms'),
     recordBytesMax: schemaBytesMax,
     groupId,
     sessionTimeoutMs: settings.number('kafkagroup.session.timeout.ms'),
     heartbeatIntervalMs: settings.number('kafkagroup.heartbeat.interval.ms'),
     isEligible: settings.boolean(keyInUse(settings, 'leader.eligibility', 'master.eligibility')),
+    hasLogin,
   }
 }
 

@@ -101,7 +101,7 @@ export const registryKeys: readonly ServiceKey[] = [
     'kafkastore.topic.replication.factor',
     'int',
     '3',
-    'The replication factor with which the topic is created, if the cluster has that many brokers.',
+    'The replication factor with which the topic is created. Unless it is set, fewer running brokers lower it.',
     range(1),
   ),
   key(

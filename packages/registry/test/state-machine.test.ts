@@ -1,7 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { createTaskFunction } from '../src/checks/run-task.ts'
 import { configOf, decideSetConfig, ownConfigOf } from '../src/decide/configs.ts'
-import type { CheckingView, Decision, Policy } from '../src/decide/decision.ts'
 import {
   decideDeleteContext,
   decideDeleteSubject,
@@ -9,98 +7,11 @@ import {
 } from '../src/decide/deletions.ts'
 import { decideSetMode } from '../src/decide/modes.ts'
 import { readSchemaRequest } from '../src/decide/proposal.ts'
-import { decideRegister, lookUp } from '../src/decide/registration.ts'
-import { decideReservations } from '../src/decide/reserve-ids.ts'
-import { parseSchema } from '../src/formats/index.ts'
-import { RegistryError } from '../src/registry-error.ts'
-import { type JsonFields, schemaKey, type SchemasRecord } from '../src/state/records.ts'
-import { RegistryState } from '../src/state/registry-state.ts'
-
-const runTask = createTaskFunction(parseSchema)
-
-const toBytes = ({ key, value }: SchemasRecord) => ({
-  key: Buffer.from(key),
-  value: value === null ? null : Buffer.from(value),
-})
-
-/** A registry over a topic in memory. */
-class Registry implements CheckingView {
-  state = new RegistryState()
-  records: SchemasRecord[] = []
-  readonly problems: string[] = []
-  readonly policy: Policy
-  readonly run: CheckingView['run'] = (tasks) => tasks.map(runTask)
-
-  constructor(policy: Partial<Policy> = {}) {
-    this.policy = {
-      compatibilityLevel: 'BACKWARD',
-      isModeMutable: true,
-      schemaBytesMax: 100_000,
-      importsDeletedIds: false,
-      ...policy,
-    }
-  }
-
-  append(...records: readonly SchemasRecord[]): void {
-    for (const record of records) {
-      const { key, value } = toBytes(record)
-      this.records.push(record)
-      const problem = this.state.replay(key, value)
-      if (problem !== undefined) this.problems.push(problem)
-    }
-  }
-
-  apply<Response>({ records, response }: Decision<Response>): Response {
-    this.append(...records)
-    return response
-  }
-
-  /** Keeps the last record of each key, drops tombstones, and replays the rest. */
-  compactAndRestart(): void {
-    const keyOf = ({ key }: SchemasRecord): string => Buffer.from(key).toString('hex')
-    const last = new Map(this.records.map((record) => [keyOf(record), record]))
-    const kept = this.records.filter((it) => last.get(keyOf(it)) === it && it.value !== null)
-    this.state = new RegistryState()
-    this.records = []
-    this.append(...kept)
-  }
-
-  register(subject: string, schema: string, more: JsonFields = {}): JsonFields {
-    return this.apply(decideRegister(this, readSchemaRequest(subject, { schema, ...more }, false)))
-  }
-
-  lookUp(subject: string, body: JsonFields, normalizes = false): number {
-    return lookUp(this, readSchemaRequest(subject, body, normalizes), false).id
-  }
-
-  erase(subject: string): void {
-    this.apply(decideDeleteSubject(this, subject, false))
-    this.apply(decideDeleteSubject(this, subject, true))
-  }
-
-  textOf(id: number): string | undefined {
-    return this.state.spaces.get('.')!.get(id)?.content.fields.schema
-  }
-}
-
-function failureOf(act: () => unknown): string {
-  try {
-    act()
-    return 'no error'
-  } catch (error) {
-    if (!(error instanceof RegistryError)) throw error
-    return `${error.kind}: ${error.message}`
-  }
-}
-
-const record = (name: string, ...fields: readonly object[]): string =>
-  JSON.stringify({ type: 'record', name, fields })
-
-/** A SCHEMA record as another registry writes it. */
-function foreign(subject: string, version: number, id: number, schema: string, more = {}) {
-  const value = JSON.stringify({ subject, version, id, schema, deleted: false, ...more })
-  return { key: schemaKey(subject, version), value }
-}
+import { decideRegister } from '../src/decide/registration.ts'
+import { countUnseen, decideReservations } from '../src/decide/reserve-ids.ts'
+import { type JsonFields, schemaKey, type SchemasRecord, settingKey } from '../src/state/records.ts'
+import { qualify } from '../src/state/subject-name.ts'
+import { failureOf, foreign, record, Registry, runTask } from './support/memory-registry.ts'
 
 const referenceTo = (subject: string, name: string, version = 1) => ({
   references: [{ name, subject, version }],
@@ -173,6 +84,122 @@ describe('records', () => {
     registry.apply(decideDeleteSubject(registry, 'a', false))
     registry.compactAndRestart()
     expect([registry.records.length, registry.textOf(1)]).toEqual([1, '"int"'])
+  })
+})
+
+test('replay arrives at the subject that a request has named', () => {
+  const parts = ['', ':.:', ':.eu:', ':.', ':', 'a']
+  const extend = (names: string[]) => names.flatMap((name) => parts.map((part) => name + part))
+  const names = extend(extend(extend(parts))).flatMap((it) => [
+    qualify(it, '.'),
+    qualify(it, '.eu'),
+  ])
+  expect(names.filter((name) => qualify(name, '.') !== name)).toEqual([])
+  const registry = new Registry()
+  registry.register('a', '"int"')
+  const register = () => registry.register(qualify(':.::.:a', '.'), '"string"')
+  expect(failureOf(register)).toMatch(/^incompatible/)
+})
+
+describe("another registry's topic", () => {
+  const takeOver = (registry: Registry): void =>
+    registry.append(...decideReservations(registry.state, { unseenRecords: 0, aborted: [] }))
+  const withSeq = (seq: number, { key, value }: SchemasRecord): SchemasRecord => ({
+    key: JSON.stringify({ ...(JSON.parse(key as string) as object), seq, node: value!.length }),
+    value,
+  })
+
+  test("has Karapace's empty values as tombstones", () => {
+    const registry = new Registry()
+    const key = settingKey('CONFIG', 'a')
+    registry.append(foreign('a', 1, 1, '"int"'), { key, value: '{"compatibilityLevel":"NONE"}' })
+    registry.append({ key, value: '' }, { key: schemaKey('a', 1), value: '' })
+    const { state, problems } = registry
+    expect([state.subjects.size, state.configs.size, problems]).toEqual([0, 0, []])
+  })
+
+  test("has Redpanda's DELETE_SUBJECT without a version", () => {
+    const registry = new Registry()
+    const key = '{"keytype":"DELETE_SUBJECT","subject":"a","magic":0,"seq":1,"node":0}'
+    registry.append(foreign('a', 1, 1, '"int"'), { key, value: '{"subject":"a"}' })
+    registry.append(foreign('a', 2, 2, '"long"'))
+    expect(registry.state.versionsOf('a', false).map(({ version }) => version)).toEqual([2])
+  })
+
+  test.each([0, 5])(
+    'loses the writes that Redpanda has ignored, with offsets %i lower',
+    (shift) => {
+      const registry = new Registry()
+      registry.append(
+        withSeq(shift, foreign('a', 1, 1, '"int"')),
+        withSeq(shift, foreign('a', 1, 1, '"long"')),
+        withSeq(shift, foreign('b', 1, 2, '"float"')),
+        withSeq(shift + 3, foreign('c', 1, 2, '"double"')),
+      )
+      expect([registry.lookUp('a', { schema: '"int"' }), registry.textOf(2)]).toEqual([
+        1,
+        '"double"',
+      ])
+      takeOver(registry)
+      registry.erase('a')
+      registry.compactAndRestart()
+      expect([...registry.state.subjects.keys()]).toEqual(['c'])
+    },
+  )
+
+  test('keeps a deletion that was written in another spelling of the key', () => {
+    const registry = new Registry()
+    const key = '{"subject":"a","version":1,"magic":1,"keytype":"SCHEMA"}'
+    registry.append(foreign('a', 1, 1, '"int"'), { key, value: null })
+    takeOver(registry)
+    expect(registry.state.leftoverKeys.size).toBe(0)
+    registry.compactAndRestart()
+    expect(registry.state.subjects.size).toBe(0)
+  })
+
+  test('gives no producer the second schema of an ID, and keeps the first ahead of it', () => {
+    const registry = new Registry()
+    registry.append(foreign('a', 1, 7, '"int"'), foreign('b', 1, 7, '"long"'))
+    expect(failureOf(() => registry.lookUp('b', { schema: '"long"' }))).toMatch(
+      /^schemaNotFound.*ID 7/,
+    )
+    expect(failureOf(() => registry.erase('a'))).toMatch(/^notPermitted: Version 1 of subject b/)
+    registry.erase('b')
+    registry.apply(decideDeleteSubject(registry, 'a', false))
+    registry.compactAndRestart()
+    expect(registry.textOf(7)).toBe('"int"')
+  })
+
+  test('may have two spellings of a schema under one ID', () => {
+    const registry = new Registry()
+    registry.append(foreign('a', 1, 7, '"int"'), foreign('b', 1, 7, '{"type": "int"}'))
+    expect(registry.register('b', '"int"')).toMatchObject({ id: 7, version: 1 })
+  })
+
+  test('may have null properties and rules without a name', () => {
+    const registry = new Registry()
+    const ruleSet = { domainRules: [{ params: { a: null } }] }
+    registry.append(foreign('a', 1, 1, '"int"', { metadata: { properties: { a: null } }, ruleSet }))
+    expect(registry.textOf(1)).toBe('"int"')
+    expect(failureOf(() => registry.register('b', '"int"', { ruleSet }))).toMatch(/needs a name/)
+  })
+
+  test('keeps the version and the ID of a record that cannot be read', () => {
+    const registry = new Registry()
+    registry.append(foreign('a', 1, 7, '"int"', { references: 'later' }))
+    expect(registry.register('a', '"long"')).toMatchObject({ id: 8, version: 2 })
+    registry.apply(decideSetMode(registry, '', 'IMPORT', true))
+    const importTo = (subject: string, id: number) =>
+      failureOf(() => registry.register(subject, '"float"', { id, version: 1 }))
+    for (const failure of [importTo('b', 7), importTo('a', 9)])
+      expect(failure).toMatch(/cannot be read/)
+    registry.append({ key: schemaKey('a', 1), value: null })
+    expect(importTo('a', 9)).toBe('no error')
+  })
+
+  test('may have had an ID at each offset that no aborted transaction explains', () => {
+    const aborted = [2, 3, 5].map((offset) => ({ offset }))
+    expect([countUnseen(5, aborted), countUnseen(7, aborted)]).toEqual([0, 2])
   })
 })
 
@@ -264,6 +291,15 @@ describe('a registration', () => {
     registry.register('a', '"long"')
     expect(registry.register('a', '"int"')).toMatchObject({ id: 1, version: 1 })
     expect(registry.records).toHaveLength(2)
+  })
+
+  test('of a stored text parses nothing', () => {
+    const { state, policy } = new Registry()
+    const { key, value } = foreign('a', 1, 1, '"int"')
+    state.replay(Buffer.from(key), Buffer.from(value!), 0)
+    const view = { state, policy, run: () => expect.unreachable() }
+    const request = readSchemaRequest('a', { schema: '"int"' }, false)
+    expect(decideRegister(view, request).response['id']).toBe(1)
   })
 
   test('stores an Avro primitive as its name, and shares the ID between subjects', () => {

@@ -9,12 +9,13 @@ import {
 } from '../state/records.ts'
 import type { RegistryState } from '../state/registry-state.ts'
 import { contextOf, DEFAULT_CONTEXT } from '../state/subject-name.ts'
-import type { Decision, View } from './decision.ts'
+import type { CheckingView, Decision, View } from './decision.ts'
+import { ensureRewritable } from './id-conflicts.ts'
 import { ensureWritable } from './modes.ts'
 import { LATEST, pickVersion, requireVersion, requireVersions } from './versions.ts'
 
 export function decideDeleteVersion(
-  view: View,
+  view: CheckingView,
   subject: string,
   number: number,
   isPermanent: boolean,
@@ -36,11 +37,11 @@ export function decideDeleteVersion(
     )
   }
   ensureWritable(view, subject)
-  return { records: deleteVersions(state, [target], isPermanent), response: target.version }
+  return { records: deleteVersions(view, [target], isPermanent), response: target.version }
 }
 
 export function decideDeleteSubject(
-  view: View,
+  view: CheckingView,
   subject: string,
   isPermanent: boolean,
 ): Decision<readonly number[]> {
@@ -61,7 +62,7 @@ export function decideDeleteSubject(
   }
   ensureWritable(view, subject)
   const targets = isPermanent ? all : live
-  const records = [...deleteVersions(state, targets, isPermanent)]
+  const records = [...deleteVersions(view, targets, isPermanent)]
   if (isPermanent && state.configs.has(subject))
     records.push(...state.tombstonesOf(settingKey('CONFIG', subject)))
   if (isPermanent && state.modes.has(subject))
@@ -85,11 +86,13 @@ export function decideDeleteContext({ state }: View, context: string): Decision<
 
 /** Deletes versions of one subject. */
 function deleteVersions(
-  state: RegistryState,
+  view: CheckingView,
   targets: readonly SchemaVersion[],
   isPermanent: boolean,
 ): readonly SchemasRecord[] {
+  const { state } = view
   const deleted = new Set(targets)
+  for (const target of targets) ensureRewritable(view, target)
   for (const target of targets) ensureUnreferenced(state, target, deleted, isPermanent)
   if (!isPermanent) {
     return targets.map(({ subject, version, stored }) => ({

@@ -102,7 +102,11 @@ export function propose(view: CheckingView, request: SchemaRequest): Proposal {
   }))
   const references = normalizes ? sortReferences(pinned) : pinned
   const fields = { schemaType, references, metadata, ruleSet, schema }
-  const source = resolveSource(state, context, new SchemaContent(fields))
+  const proposed = new SchemaContent(fields)
+  // Producers mostly send a registered text, and must not wait for the checks of other schemas.
+  if (!normalizes && live.some(({ content }) => content.equals(proposed)))
+    return { ...fields, subject, normalizes }
+  const source = resolveSource(state, context, proposed)
   const text = textOf(view, { kind: 'parse', source, normalizes })
   return { ...fields, schema: text, subject, normalizes }
 }

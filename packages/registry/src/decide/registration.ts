@@ -6,6 +6,7 @@ import { SchemaContent } from '../state/schema-content.ts'
 import { contextOf, DEFAULT_CONTEXT, validateSubject } from '../state/subject-name.ts'
 import { type Conflict, findConflict } from './compatibility.ts'
 import type { CheckingView, Decision, View } from './decision.ts'
+import { describeIdConflict, ensureRewritable, ownsId } from './id-conflicts.ts'
 import { ensureWritable, modeOf } from './modes.ts'
 import {
   completeContent,
@@ -38,8 +39,7 @@ export function decideRegister(view: CheckingView, request: SchemaRequest): Regi
   const context = contextOf(subject)
   const space = state.spaces.get(context)
   const live = state.versionsOf(subject, false)
-  // A version whose ID another registry has also given to another schema must not be handed to producers.
-  const usable = live.filter(({ id, content }) => space!.get(id)!.content === content)
+  const usable = live.filter((version) => ownsId(view, version))
   const known = findRequested(view, request, usable)
   if (known !== undefined && (request.id ?? known.id) === known.id)
     return { records: [], response: describeVersion(known) }
@@ -143,12 +143,27 @@ function decideImport(view: CheckingView, request: SchemaRequest): Registered {
     )
   }
   if (existing?.isDeleted === false) return { records: [], response: describeVersion(existing) }
-  const version = request.version ?? nextVersionOf(view, subject)
-  return addVersion(view, { subject, version, id, content })
+  if (existing !== undefined) ensureRewritable(view, existing)
+  const added = { subject, version: request.version ?? nextVersionOf(view, subject), id, content }
+  ensureNotUnread(view, added)
+  return addVersion(view, added)
+}
+
+function ensureNotUnread({ state }: View, { subject, version, id }: Registration): void {
+  for (const unread of state.unreadVersions.values()) {
+    const hasId = unread.id === id && contextOf(unread.subject) === contextOf(subject)
+    if (!hasId && (unread.subject !== subject || unread.version !== version)) continue
+    throw new RegistryError(
+      'notPermitted',
+      `The ID or the version is taken by version ${unread.version} of subject ${unread.subject}, whose record in the schemas topic cannot be read. Choose another, or write a tombstone for that record.`,
+    )
+  }
 }
 
 function nextVersionOf({ state }: View, subject: string): number {
-  const highest = state.versionsOf(subject, true).at(-1)?.version ?? 0
+  let highest = state.versionsOf(subject, true).at(-1)?.version ?? 0
+  for (const unread of state.unreadVersions.values())
+    if (unread.subject === subject) highest = Math.max(highest, unread.version)
   if (highest < ID_MAX) return highest + 1
   throw new RegistryError('notPermitted', `Subject ${subject} has no version left. Use a new one.`)
 }
@@ -178,7 +193,8 @@ export function lookUp(
   const isEmpty = request.schema.trim() === '' && request.metadata === undefined
   const found = isEmpty ? undefined : findRequested(view, request, versions)
   if (found === undefined) throw new RegistryError('schemaNotFound', 'Schema not found')
-  return found
+  if (ownsId(view, found)) return found
+  throw new RegistryError('schemaNotFound', `${describeIdConflict(found)} Register it again.`)
 }
 
 /** Checks a schema against one version or, without `number`, as a registration would. */

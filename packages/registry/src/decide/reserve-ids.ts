@@ -9,21 +9,29 @@ export interface TopicHistory {
   readonly unseenRecords: number
   /** The records of transactions that were aborted since the last commit. */
   readonly aborted: readonly {
+    readonly offset: number
     readonly key: Uint8Array | null
     readonly value: Uint8Array | null
   }[]
 }
 
+/** Returns how many of `gaps` offsets without a committed record are neither aborted records nor their markers. */
+export function countUnseen(gaps: number, aborted: readonly { readonly offset: number }[]): number {
+  const markers = aborted.filter(({ offset }, at) => aborted[at + 1]?.offset !== offset + 1)
+  return Math.max(0, gaps - aborted.length - markers.length)
+}
+
 /**
  * Returns the records that a new writer must commit first, so that no ID is assigned that a client or another registry
  * may know. That includes the ID of an aborted registration, because Confluent's registry reads uncommitted records.
+ * They also complete the deletions that another registry has written in only one spelling of a key.
  */
 export function decideReservations(
   state: RegistryState,
   { unseenRecords, aborted }: TopicHistory,
 ): readonly SchemasRecord[] {
   const uncommitted = new RegistryState()
-  for (const { key, value } of aborted) uncommitted.replay(key, value)
+  for (const { key, value, offset } of aborted) uncommitted.replay(key, value, offset)
   const records: SchemasRecord[] = []
   for (const context of new Set([...state.spaces.keys(), ...uncommitted.spaces.keys()])) {
     const [space, other] = [state.spaces.get(context), uncommitted.spaces.get(context)]
@@ -36,5 +44,5 @@ export function decideReservations(
     const highestId = Math.min(ID_MAX, (space?.highestId ?? 0) + unseenRecords)
     records.push(highestIdRecord(context, highestId))
   }
-  return records
+  return [...records, ...state.leftoverKeys.values().flatMap((key) => state.tombstonesOf(key))]
 }

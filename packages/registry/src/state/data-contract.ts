@@ -8,7 +8,7 @@ export interface Metadata {
   readonly sensitive?: readonly string[]
 }
 
-export type Rule = Readonly<Record<string, unknown>> & { readonly name: string }
+export type Rule = Readonly<Record<string, unknown>> & { readonly name?: string }
 
 /** The lists of a rule set, in the order in which a GUID covers them, with the modes that their rules may have. */
 const ruleModes = {
@@ -25,7 +25,7 @@ export type RuleSet = { readonly [List in RuleList]?: readonly Rule[] }
 type Fields = Readonly<Record<string, unknown>>
 
 const isText = (value: unknown): value is string => typeof value === 'string'
-const isScalar = (value: unknown): boolean => typeof value !== 'object'
+const isScalar = (value: unknown): boolean => value === null || typeof value !== 'object'
 const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every(isText)
 const isMapOf = (value: unknown, isItem: (item: unknown) => boolean): boolean =>
   isObject(value) && Object.values(value).every(isItem)
@@ -40,7 +40,8 @@ function mapValues<From, To>(
   map: Readonly<Record<string, From>>,
   convert: (value: From) => To,
 ): Record<string, To> {
-  return Object.fromEntries(sortedEntries(map).map(([key, value]) => [key, convert(value)]))
+  const entries = sortedEntries(map).filter(([, value]) => value !== null)
+  return Object.fromEntries(entries.map(([key, value]) => [key, convert(value)]))
 }
 
 /** Leaves out null and empty members, so that equal contracts have equal JSON. */
@@ -89,7 +90,7 @@ export function readRuleSet(value: unknown, field: string): RuleSet | undefined 
 
 function readRule(value: unknown, field: string): Rule {
   if (!isObject(value)) throw invalidRules(field, 'expected an object')
-  const { name, tags = [], params = {} } = withoutEmpty(value)
+  const { name = '', tags = [], params = {} } = withoutEmpty(value)
   if (!isText(name)) throw invalidRules(field, 'a rule needs a name')
   if (!isTexts(tags) || !isMapOf(params, isScalar))
     throw invalidRules(field, 'tags must be a list of strings, and params a map of strings')
@@ -110,7 +111,7 @@ export function readNewRuleSet(value: unknown, field: string): RuleSet | undefin
     const modes: readonly unknown[] = ruleModes[list]
     for (const [at, { name, kind = 'TRANSFORM', mode }] of (ruleSet?.[list] ?? []).entries()) {
       const path = `${field}.${list}[${at}]`
-      if (name === '' || names.has(name)) throw invalidRules(path, 'a rule needs a name of its own')
+      if (!name || names.has(name)) throw invalidRules(path, 'a rule needs a name of its own')
       if (kind !== 'TRANSFORM' && kind !== 'CONDITION')
         throw invalidRules(path, 'kind must be TRANSFORM or CONDITION')
       if (mode !== undefined && !modes.includes(mode))

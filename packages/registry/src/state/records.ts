@@ -58,6 +58,11 @@ export function highestIdRecord(context: string, highestId: number): SchemasReco
   return noopRecord(`${prefixOf(context)}samsa.highest.id`, { highestId })
 }
 
+/** Shows that an address is that of an instance, since only those may write to the topic. */
+export function writerRecord(address: string): SchemasRecord {
+  return noopRecord(`samsa.writer.${address}`, { writer: address })
+}
+
 /** Other registries skip a NOOP record, whereas an unknown key type is an error to them. */
 function noopRecord(subject: string, fields: JsonFields): SchemasRecord {
   const key = JSON.stringify({ keytype: 'NOOP', subject, magic: 0 })

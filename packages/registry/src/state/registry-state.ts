@@ -6,9 +6,9 @@
  * | SCHEMA | adds or replaces a version, which may be soft-deleted; a tombstone deletes it permanently |
  * | CONFIG, MODE | sets or removes the setting of a subject, a context or the registry |
  * | CONTEXT | adds or removes a context |
- * | DELETE_SUBJECT | soft-deletes a subject's versions up to a number; only other registries write it |
+ * | DELETE_SUBJECT | soft-deletes a subject's versions, all or up to a number; only other registries write it |
  * | CLEAR_SUBJECT | permanently deletes the soft-deleted versions; only other registries write it |
- * | NOOP | keeps IDs taken, if Samsa wrote it |
+ * | NOOP | keeps IDs taken or names a writer, if Samsa wrote it |
  * | any other | none |
  *
  * Invariants, for each context:
@@ -47,18 +47,32 @@ function parseBytes(bytes: Uint8Array): { text: string; fields: JsonFields | und
   return { text, fields: tryParseObject(text) }
 }
 
+/** A SCHEMA record whose value cannot be read. Its version and ID stay taken, so that nothing overwrites it. */
+export interface UnreadVersion {
+  readonly subject: string
+  readonly version: number
+  readonly id: unknown
+}
+
 export class RegistryState {
   /** The stored CONFIG and MODE values by scope: a subject, a context's prefix, or '' for the global ones. */
   readonly configs: Map<string, JsonFields> = new Map()
   readonly modes: Map<string, JsonFields> = new Map()
   /** The contexts that have a CONTEXT record. */
   readonly declaredContexts: Set<string> = new Set()
+  /** The addresses that writers have committed. */
+  readonly writers: Set<string> = new Set()
+  /** By their keys. */
+  readonly unreadVersions: Map<string, UnreadVersion> = new Map()
+  /** The keys that have no value in the state, but may have one in the topic, which compaction would bring back. */
+  readonly leftoverKeys: Set<string> = new Set()
   readonly #spaces = new Map([[DEFAULT_CONTEXT, new IdSpace()]])
   readonly #subjects = new Map<string, SchemaVersion[]>()
   /** The versions that reference a version, by that version's key. */
   readonly #referrers = new Map<string, Set<SchemaVersion>>()
   /** The other spellings of a key that have a value in the topic, as Latin-1 text of their bytes. */
   readonly #spellings = new Map<string, Set<string>>()
+  #lastSeq = -1
 
   /** The IDs of every context that has ever had a schema. */
   get spaces(): ReadonlyMap<string, IdSpace> {
@@ -77,7 +91,8 @@ export class RegistryState {
 
   /** Returns a version even if it is soft-deleted. */
   versionOf(subject: string, number: number): SchemaVersion | undefined {
-    return this.#subjects.get(subject)?.findLast(({ version }) => version === number)
+    const found = this.#subjects.get(subject)?.findLast(({ version }) => version <= number)
+    return found?.version === number ? found : undefined
   }
 
   referrersOf({ subject, version }: SchemaVersion): readonly SchemaVersion[] {
@@ -91,23 +106,39 @@ export class RegistryState {
   }
 
   /** Applies a record. Returns what is wrong with it, if anything, for the log. Never throws. */
-  replay(keyBytes: Uint8Array | null, valueBytes: Uint8Array | null): string | undefined {
+  replay(
+    keyBytes: Uint8Array | null,
+    valueBytes: Uint8Array | null,
+    offset: number,
+  ): string | undefined {
     const { text, fields: key } = parseBytes(keyBytes ?? new Uint8Array())
     if (key === undefined) return 'its key is not a JSON object'
-    const value = valueBytes === null ? null : parseBytes(valueBytes).fields
-    const { keytype, subject = null, version, context } = key
+    // Karapace deletes with an empty value.
+    const value =
+      valueBytes === null || valueBytes.length === 0 ? null : parseBytes(valueBytes).fields
+    const { keytype, subject = null, version, context, seq } = key
     if (subject !== null && typeof subject !== 'string') return 'its subject is not a string'
     const scope = qualify(subject ?? '', DEFAULT_CONTEXT)
+    if (value && this.#hasLostRace(seq, offset)) {
+      if (keytype === 'SCHEMA' && isId(version)) this.#skipSchema(scope, version, keyBytes!, value)
+      return undefined
+    }
     const accept = (usualKey: string): JsonFields | null => {
-      if (value === undefined) throw new RegistryError('store', 'its value is not a JSON object')
       if (text !== usualKey) this.#trackSpelling(usualKey, keyBytes!, value !== null)
+      const isLeftOver = value === null && (text !== usualKey || this.#spellings.has(usualKey))
+      this.leftoverKeys[isLeftOver ? 'add' : 'delete'](usualKey)
+      if (value === undefined) throw new RegistryError('store', 'its value is not a JSON object')
       return value
     }
     try {
       switch (keytype) {
-        case 'SCHEMA':
+        case 'SCHEMA': {
           if (!isId(version)) return 'its key has no version'
-          return this.#replaySchema(scope, version, accept(schemaKey(scope, version)))
+          const usualKey = schemaKey(scope, version)
+          const problem = this.#replaySchema(scope, version, accept(usualKey))
+          this.unreadVersions.delete(usualKey)
+          return problem
+        }
         case 'CONFIG':
         case 'MODE': {
           const settings = keytype === 'CONFIG' ? this.configs : this.modes
@@ -122,8 +153,33 @@ export class RegistryState {
       }
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
+      if (keytype === 'SCHEMA' && isId(version))
+        this.unreadVersions.set(schemaKey(scope, version), {
+          subject: scope,
+          version,
+          id: value?.['id'],
+        })
       return error.message
     }
+  }
+
+  /**
+   * Redpanda puts the offset that it expects into the key, as `seq`, and ignores a write that has landed elsewhere. A
+   * copy of the topic has other offsets, so such a write is recognized by a `seq` that an earlier one has reached.
+   */
+  #hasLostRace(seq: unknown, offset: number): boolean {
+    if (typeof seq !== 'number') return false
+    if (seq !== offset && seq <= this.#lastSeq) return true
+    this.#lastSeq = seq
+    return false
+  }
+
+  #skipSchema(subject: string, version: number, keyBytes: Uint8Array, { id }: JsonFields): void {
+    const usualKey = schemaKey(subject, version)
+    this.#trackSpelling(usualKey, keyBytes, true)
+    if (this.versionOf(subject, version) === undefined && !this.unreadVersions.has(usualKey))
+      this.leftoverKeys.add(usualKey)
+    if (isId(id)) this.#spaceOf(contextOf(subject)).reserveUpTo(id)
   }
 
   #spaceOf(context: string): IdSpace {
@@ -145,7 +201,9 @@ export class RegistryState {
   }
 
   #replayCommand(keytype: unknown, scope: string, value: JsonFields): undefined {
-    const { version, highestId, deletedId, digest } = value
+    const { highestId, deletedId, digest, writer } = value
+    // Redpanda gives no version.
+    const version = value['version'] ?? ID_MAX
     if (keytype === 'DELETE_SUBJECT' && isId(version)) {
       for (const each of this.versionsOf(scope, true)) each.isDeleted ||= each.version <= version
     } else if (keytype === 'CLEAR_SUBJECT') {
@@ -157,6 +215,8 @@ export class RegistryState {
       this.#spaceOf(contextOf(scope)).reserveUpTo(highestId)
     } else if (keytype === 'NOOP' && isId(deletedId) && typeof digest === 'string') {
       this.#spaceOf(contextOf(scope)).recordDeleted(deletedId, digest)
+    } else if (keytype === 'NOOP' && typeof writer === 'string') {
+      this.writers.add(writer)
     }
   }
 
@@ -167,7 +227,7 @@ export class RegistryState {
       return undefined
     }
     const { id } = stored
-    if (!isId(id)) return 'its value has no ID'
+    if (!isId(id)) throw new RegistryError('store', 'its value has no ID')
     const space = this.#spaceOf(contextOf(subject))
     space.reserveUpTo(id)
     const read = readStoredContent(stored)
@@ -181,9 +241,15 @@ export class RegistryState {
   }
 
   #add(added: SchemaVersion): void {
-    const versions = this.#subjects.get(added.subject) ?? []
-    this.#subjects.set(added.subject, versions)
-    versions.splice(versions.findLastIndex(({ version }) => version <= added.version) + 1, 0, added)
+    const versions = this.#subjects.get(added.subject)
+    // An array that grows from empty reserves room for many more versions than most subjects have.
+    if (versions === undefined) this.#subjects.set(added.subject, [added])
+    else
+      versions.splice(
+        versions.findLastIndex(({ version }) => version <= added.version) + 1,
+        0,
+        added,
+      )
     this.#spaceOf(contextOf(added.subject)).add(added)
     for (const key of referencedKeysOf(added)) {
       this.#referrers.set(key, (this.#referrers.get(key) ?? new Set()).add(added))

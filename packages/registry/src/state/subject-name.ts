@@ -27,9 +27,15 @@ export function localNameOf(subject: string): string {
   return subject.startsWith(':.') ? subject.slice(contextOf(subject).length + 2) : subject
 }
 
-/** Returns the full name of a subject that is in `context`, unless it names its own. */
+/**
+ * Returns the full name of a subject that is in `context`, unless it names its own. Replay qualifies that name again,
+ * and must arrive at the subject that was authorized and checked. So every prefix of the default context is removed.
+ */
 export function qualify(subject: string, context: string): string {
-  return prefixOf(subject.startsWith(':.') ? contextOf(subject) : context) + localNameOf(subject)
+  if (!subject.startsWith(':.')) return prefixOf(context) + subject
+  let name = subject
+  while (name.startsWith(':.') && contextOf(name) === DEFAULT_CONTEXT) name = localNameOf(name)
+  return prefixOf(contextOf(name)) + localNameOf(name)
 }
 
 /** Reads a context as it appears in a URL, where the dot and the colons are optional. */

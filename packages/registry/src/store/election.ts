@@ -4,7 +4,7 @@
  * | role | event | next role |
  * | --- | --- | --- |
  * | none | at the start, the group has no member that could be a running writer | writer, before joining |
- * | any | SyncGroup | writer, follower, or none if no member is eligible |
+ * | any | SyncGroup | writer, follower, or none if there is no writer for this instance's topic |
  * | any | the session has expired | none |
  * | any | the group belongs to another program | none |
  *
@@ -34,17 +34,43 @@ const encode = (value: object): Uint8Array => Buffer.from(JSON.stringify(value))
 const decode = (bytes: Uint8Array): Readonly<Record<string, unknown>> =>
   tryParseObject(Buffer.from(bytes).toString()) ?? {}
 
-/** Gives every member the writer's member ID and address. */
-async function assignWriter(
+/** What a member tells the others about the topic that it reads. */
+export interface TopicStatus {
+  readonly topicId: string
+  readonly isDamaged: boolean
+}
+
+/**
+ * Gives every member the writer's member ID, address and topic ID. No new writer is elected while a member knows
+ * schemas that the topic may have lost, because that writer would assign their IDs again.
+ */
+export async function assignWriter(
   members: ReadonlyMap<string, Uint8Array>,
 ): Promise<ReadonlyMap<string, Uint8Array>> {
-  const eligible = [...members.keys()]
+  const all = [...members.keys()]
     .sort()
     .map((memberId) => ({ memberId, metadata: decode(members.get(memberId)!) }))
-    .filter(({ metadata }) => metadata['isEligible'] === true)
-  const writer = eligible.find(({ metadata }) => metadata['wasElected'] === true) ?? eligible[0]
-  const assignment = encode({ ...writer?.metadata, memberId: writer?.memberId })
+  const eligible = all.filter(({ metadata }) => metadata['isEligible'] === true)
+  const isDivided =
+    new Set(all.flatMap(({ metadata }) => metadata['topicId'] ?? [])).size > 1 ||
+    all.some(({ metadata }) => metadata['isDamaged'] === true)
+  const writer =
+    eligible.find(({ metadata }) => metadata['wasElected'] === true) ??
+    (isDivided ? undefined : eligible[0])
+  const assignment = encode({ ...writer?.metadata, memberId: writer?.memberId, isDivided })
   return new Map(members.keys().map((memberId) => [memberId, assignment]))
+}
+
+export function readRole(assignment: Uint8Array, memberId: string, topicId: string): Role {
+  const { host, port, isDivided, ...writer } = decode(assignment)
+  if (writer['memberId'] === memberId) return { kind: 'writer' }
+  if (typeof host === 'string' && typeof port === 'number' && writer['topicId'] === topicId)
+    return { kind: 'follower', writer: { host, port } }
+  const reason =
+    isDivided === true
+      ? 'the instances of the group use different topics, or their topic has lost records. Give each topic its own schema.registry.group.id, and check the logs of the other instances.'
+      : 'no instance has leader.eligibility=true.'
+  return { kind: 'none', reason }
 }
 
 export class Election {
@@ -82,7 +108,7 @@ export class Election {
   }
 
   /** Takes part in the election until `close`. Other instances reach this one at `address`. Never rejects. */
-  async run(admin: Admin, address: Address): Promise<void> {
+  async run(admin: Admin, address: Address, getStatus: () => TopicStatus): Promise<void> {
     const { doors, kafka } = this.#context
     const { signal } = this.#closed
     if (signal.aborted) return
@@ -94,7 +120,7 @@ export class Election {
     while (!signal.aborted) {
       try {
         this.#rejoin = Promise.withResolvers()
-        if (await this.#join(member, address)) await this.#rejoin.promise
+        if (await this.#join(member, address, getStatus())) await this.#rejoin.promise
         failures = 0
       } catch (error) {
         this.#onJoinFailed(error)
@@ -153,17 +179,18 @@ export class Election {
   }
 
   /** Resolves with false if the member must join again. */
-  async #join(member: ProtocolMember, { host, port }: Address): Promise<boolean> {
+  async #join(
+    member: ProtocolMember,
+    { host, port }: Address,
+    status: TopicStatus,
+  ): Promise<boolean> {
     const { isEligible } = this.#settings
-    const metadata = encode({ host, port, isEligible, wasElected: this.#wasElected })
+    const metadata = encode({ host, port, isEligible, wasElected: this.#wasElected, ...status })
     const joined = await member.join(new Map([[PROTOCOL, metadata]]), assignWriter)
     if (joined === undefined) return false
-    const writer = decode(joined.assignment)
-    this.#wasElected = writer['memberId'] === joined.memberId
-    if (this.#wasElected) this.#setRole({ kind: 'writer' })
-    else if (typeof writer['host'] === 'string' && typeof writer['port'] === 'number')
-      this.#setRole({ kind: 'follower', writer: { host: writer['host'], port: writer['port'] } })
-    else this.#setRole({ kind: 'none', reason: 'no instance has leader.eligibility=true.' })
+    const role = readRole(joined.assignment, joined.memberId, status.topicId)
+    this.#wasElected = role.kind === 'writer'
+    this.#setRole(role)
     return true
   }
 

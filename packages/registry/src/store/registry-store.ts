@@ -35,11 +35,15 @@ export class RegistryStore {
   async open(address: Address, onRetry: () => void): Promise<void> {
     const topicId = await this.#retry(onRetry, async () => {
       await this.admin.connect()
-      return prepareTopic(this.admin, this.#settings)
+      return prepareTopic(this.#context, this.admin, this.#settings)
     })
     if (topicId === undefined) return
     // The election does not wait for the load, which may itself wait for a new writer to end an open transaction.
-    void this.election.run(this.admin, address)
+    this.writer.address = addressText(address)
+    void this.election.run(this.admin, address, () => ({
+      topicId,
+      isDamaged: this.log.damage !== undefined,
+    }))
     await this.#retry(onRetry, () => this.log.load(topicId))
   }
 

@@ -2,25 +2,26 @@ import { Buffer } from 'node:buffer'
 import { type Clock, type Logger, LogThrottle, messageOf, type Uuid } from '@samsa/base'
 import { type Admin, type ConsumedRecord, Consumer, TopicStore, valueOf } from '@samsa/client'
 import type { ServiceContext } from '@samsa/service'
-import type { TopicHistory } from '../decide/reserve-ids.ts'
+import { countUnseen, type TopicHistory } from '../decide/reserve-ids.ts'
 import { RegistryError } from '../registry-error.ts'
 import { RegistryState } from '../state/registry-state.ts'
 import { waitAtMost } from './deadline.ts'
 import type { StoreSettings } from './store-settings.ts'
 
-/** A header that marks the records of Samsa's writers. Other registries ignore it. */
+/** Marks the records of Samsa's writers. Its value is the topic's ID, because a mirror copies headers. */
 export const WRITER_HEADER = 'samsa.registry'
 /** How long a read that could use the local state waits for the end of the topic. */
 const OPTIONAL_WAIT_MS_MAX = 1000
 const LOG_INTERVAL_MS = 10_000
 
-const isOwn = ({ headers }: ConsumedRecord): boolean =>
-  headers.some(({ key }) => Buffer.from(key).toString() === WRITER_HEADER)
+const WRITER_HEADER_BYTES = Buffer.from(WRITER_HEADER)
 
 /** Follows the schemas topic into a `RegistryState`, and notices if the topic loses records or has another writer. */
 export class SchemasLog {
   readonly state: RegistryState = new RegistryState()
   isLoaded = false
+  /** The ID of the topic that the state comes from; '' until it is known. */
+  topicId = ''
   /** Why the topic no longer matches the state. From then on the state is only read. */
   damage: string | undefined
   /** The number of records that were skipped or that conflict with earlier ones. */
@@ -37,7 +38,7 @@ export class SchemasLog {
   readonly #throttle: LogThrottle
   readonly #store: TopicStore
   readonly #loaded = Promise.withResolvers<void>()
-  #topicId: Uuid | undefined
+  #topicIdBytes = Buffer.alloc(0)
   #lastOffset = -1
   #lastOwnOffset = -1
   /** The number of records that other programs have written after `#lastOwnOffset`. */
@@ -65,7 +66,8 @@ export class SchemasLog {
 
   /** Replays the topic, and then follows it. May be called again after a failure. */
   async load(topicId: Uuid): Promise<void> {
-    this.#topicId = topicId
+    this.topicId = topicId
+    this.#topicIdBytes = Buffer.from(this.topicId)
     await this.#store.start()
     this.isLoaded = true
     this.#loaded.resolve()
@@ -103,7 +105,7 @@ export class SchemasLog {
     if (gaps === 0) return { unseenRecords: 0, aborted: [] }
     const mayBeTakenOver = this.#lastOwnOffset < 0 || this.#foreignRecords > 0
     const aborted = await this.#readAborted(from, endOffset)
-    return { unseenRecords: mayBeTakenOver ? gaps : 0, aborted }
+    return { unseenRecords: mayBeTakenOver ? gaps : countUnseen(gaps, aborted), aborted }
   }
 
   close(): void {
@@ -130,7 +132,9 @@ export class SchemasLog {
         const records = await consumer.poll(timeoutMs, isAtEnd)
         if (records.length === 0 && !isAtEnd())
           throw new RegistryError('timeout', `Topic ${topic} was not read within ${timeoutMs} ms.`)
-        aborted.push(...records.filter((record) => record.offset < endOffset && isOwn(record)))
+        aborted.push(
+          ...records.filter((record) => record.offset < endOffset && this.#isOwn(record)),
+        )
       }
       return aborted
     } finally {
@@ -176,7 +180,7 @@ export class SchemasLog {
   async #checkTopic(): Promise<void> {
     const { topic } = this.#settings
     const { topicId } = valueOf((await this.#admin.describeTopics([topic])).get(topic)!)
-    if (topicId === this.#topicId) return
+    if (topicId === this.topicId) return
     this.#onDamage('was deleted and created again')
     throw new Error(this.damage)
   }
@@ -188,13 +192,20 @@ export class SchemasLog {
       if (offset <= this.#lastOffset) this.#onDamage('was truncated or created again')
       if (this.damage !== undefined) return
       this.#lastOffset = offset
-      if (isOwn(record)) [this.#lastOwnOffset, this.#foreignRecords] = [offset, 0]
+      if (this.#isOwn(record)) [this.#lastOwnOffset, this.#foreignRecords] = [offset, 0]
       else this.#onForeignRecord()
-      const problem = this.state.replay(record.key, record.value)
+      const problem = this.state.replay(record.key, record.value, offset)
       if (problem === undefined) continue
       this.invalidRecords++
       this.#warn('invalid record in the schemas topic', { offset, problem })
     }
+  }
+
+  #isOwn({ headers }: ConsumedRecord): boolean {
+    return headers.some(
+      ({ key, value }) =>
+        WRITER_HEADER_BYTES.equals(key) && value !== null && this.#topicIdBytes.equals(value),
+    )
   }
 
   #onForeignRecord(): void {
@@ -204,7 +215,7 @@ export class SchemasLog {
 
   #onDamage(event: string): void {
     if (this.damage !== undefined) return
-    this.damage = `it ${event} while this instance ran. The instance still serves the schemas that it knows, and writes nothing. Save them with GET /schemas?deleted=true, restart all instances, and import the missing ones.`
+    this.damage = `it ${event} while this instance ran. The instance still serves the schemas that it knows, and writes nothing. Save them with GET /schemas?deleted=true, and stop all instances. Then start one on a port that no client uses, and import the missing schemas there, so that no producer takes their IDs.`
     const { topic } = this.#settings
     this.#logger.log('error', 'the schemas topic has lost records', { topic, reason: this.damage })
   }

@@ -7,7 +7,7 @@ import {
   valueOf,
 } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import { SettingsError } from '@samsa/service'
+import { isLoopbackHost, type ServiceContext, SettingsError } from '@samsa/service'
 import type { StoreSettings } from './store-settings.ts'
 
 const KEY = 'kafkastore.topic'
@@ -16,7 +16,11 @@ const KEY = 'kafkastore.topic'
  * Creates the schemas topic if it is missing, and resolves with its ID. Rejects with `SettingsError` if it could lose
  * or reorder records.
  */
-export async function prepareTopic(admin: Admin, settings: StoreSettings): Promise<Uuid> {
+export async function prepareTopic(
+  context: ServiceContext,
+  admin: Admin,
+  settings: StoreSettings,
+): Promise<Uuid> {
   const { topic: name, groupId } = settings
   const found = (await admin.describeTopics([name])).get(name)!
   let { replicationFactor } = settings
@@ -29,12 +33,13 @@ export async function prepareTopic(admin: Admin, settings: StoreSettings): Promi
         `topic ${name} does not exist, although group ${groupId} has running instances. Save their schemas with GET /schemas?deleted=true before you stop them.`,
       )
     }
-    replicationFactor = Math.min(replicationFactor, (await admin.describeCluster()).brokers.length)
+    replicationFactor = await chooseReplicationFactor(context, admin, settings)
   } else valueOf(found)
   const partitions = await ensureCompactedTopic(admin, {
     name,
     partitions: 1,
     replicationFactor,
+    configs: replicationFactor >= 3 ? { 'min.insync.replicas': '2' } : {},
   }).catch((error: unknown) => {
     const isPolicy =
       error instanceof ClientError && error.code === 'CLIENT_REFUSED' && error.errorCode === 0
@@ -49,6 +54,27 @@ export async function prepareTopic(admin: Admin, settings: StoreSettings): Promi
     )
   }
   return (await admin.describeTopic(name)).topicId
+}
+
+async function chooseReplicationFactor(
+  { logger }: ServiceContext,
+  admin: Admin,
+  { topic, replicationFactor, isFactorSet }: StoreSettings,
+): Promise<number> {
+  const { brokers } = await admin.describeCluster()
+  if (brokers.length >= replicationFactor) return replicationFactor
+  if (isFactorSet) {
+    throw new Error(
+      `topic ${topic} needs ${replicationFactor} brokers, but the cluster has ${brokers.length} running. Start more, or lower ${KEY}.replication.factor.`,
+    )
+  }
+  if (!brokers.every(({ host }) => isLoopbackHost(host))) {
+    logger.log('warn', `creating the schemas topic with fewer than ${replicationFactor} replicas`, {
+      topic,
+      replicas: brokers.length,
+    })
+  }
+  return brokers.length
 }
 
 /** Resolves with undefined if the group does not exist. */

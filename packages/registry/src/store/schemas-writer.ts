@@ -6,14 +6,14 @@
  * only if its first record lies at that end. After any failure the producer is replaced, which settles an unknown
  * outcome before the next decision.
  */
-import { type Clock, LogThrottle, messageOf, SerialQueue } from '@samsa/base'
+import { type Clock, LogThrottle, messageOf, SerialQueue, type Timer } from '@samsa/base'
 import { ClientError, Producer } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import type { ServiceContext } from '@samsa/service'
 import type { Decision } from '../decide/decision.ts'
 import { decideReservations } from '../decide/reserve-ids.ts'
 import { RegistryError } from '../registry-error.ts'
-import type { SchemasRecord } from '../state/records.ts'
+import { type SchemasRecord, writerRecord } from '../state/records.ts'
 import { waitAtMost } from './deadline.ts'
 import { type SchemasLog, WRITER_HEADER } from './schemas-log.ts'
 import type { StoreSettings } from './store-settings.ts'
@@ -25,6 +25,9 @@ const TRANSACTION_MS_MAX = 20_000
 /** Room for a record's key and the headers of its batch and request. */
 const REQUEST_OVERHEAD_BYTES = 65_536
 const LOG_INTERVAL_MS = 10_000
+const REOPEN_MS = 5000
+const TRANSACTIONS_HINT =
+  'A cluster with fewer than three brokers may need a lower transaction.state.log.replication.factor and transaction.state.log.min.isr.'
 
 /** A write has failed before its commit, so it can be decided again. */
 class UncommittedError extends RegistryError {}
@@ -36,6 +39,8 @@ interface Session {
 }
 
 export class SchemasWriter {
+  /** Where other instances reach this one. */
+  address = ''
   readonly #context: ServiceContext
   readonly #settings: StoreSettings
   readonly #log: SchemasLog
@@ -44,6 +49,8 @@ export class SchemasWriter {
   readonly #queue = new SerialQueue()
   #session: Session | undefined
   #isActive = false
+  #isOpening = false
+  #reopenTimer: Timer | undefined
 
   constructor(context: ServiceContext, settings: StoreSettings, log: SchemasLog) {
     this.#context = context
@@ -68,6 +75,7 @@ export class SchemasWriter {
 
   close(): void {
     this.#isActive = false
+    this.#reopenTimer?.cancel()
     this.#closeSession()
   }
 
@@ -76,7 +84,7 @@ export class SchemasWriter {
     const timedOut = (): RegistryError =>
       new RegistryError(
         'timeout',
-        `The write did not finish within ${this.#settings.timeoutMs} ms, and may still take effect. Check that Kafka is reachable, and retry.`,
+        `The write did not finish within ${this.#settings.timeoutMs} ms, and may still take effect. Check that Kafka is reachable, and retry. ${TRANSACTIONS_HINT}`,
       )
     const attempt = async (): Promise<Response> => {
       if (this.#clock.monotonicMs() >= deadlineMs) throw timedOut()
@@ -102,15 +110,26 @@ export class SchemasWriter {
     })
   }
 
+  /** Queues at most one attempt, since each can hold up the writes behind it for a whole timeout. */
   #openInBackground(): void {
-    this.#queue
-      .run(() => this.#openSession())
-      .catch((error: unknown) => {
-        if (!this.#isActive || !this.#throttle.take()) return
+    if (this.#isOpening) return
+    this.#isOpening = true
+    this.#reopenTimer?.cancel()
+    void this.#queue.run(async () => {
+      try {
+        await this.#openSession()
+      } catch (error) {
+        if (!this.#isActive) return
+        if (this.#log.damage === undefined)
+          this.#reopenTimer = this.#clock.setTimer(REOPEN_MS, () => this.#openInBackground())
+        if (!this.#throttle.take()) return
         this.#context.logger.log('warn', 'cannot write to the schemas topic', {
           reason: messageOf(error),
         })
-      })
+      } finally {
+        this.#isOpening = false
+      }
+    })
   }
 
   #ensureSoleWriter(): void {
@@ -134,12 +153,22 @@ export class SchemasWriter {
       const endOffset = await this.#log.catchUp()
       this.#ensureSoleWriter()
       const history = await this.#log.readHistory(endOffset)
-      await this.#commit(producer, decideReservations(this.#log.state, history), endOffset)
+      const { state } = this.#log
+      const records = [...decideReservations(state, history)]
+      if (this.#settings.hasLogin && !state.writers.has(this.address))
+        records.push(writerRecord(this.address))
+      await this.#commit(producer, records, endOffset)
       return producer
     } catch (cause) {
       this.#closeSession()
       if (cause instanceof RegistryError) throw cause
-      throw new RegistryError('store', `The writer cannot start: ${messageOf(cause)}`, { cause })
+      const hint =
+        cause instanceof ClientError && cause.code === 'CLIENT_TIMED_OUT'
+          ? ` ${TRANSACTIONS_HINT}`
+          : ''
+      throw new RegistryError('store', `The writer cannot start: ${messageOf(cause)}${hint}`, {
+        cause,
+      })
     }
   }
 
@@ -171,7 +200,7 @@ export class SchemasWriter {
   ): Promise<void> {
     if (records.length === 0) return
     const { topic } = this.#settings
-    const headers = [{ key: WRITER_HEADER, value: null }]
+    const headers = [{ key: WRITER_HEADER, value: this.#log.topicId }]
     try {
       producer.beginTransaction()
       const positions = await producer.sendAll(
