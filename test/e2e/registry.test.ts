@@ -188,7 +188,7 @@ test('a killed writer delays nothing, is fenced, and its aborted ID goes to no o
   const killed = createProducer(`samsa-registry-${topic}`)
   await killed.initTransactions()
   killed.beginTransaction()
-  const headers = [{ key: 'samsa.registry', value: null }]
+  const headers = [{ key: 'samsa.registry', value: (await admin.describeTopic(topic)).topicId }]
   await killed.send({ ...schemaRecord(topic, 'lost', 2), headers })
   const second = await start(topic)
   expect(await second.register('b')).toMatchObject({ id: 3 })
@@ -225,7 +225,9 @@ test('an existing topic is taken over, but not written beside another registry',
   })
   const instance = await start('taken')
   expect(await instance.register('b')).toMatchObject({ id: 42 })
-  await other.send(schemaRecord('taken', 'c', 43))
+  // A mirror copies the header of another Samsa registry.
+  const headers = [{ key: 'samsa.registry', value: 'the ID of another topic' }]
+  await other.send({ ...schemaRecord('taken', 'c', 43), headers })
   expect(await instance.register('d')).toMatchObject({
     error_code: 50001,
     message: expect.stringContaining('Another program has written'),
@@ -239,6 +241,18 @@ test('an unfit topic or an unsupported access control stops the start', async ()
   )
   await expect(start('wide')).rejects.toThrow('has 2 partitions')
   await expect(start('open', ['authentication.method=BASIC'])).rejects.toThrow('not supported')
+})
+
+test('the topic is not created with fewer replicas than are set', async () => {
+  const { call } = await start('replicated', [
+    'kafkastore.topic.replication.factor=2',
+    'kafkastore.timeout.ms=300',
+  ])
+  await eventually(
+    'the reason',
+    async () =>
+      String((await call('GET /subjects'))['message']).includes('needs 2 brokers') || undefined,
+  )
 })
 
 test('after its topic is deleted or recreated, an instance serves known IDs and assigns none', async () => {
@@ -282,6 +296,8 @@ test("with login, a subject follows its topic's ACLs", async () => {
     permission: 'allow',
   } as const
   valueOf((await admin.createAcls([{ ...acl, ...grant }]))[0]!)
+  const ownAcl = { ...acl, ...grant, resourceName: 'mine', operation: 'alterConfigs' } as const
+  valueOf((await admin.createAcls([ownAcl]))[0]!)
   const { key, chain } = issueNodeCertificate()
   const { call, register, service } = await start('secured', [
     `kafkastore.bootstrap.servers=127.0.0.1:${broker.node.addresses.get('SASL')!.port}`,
@@ -318,6 +334,8 @@ test("with login, a subject follows its topic's ACLs", async () => {
     [register('orders-value', bob, { id: 9 }), 40301],
     [call('DELETE /subjects/orders-key', undefined, bob), 40301],
     [call('PUT /config/orders-key', { compatibility: 'NONE' }, bob), 40301],
+    [call('PUT /config/mine-key', { alias: 'mine-value' }, bob), 200],
+    [call('PUT /config/mine-value', { alias: 'salaries' }, bob), 40301],
     [call('PUT /mode', { mode: 'READONLY' }, bob), 40301],
   ]
   expect(await Promise.all(expected.map(([response]) => codeOf(response)))).toEqual(
@@ -356,6 +374,10 @@ test(
       error_code: 42201,
       message: expect.stringContaining('more than 100 ms'),
     })
-    expect(await eventually('a registration', async () => (await register('a'))['id'])).toBe(1)
+    // On a busy machine any schema can exceed the limit, and that result is cached.
+    let attempts = 0
+    expect(
+      await eventually('a registration', async () => (await register(`a${attempts++}`))['id']),
+    ).toBe(1)
   },
 )

@@ -94,7 +94,8 @@ class Instance {
     const peers = new PeerClient(clock, peerListener.scheme === 'https' ? config.tls : undefined)
     this.#peers = peers
     const results = new TaskResults(this.#runner, clock)
-    this.#api = new RegistryApi({ store, results, peers, policy, clock, timeoutMs })
+    const { bodiesBytesMax } = config.limits
+    this.#api = new RegistryApi({ store, results, peers, policy, clock, timeoutMs, bodiesBytesMax })
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
     this.#logins =
       login &&

@@ -13,7 +13,7 @@
  * | list subjects or schemas | nothing; the list has only subjects with Describe |
  * | register | Write |
  * | delete | Delete |
- * | change a subject's config or mode | AlterConfigs |
+ * | change a subject's config or mode | AlterConfigs, also for the target of an alias |
  * | import; change a global or a context's config or mode; delete a context | Write on the schemas topic |
  * | read a global or a context's config or mode, or list contexts | a login |
  */

@@ -6,10 +6,13 @@ import { errorCodes, RegistryError } from '../registry-error.ts'
 import type { RegistryState } from '../state/registry-state.ts'
 import type { RegistryStore } from '../store/registry-store.ts'
 import type { Call } from './call.ts'
+import type { Handler } from './endpoint.ts'
 import { jsonResponse, MEDIA_TYPE, statusOf, textResponse } from './responses.ts'
 
 /** Marks a forwarded request, which is never forwarded again. Confluent's instances use the same header. */
 const FORWARDED_HEADER = 'x-forward'
+/** Names the follower's topic, because the writer's address may have passed to another registry. */
+const TOPIC_ID_HEADER = 'x-samsa-topic-id'
 const RETRY_MS = 100
 /** The writer's checks and its commit may take this much longer than a follower would wait for Kafka. */
 const FORWARD_MARGIN_MS = 35_000
@@ -21,6 +24,8 @@ export interface ApiParts {
   readonly policy: Policy
   readonly clock: Clock
   readonly timeoutMs: number
+  /** The limit on the total size of the bodies of requests that have no response yet. */
+  readonly bodiesBytesMax: number
 }
 
 /** Runs the reads and changes of the API's routes at the right instance, on a state that is fresh enough. */
@@ -29,11 +34,38 @@ export class RegistryApi implements View {
   readonly policy: Policy
   forwardedCount = 0
   readonly #parts: ApiParts
+  #bodiesBytes = 0
 
   constructor(parts: ApiParts) {
     this.#parts = parts
     this.state = parts.store.log.state
     this.policy = parts.policy
+  }
+
+  /** Runs a handler, unless the request is meant for another registry or there is no room to keep its body. */
+  admit(call: Call, handle: Handler): HttpResponse | Promise<HttpResponse> {
+    const { bodiesBytesMax, store } = this.#parts
+    const topicId = call.request.headers[TOPIC_ID_HEADER]
+    if (topicId !== undefined && topicId !== store.log.topicId)
+      throw noWriter(
+        'a registry with another topic got the write. Check host.name of all instances.',
+      )
+    const { length } = call.bodyText
+    if (length === 0) return handle(call)
+    if (this.#bodiesBytes + length > bodiesBytesMax)
+      throw new RegistryError('overloaded', 'Too many requests are waiting. Retry later.')
+    this.#bodiesBytes += length
+    return new Promise<HttpResponse>((resolve) => resolve(handle(call))).finally(
+      () => (this.#bodiesBytes -= length),
+    )
+  }
+
+  /** Runs a handler whose response would be wrong on an old state, so it fails while Kafka is down. */
+  async withCurrentState(
+    handle: () => HttpResponse | Promise<HttpResponse>,
+  ): Promise<HttpResponse> {
+    await this.#parts.store.log.catchUp()
+    return handle()
   }
 
   /**
@@ -61,6 +93,9 @@ export class RegistryApi implements View {
   /** Makes a change. Any instance handles one that is invalid or needs no records, and only the writer the others. */
   async change(call: Call, decide: (view: CheckingView) => Decision): Promise<HttpResponse> {
     const { clock, store, timeoutMs } = this.#parts
+    // Even a change that needs no records would confirm an ID that the topic may have lost.
+    if (store.log.damage !== undefined)
+      throw new RegistryError('store', `The schemas topic cannot be used: ${store.log.damage}`)
     const { records, response } = await this.check(decide)
     if (records.length === 0) return jsonResponse(response)
     const deadlineMs = clock.monotonicMs() + timeoutMs
@@ -92,16 +127,24 @@ export class RegistryApi implements View {
     }
     if (role.kind === 'none') throw noWriter(role.reason)
     if (isForwarded) throw noWriter('a follower got the write. Check host.name of all instances.')
+    // Whoever may join the group can claim to be the writer, and would get the caller's credentials.
+    const address = addressText(role.writer)
+    if (call.permissions !== undefined && !this.state.writers.has(address)) {
+      throw noWriter(
+        `the elected one, ${address}, has not written its address to the schemas topic. Check its log, and that it requires a login too.`,
+      )
+    }
     const response = await this.#forward(call, role.writer)
     await store.log.tryCatchUp()
     return response
   }
 
   async #forward({ method, request, bodyText }: Call, writer: Address): Promise<HttpResponse> {
-    const { peers, timeoutMs } = this.#parts
+    const { peers, store, timeoutMs } = this.#parts
     const { authorization } = request.headers
     const headers = {
       [FORWARDED_HEADER]: 'true',
+      [TOPIC_ID_HEADER]: store.log.topicId,
       'content-type': MEDIA_TYPE,
       // The writer authorizes the request again.
       ...(typeof authorization === 'string' && { authorization }),

@@ -4,7 +4,7 @@ import { decideDeleteContext } from '../decide/deletions.ts'
 import { RegistryError } from '../registry-error.ts'
 import { DEFAULT_CONTEXT } from '../state/subject-name.ts'
 import type { RegistryStore } from '../store/registry-store.ts'
-import { type Endpoints, toRoutes } from './endpoint.ts'
+import { type Endpoints, type Handler, toRoutes } from './endpoint.ts'
 import type { RegistryApi } from './registry-api.ts'
 import { jsonResponse } from './responses.ts'
 import { schemaEndpoints } from './schema-routes.ts'
@@ -50,9 +50,16 @@ export function registryRoutes(
     },
     'GET /v1/metadata/version': () => jsonResponse({ version: SAMSA_VERSION, commitId: '' }),
   }
+  const admitted = (endpoints: Endpoints): Endpoints =>
+    Object.fromEntries(
+      Object.entries(endpoints).map(([name, handle]): [string, Handler] => [
+        name,
+        (call) => api.admit(call, handle),
+      ]),
+    )
   return [
-    ...toRoutes({ ...inContext, ...others, ...unsupportedEndpoints() }),
-    ...toRoutes(inContext, '/contexts/{context}'),
+    ...toRoutes(admitted({ ...inContext, ...others, ...unsupportedEndpoints() })),
+    ...toRoutes(admitted(inContext), '/contexts/{context}'),
   ]
 }
 

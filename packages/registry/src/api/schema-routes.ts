@@ -1,14 +1,16 @@
+import { BoundedCache } from '@samsa/serde'
 import type { HttpResponse } from '@samsa/service/http'
 import { resolveAlias } from '../decide/configs.ts'
 import { describeVersion } from '../decide/registration.ts'
 import { SCHEMA_FORMATS } from '../decide/sources.ts'
 import { RegistryError } from '../registry-error.ts'
 import type { IdEntry, SchemaVersion } from '../state/id-space.ts'
+import type { SchemaContent } from '../state/schema-content.ts'
 import { contextOf, DEFAULT_CONTEXT, localNameOf, qualify } from '../state/subject-name.ts'
 import type { Call } from './call.ts'
 import type { Endpoints, Handler } from './endpoint.ts'
 import type { RegistryApi } from './registry-api.ts'
-import { jsonResponse, textResponse } from './responses.ts'
+import { jsonResponse, listResponse, textResponse } from './responses.ts'
 import {
   keepVisible,
   listSubjects,
@@ -17,16 +19,37 @@ import {
   schemaResponse,
 } from './schema-views.ts'
 
+const CACHED_CHARACTERS_MAX = 2_000_000
+
 type Find = (api: RegistryApi, call: Call) => readonly IdEntry[]
+type Respond = (call: Call, entries: readonly IdEntry[]) => HttpResponse | Promise<HttpResponse>
+
+function subjectOf(call: Call): string {
+  return qualify(call.text('subject') ?? '', call.pathContext ?? DEFAULT_CONTEXT)
+}
+
+/** An ID from a context that the request does not name can be the wrong one, if the named context has just got it too. */
+function isCertain(call: Call, entry: IdEntry | undefined): boolean {
+  if (entry === undefined) return false
+  return call.inPath('id') === '' || contextOf(useOf(entry).subject) === contextOf(subjectOf(call))
+}
+
+/** Returns a function that gives the response to a lookup by ID. */
+function createJsonCache(): (content: SchemaContent) => string {
+  const cache = new BoundedCache<SchemaContent, string>(CACHED_CHARACTERS_MAX)
+  return (content) => {
+    const cached = cache.get(content)
+    if (cached !== undefined) return cached
+    const json = JSON.stringify(content.describe())
+    return cache.set(content, json, json.length)
+  }
+}
 
 /** The `subject` parameter names the context. If it names none, the ID may be in any context that has that subject. */
 const findById: Find = (api, call) => {
   const text = call.inPath('id')
   const id = /^\d+$/.test(text) ? Number(text) : -1
-  const hint = resolveAlias(
-    api,
-    qualify(call.text('subject') ?? '', call.pathContext ?? DEFAULT_CONTEXT),
-  )
+  const hint = resolveAlias(api, subjectOf(call))
   const found = api.state.spaces.get(contextOf(hint))?.get(id)
   if (found !== undefined) return [found]
   if (hint === '' || contextOf(hint) !== DEFAULT_CONTEXT) return []
@@ -43,7 +66,6 @@ const findByGuid: Find = ({ state }, call) => {
 
 /** The routes below `/schemas`. */
 export function schemaEndpoints(api: RegistryApi): Endpoints {
-  type Respond = (call: Call, entries: readonly IdEntry[]) => HttpResponse | Promise<HttpResponse>
   const respondWith =
     (find: Find, respond: Respond): Handler =>
     async (call) => {
@@ -68,12 +90,15 @@ export function schemaEndpoints(api: RegistryApi): Endpoints {
     const handle = respondWith(find, respond)
     return (call) => {
       const entries = find(api, call)
-      if (entries.length === 0 || call.flag('fetchMaxId')) return fresh(handle)(call)
+      if (!isCertain(call, entries[0])) return api.withCurrentState(() => handle(call))
+      if (call.flag('fetchMaxId')) return fresh(handle)(call)
       return call.permissions === undefined ? respond(call, entries) : handle(call)
     }
   }
+  const jsonOf = createJsonCache()
   const respondWithSchema: Respond = (call, [entry]) => {
-    if (!call.text('format') && !call.flag('fetchMaxId')) return textResponse(entry!.content.json)
+    if (!call.text('format') && !call.flag('fetchMaxId'))
+      return textResponse(jsonOf(entry!.content))
     const used = useOf(entry!)
     const { highestId } = api.state.spaces.get(contextOf(used.subject))!
     return schemaResponse(api, call, used, call.flag('fetchMaxId') ? { maxId: highestId } : {})
@@ -128,10 +153,8 @@ async function listSchemas(api: RegistryApi, call: Call): Promise<HttpResponse> 
     api.state.versionsOf(subject, includesDeleted).slice(isLatestOnly ? -1 : 0),
   )
   const page = call.page(await keepVisible(call, versions))
-  return jsonResponse(
-    page.map((version) => ({
-      ...describeVersion(version),
-      ...(version.isDeleted && { deleted: true }),
-    })),
-  )
+  return listResponse(page, (version) => ({
+    ...describeVersion(version),
+    ...(version.isDeleted && { deleted: true }),
+  }))
 }

@@ -2,7 +2,7 @@ import { configOf, decideDeleteConfig, decideSetConfig, ownConfigOf } from '../d
 import type { Decision, View } from '../decide/decision.ts'
 import { decideDeleteMode, decideSetMode, modeOf, ownModeOf } from '../decide/modes.ts'
 import { RegistryError } from '../registry-error.ts'
-import { localNameOf } from '../state/subject-name.ts'
+import { contextOf, localNameOf, qualify } from '../state/subject-name.ts'
 import type { Call } from './call.ts'
 import type { Endpoints, Handler } from './endpoint.ts'
 import type { RegistryApi } from './registry-api.ts'
@@ -23,6 +23,10 @@ export function settingEndpoints(api: RegistryApi): Endpoints {
       const { permissions, scope } = call
       if (localNameOf(scope) === '') await permissions?.requireAdmin()
       else await permissions?.require('alterConfigs', [scope])
+      // An alias redirects the changes of other users, who may have more rights on its target.
+      const { alias } = call.body
+      if (typeof alias === 'string' && alias !== '')
+        await permissions?.require('alterConfigs', [qualify(alias, contextOf(scope))])
       return api.withFreshState(() => api.change(call, (view) => decide(view, call)))
     }
   const global: Endpoints = {

@@ -1,9 +1,16 @@
 import type { HttpResponse } from '@samsa/service/http'
 import { resolveAlias } from '../decide/configs.ts'
 import { decideDeleteSubject, decideDeleteVersion } from '../decide/deletions.ts'
+import { ensureOwnsId } from '../decide/id-conflicts.ts'
 import { readSchemaRequest, type SchemaRequest } from '../decide/proposal.ts'
 import { decideRegister, lookUp, testCompatibility } from '../decide/registration.ts'
-import { parseVersion, pickVersion, requireVersion, requireVersions } from '../decide/versions.ts'
+import {
+  LATEST,
+  parseVersion,
+  pickVersion,
+  requireVersion,
+  requireVersions,
+} from '../decide/versions.ts'
 import { RegistryError } from '../registry-error.ts'
 import type { SchemaVersion } from '../state/id-space.ts'
 import { contextOf, qualify } from '../state/subject-name.ts'
@@ -25,15 +32,17 @@ type SubjectHandler = (call: Call, subject: string) => HttpResponse | Promise<Ht
 /** The routes below `/subjects` and `/compatibility`. */
 export function subjectEndpoints(api: RegistryApi): Endpoints {
   /** Authorizes the subject that an alias stands for, before anything reveals whether it exists. */
+  const authorize = async (call: Call, operation: SubjectOperation): Promise<string> => {
+    const subject = resolveAlias(api, call.scope)
+    await call.permissions?.require(operation, [subject])
+    return subject
+  }
   const on =
     (operation: SubjectOperation, handle: SubjectHandler): Handler =>
     (call) =>
-      api.withFreshState(async () => {
-        const subject = resolveAlias(api, call.scope)
-        await call.permissions?.require(operation, [subject])
-        return handle(call, subject)
-      })
-  const check = on('describe', (call, subject) => respondToCheck(api, call, subject))
+      api.withFreshState(async () => handle(call, await authorize(call, operation)))
+  const check: Handler = (call) =>
+    api.withCurrentState(async () => respondToCheck(api, call, await authorize(call, 'describe')))
   return {
     'GET /subjects': (call) => api.withFreshState(() => respondWithSubjects(api, call)),
     'POST /subjects/{subject}': on('describe', async (call, subject) => {
@@ -47,8 +56,12 @@ export function subjectEndpoints(api: RegistryApi): Endpoints {
     'DELETE /subjects/{subject}': on('delete', (call, subject) =>
       api.change(call, (view) => decideDeleteSubject(view, subject, call.flag('permanent'))),
     ),
-    'GET /subjects/{subject}/metadata': on('describe', (call, subject) =>
-      versionResponse(api, call, findByMetadata(api, call, subject)),
+    'GET /subjects/{subject}/metadata': on('describe', async (call, subject) =>
+      versionResponse(
+        api,
+        call,
+        await findForProducer(api, () => findByMetadata(api, call, subject)),
+      ),
     ),
     'GET /subjects/{subject}/versions': on('describe', (call, subject) => {
       const isDeletedOnly = call.flag('deletedOnly')
@@ -98,7 +111,18 @@ async function readVersion(api: RegistryApi, call: Call): Promise<SchemaVersion>
   const found = pickVersion(api.state.versionsOf(subject, includesDeleted), number)
   if (found !== undefined) await requireReadable(api, call, [found])
   else await call.permissions?.require('describe', [subject])
-  return found ?? requireVersion(api.state, subject, number, includesDeleted)
+  const find = (): SchemaVersion =>
+    found ?? requireVersion(api.state, subject, number, includesDeleted)
+  // Clients resolve references by number, and do not use the ID.
+  return number === LATEST ? findForProducer(api, find) : find()
+}
+
+function findForProducer(api: RegistryApi, find: () => SchemaVersion): Promise<SchemaVersion> {
+  return api.check((view) => {
+    const found = find()
+    ensureOwnsId(view, found)
+    return found
+  })
 }
 
 function versionResponse(

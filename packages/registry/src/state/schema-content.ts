@@ -25,7 +25,6 @@ export class SchemaContent {
   readonly fields: ContentFields
   #guid: string | undefined
   #digest: string | undefined
-  #json: string | undefined
 
   /** A stored `guid` is kept, because records may already carry it. */
   constructor(fields: ContentFields, guid?: string) {
@@ -53,11 +52,6 @@ export class SchemaContent {
     return { guid: this.guid, ...withoutEmpty(this.fields) }
   }
 
-  /** The response to a lookup by ID. */
-  get json(): string {
-    return (this.#json ??= JSON.stringify(this.describe()))
-  }
-
   #describeRest(): string {
     const { schemaType, references, metadata = {}, ruleSet = {} } = this.fields
     return JSON.stringify([schemaType, references, metadata, ruleSet])
@@ -68,8 +62,10 @@ export function digestOf(text: string): string {
   return createHash('sha256').update(text).digest('base64url')
 }
 
-export function readReferences(value: unknown): readonly SchemaReference[] {
-  const given = value ?? []
+const NO_REFERENCES: readonly SchemaReference[] = []
+
+export function readReferences(given: unknown): readonly SchemaReference[] {
+  if (given === undefined || given === null) return NO_REFERENCES
   if (!Array.isArray(given))
     throw new RegistryError('invalidSchema', 'Invalid references: expected a list.')
   return given.map((reference: unknown, at) => {
