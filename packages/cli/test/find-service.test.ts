@@ -102,8 +102,16 @@ test('of two registries neither is chosen, and a setting wins over both', async 
   const config = writeConfig(`schema.registry.url=${one.url}`)
   await produce(`--value-format auto ${config}`)
   expect([one.requests.length, other.requests.length]).toEqual([1, 0])
-  await produce(`--value-format auto ${config}`, { SAMSA_SCHEMA_REGISTRY_URL: other.url })
+  const environment = { SAMSA_SCHEMA_REGISTRY_URL: other.url }
+  const { stderr } = await produce(`--value-format auto ${config}`, environment)
+  expect(stderr).toContain('SAMSA_SCHEMA_REGISTRY_URL differs from schema.registry.url')
+  await produce(`--schema-registry ${other.url} ${config}`, environment)
   expect([one.requests.length, other.requests.length]).toEqual([1, 1])
+})
+
+test("a registry is not chosen beside Confluent's", async () => {
+  const [{ url }] = await Promise.all([startFake('trial'), startFake('confluent', 'sr')])
+  expect(await failureOf()).toContain(`trial (${url}), confluent. Choose one with`)
 })
 
 test.for([['id'], ['samsaMemberId']])(

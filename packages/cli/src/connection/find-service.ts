@@ -8,6 +8,7 @@ import type { Admin, GroupDescription, GroupMember } from '@samsa/client'
 import { withRemedy } from '../admin/failures.ts'
 import { pollUntil } from '../admin/poll-until.ts'
 import { CommandError } from '../frame/command-error.ts'
+import { UsageError } from '../frame/usage-error.ts'
 import type { ConnectionArgs } from './broker-options.ts'
 
 const URL_KEY = 'schema.registry.url'
@@ -19,6 +20,12 @@ const MEMBERS_TRIED_MAX = 3
 
 type Identity = Readonly<Record<string, unknown>>
 
+/** The URL of `--schema-registry` or of its environment variable. */
+export interface GivenRegistry {
+  readonly url: string
+  readonly isFromFlag: boolean
+}
+
 interface Cluster {
   readonly id: string | null
   readonly bootstrapHost: string
@@ -27,6 +34,8 @@ interface Cluster {
 interface Service {
   readonly title: string
   readonly protocolType: string
+  /** The protocol type of another vendor's service, whose address the group does not show. */
+  readonly otherProtocolType?: string
   /** The page on which the service says which cluster it belongs to. */
   readonly identityPath: string
   /** Returns the URLs at which a member may be reachable; none if it has no HTTP API. */
@@ -38,6 +47,7 @@ const services: Readonly<Record<'registry' | 'connect', Service>> = {
   registry: {
     title: 'schema registry',
     protocolType: 'samsa-registry',
+    otherProtocolType: 'sr',
     identityPath: '/v1/metadata/id',
     listUrls({ clientId }, { bootstrapHost }) {
       const [, host, port] = /@([^@]+):(\d+)$/.exec(clientId) ?? []
@@ -69,12 +79,21 @@ function readWorkerUrl(metadata: Uint8Array | undefined): string | undefined {
  * else that of the cluster's own registry. Rejects with `UsageError` or `CommandError`.
  */
 export async function readRegistryConnection(
-  given: ConnectionArgs & { readonly 'schema-registry': string | undefined },
+  given: ConnectionArgs & { readonly 'schema-registry': GivenRegistry | undefined },
 ): Promise<ReadonlyMap<string, string>> {
-  const { 'schema-registry': url, 'command-config': path } = given
+  const { 'schema-registry': registry, 'command-config': path } = given
   const { readRegistryProperties } = await import('./command-config.ts')
   const properties = new Map(path === undefined ? [] : await readRegistryProperties(path))
-  if (url !== undefined) properties.set(URL_KEY, url)
+  // The file's login and cluster belong to the file's registry, and a variable is easily left over from another one.
+  if (
+    registry?.isFromFlag === false &&
+    (properties.get(URL_KEY) ?? registry.url) !== registry.url
+  ) {
+    throw new UsageError(
+      `SAMSA_SCHEMA_REGISTRY_URL differs from ${URL_KEY} in ${path}. Unset the variable, or choose with --schema-registry URL.`,
+    )
+  }
+  if (registry !== undefined) properties.set(URL_KEY, registry.url)
   if (properties.has(URL_KEY)) return properties
   // Any client that may join the group can choose the URL that is found, so that URL gets no credentials.
   const harmless = [...properties].filter(([key]) => !/(^|\.)(basic|bearer)\.auth\./.test(key))
@@ -123,11 +142,19 @@ async function search(
   option: string,
 ): Promise<{ readonly url?: string; readonly problem?: string }> {
   const service = services[name]
-  const running = (await describeGroupsOf(admin, service))
+  const described = await describeGroupsOf(admin, service)
+  const running = described
+    .filter(({ protocolType }) => protocolType === service.protocolType)
     .map((group) => ({ group, urls: listUrls(service, group, cluster) }))
     .filter(({ urls }) => urls.length > 0)
-  if (running.length > 1) {
-    const groups = running.map(({ group, urls }) => `${group.groupId} (${urls[0]})`).join(', ')
+  const others = described.filter(
+    ({ protocolType, members }) => protocolType === service.otherProtocolType && members.length > 0,
+  )
+  if (running.length > 0 && running.length + others.length > 1) {
+    const groups = [
+      ...running.map(({ group, urls }) => `${group.groupId} (${urls[0]})`),
+      ...others.map(({ groupId }) => groupId),
+    ].join(', ')
     throw new CommandError(
       escapeControls(
         `the cluster has several groups with a ${service.title}: ${groups}. Choose one with ${option}.`,
@@ -157,7 +184,8 @@ async function search(
 
 async function describeGroupsOf(admin: Admin, service: Service): Promise<GroupDescription[]> {
   const listed = await admin.listGroups()
-  const ids = listed.flatMap((it) => (it.protocolType === service.protocolType ? it.groupId : []))
+  const types = [service.protocolType, service.otherProtocolType]
+  const ids = listed.flatMap((it) => (types.includes(it.protocolType) ? it.groupId : []))
   if (ids.length === 0) return []
   return [...(await admin.describeGroups(ids)).values()].flatMap((it) => (it.ok ? it.value : []))
 }

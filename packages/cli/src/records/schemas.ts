@@ -10,6 +10,7 @@ import type {
   TextSerde,
 } from '@samsa/serde/text'
 import type { ConnectionArgs } from '../connection/broker-options.ts'
+import type { GivenRegistry } from '../connection/find-service.ts'
 import { CommandError } from '../frame/command-error.ts'
 import { oneOf, type Option, text, valued } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -32,11 +33,6 @@ type Part = (typeof PARTS)[number]
 type FormatName = (typeof FORMAT_NAMES)[number]
 
 /** Only the flag turns on conversion, so that a shell's variable does not change what a command reads or writes. */
-interface GivenRegistry {
-  readonly url: string
-  readonly isFromFlag: boolean
-}
-
 export const schemaOptions: {
   readonly 'schema-registry': Option<GivenRegistry | undefined>
   readonly 'key-format': Option<FormatName | undefined>
@@ -120,10 +116,7 @@ function explain(error: unknown, where: string): CommandError {
 
 async function openSerde(given: SchemaArgs): Promise<TextSerde> {
   const { readRegistryConnection } = await import('../connection/find-service.ts')
-  const properties = await readRegistryConnection({
-    ...given,
-    'schema-registry': given['schema-registry']?.url,
-  })
+  const properties = await readRegistryConnection(given)
   const { TextSerde } = await import('@samsa/serde/text')
   try {
     return new TextSerde(properties, 'plain')

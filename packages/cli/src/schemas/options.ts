@@ -1,5 +1,6 @@
 /** The options and arguments that the `samsa schema` commands share. */
 import { brokerOptions, type ConnectionArgs } from '../connection/broker-options.ts'
+import type { GivenRegistry } from '../connection/find-service.ts'
 import { oneOf, type Option, texts, valued } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
@@ -22,7 +23,7 @@ export interface SubjectVersion {
 }
 
 export interface RegistryArgs extends ConnectionArgs {
-  readonly 'schema-registry': string | undefined
+  readonly 'schema-registry': GivenRegistry | undefined
 }
 
 export interface FileArgs {
@@ -45,7 +46,7 @@ export const registryOptions: OptionsOf<RegistryArgs> = {
     },
     (urls, label) => {
       // The message does not repeat the URL, which may have a password.
-      if (/^https?:\/\//i.test(urls)) return urls
+      if (/^https?:\/\//i.test(urls)) return { url: urls, isFromFlag: label.startsWith('-') }
       throw new UsageError(`${label} expects a URL such as http://localhost:8081.`)
     },
   ),
