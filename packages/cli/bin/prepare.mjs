@@ -79,7 +79,8 @@ function collectYoungGenerationEarly() {
 
 /**
  * A scrape creates a burst of garbage, to which V8 would respond by growing the young generation to 128 MB and the
- * old one to four times its live size. An exporter that keeps both small needs half the memory.
+ * old one to four times its live size. An exporter that keeps both small needs half the memory. Loading the
+ * schemas makes a registry's heap grow in the same way.
  */
 function keepHeapSmall() {
   v8.setFlagsFromString('--semi-space-growth-factor=1')
@@ -121,14 +122,15 @@ export function prepare(needs = forSources) {
   disableParallelScavenge()
   keepClassFieldsFast()
   const [command, word] = process.argv.slice(2)
-  if (command === 'exporter') keepHeapSmall()
+  const isRegistry = command === 'registry' || (command === 'container' && word === 'registry')
+  if (command === 'exporter' || isRegistry) keepHeapSmall()
   if (command === 'bridge') collectGarbageEarly()
   if (command === 'dev' || command === 'mirror') collectYoungGenerationEarly()
   if (command === 'connect') collectOldGenerationRarely()
   const isBroker = ['broker', 'container', 'kafka-server-start', 'kafka-server-start.sh'].includes(
     command,
   )
-  if (isBroker || (command === 'operator' && word === 'start-node')) {
+  if ((isBroker && !isRegistry) || (command === 'operator' && word === 'start-node')) {
     collectYoungGenerationEarly()
     sizeThreadPool()
   }
