@@ -3,6 +3,7 @@ import type { Owner } from '../component/owner.ts'
 import { typeOf } from '../kube/kinds.ts'
 import { componentName, metadataOf } from '../model/metadata.ts'
 import { bootstrapServiceName, caCertSecretName, listenerBootstrapName } from '../model/names.ts'
+import { configText } from '../resources/config-text.ts'
 import type { ClientAuthentication } from '../resources/kafka-client.ts'
 import type { Kafka, KafkaListener } from '../resources/kafka.ts'
 import { userKind } from '../resources/kinds.ts'
@@ -16,6 +17,10 @@ import type { AclRule, KafkaUser } from '../resources/user.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 
 export const REGISTRY_TYPE = 'schema-registry'
+
+const LOGIN_KEY = 'samsa.registry.login.mechanisms'
+const FACTOR_KEY = 'kafkastore.topic.replication.factor'
+const FULL_FACTOR = 3
 
 export interface ClusterAccess {
   /** Undefined if the listener needs no login, or the resource has one of its own. */
@@ -64,9 +69,29 @@ export function planAccess(owner: Owner<KafkaSchemaRegistry>, kafka: Kafka): Clu
         ...(listener.tls && { tls: { trustedCertificates } }),
         ...(user && { authentication: buildLogin(user, secretName) }),
         ...others,
+        ...(isReplicated(kafka) && { config: { [FACTOR_KEY]: FULL_FACTOR, ...spec.config } }),
       },
     }),
   }
+}
+
+/**
+ * Whether the cluster is meant to have at least three brokers. The registry must then wait for them, or a topic that it
+ * creates during a rolling update would keep too few replicas.
+ */
+function isReplicated({ spec }: Kafka): boolean {
+  return ['default.replication.factor', 'offsets.topic.replication.factor'].some(
+    (key) => Number(spec?.kafka.config?.[key]) >= FULL_FACTOR,
+  )
+}
+
+/** Whether the cluster's User Operator handles the users in the cluster's own namespace. */
+export function hasUserOperator({ metadata, spec }: Kafka): boolean {
+  const operator = spec?.entityOperator?.userOperator
+  return (
+    operator !== undefined &&
+    [undefined, '', metadata.namespace].includes(operator.watchedNamespace)
+  )
 }
 
 function userTypeOf({ authentication }: KafkaListener): 'tls' | 'scram-sha-512' | undefined {
@@ -82,24 +107,28 @@ function chooseListener(spec: SchemaRegistrySpec, kafka: Kafka): KafkaListener {
     if (given === undefined) return needed === undefined || userTypeOf(listener) !== undefined
     return needed === given || (needed !== undefined && [needed, given].includes('custom'))
   }
-  const usable = (kafka.spec?.kafka.listeners ?? []).filter(
-    (listener) => ['internal', 'cluster-ip'].includes(listener.type) && canLogIn(listener),
-  )
-  const getsUser = given !== undefined || kafka.spec?.entityOperator?.userOperator !== undefined
+  // The registry checks a caller's credentials by logging in with them at its own listener.
+  const needsSasl = Boolean(configText(spec.config?.[LOGIN_KEY]))
+  const usable = (kafka.spec?.kafka.listeners ?? [])
+    .filter((listener) => ['internal', 'cluster-ip'].includes(listener.type) && canLogIn(listener))
+    .filter(({ authentication }) => !needsSasl || (authentication?.type ?? 'tls') !== 'tls')
+  const getsUser = given !== undefined || hasUserOperator(kafka)
   const rank = ({ authentication, tls }: KafkaListener): number =>
     (authentication === undefined ? 2 : getsUser ? 4 : 0) + Number(tls)
   const [chosen] = usable
     .filter(({ name }) => name === (spec.listener ?? name))
     .sort((one, other) => rank(other) - rank(one))
   if (chosen !== undefined) return chosen
+  const types = needsSasl ? 'scram-sha-512' : 'no authentication, or tls or scram-sha-512'
   const login =
     given === undefined
-      ? 'no authentication, or tls or scram-sha-512 (others need spec.authentication)'
+      ? `${types} (others need spec.authentication)`
       : `the authentication of spec.authentication, ${given}`
+  const reason = needsSasl ? ` ${LOGIN_KEY} needs a listener with SASL.` : ''
   const names = usable.map(({ name }) => name).join(' or ')
   throw new InvalidResourceError(
     `Kafka ${kafka.metadata.name} has no listener ${spec.listener === undefined ? '' : `${spec.listener} `}of type ` +
-      `internal or cluster-ip with ${login}. ${names ? `Set spec.listener to ${names}.` : 'Add one.'}`,
+      `internal or cluster-ip with ${login}.${reason} ${names ? `Set spec.listener to ${names}.` : 'Add one.'}`,
   )
 }
 

@@ -1,6 +1,7 @@
 import type { Preparation } from '../component/component-resource.ts'
 import type { Owner } from '../component/owner.ts'
 import { componentName } from '../model/metadata.ts'
+import type { Kafka } from '../resources/kafka.ts'
 import { kafkaKind, userKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import type { KafkaSchemaRegistry } from '../resources/schema-registry.ts'
@@ -9,7 +10,7 @@ import { applyChanged } from '../runtime/apply-changed.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { deleteObject, isOriginal } from '../runtime/ownership.ts'
-import { planAccess, REGISTRY_TYPE, requireSpec } from './cluster-access.ts'
+import { hasUserOperator, planAccess, REGISTRY_TYPE, requireSpec } from './cluster-access.ts'
 
 /**
  * Resolves `spec.cluster`, and applies the registry's `KafkaUser`. The schemas topic gets no `KafkaTopic`, which would
@@ -47,12 +48,14 @@ export async function prepareRegistry(
   const user = await applyChanged(api, userKind, access.user, live)
   const { secret, observedGeneration } = user.status ?? {}
   if (secret === undefined || observedGeneration !== user.metadata.generation)
-    return { pending: describeWait(user, cluster) }
+    return { pending: describeWait(user, kafka) }
   return { resource: access.connect(secret) }
 }
 
-function describeWait({ metadata, status }: KafkaUser, cluster: string): string {
+function describeWait({ metadata, status }: KafkaUser, kafka: Kafka): string {
   const problem = status?.conditions?.find(({ type }) => type === 'NotReady')?.message
-  const advice = `If this persists, check that Kafka ${cluster} has spec.entityOperator.userOperator.`
+  const advice = hasUserOperator(kafka)
+    ? "If this persists, check the User Operator's log."
+    : `Kafka ${kafka.metadata.name} has no spec.entityOperator.userOperator that watches namespace ${metadata.namespace}. Add one, or set spec.authentication.`
   return `KafkaUser ${metadata.name} is not ready yet. ${problem ?? advice}`
 }

@@ -207,6 +207,41 @@ test('the listener is one at which the registry can log in, with TLS if possible
   expect(() => connect({ authentication: scram }, [withLogin('tls')])).toThrow('Add one.')
 })
 
+test('a registry whose callers log in uses a listener with SASL', () => {
+  const config = { 'samsa.registry.login.mechanisms': 'SCRAM-SHA-512' }
+  const others = [plain, withLogin('tls')]
+  const sasl = { ...withLogin('scram-sha-512'), name: 'sasl', port: 9094 }
+  expect(connect({ config }, [...others, sasl]).connect('u').spec?.bootstrapServers).toMatch(
+    /:9094$/,
+  )
+  expect(() => connect({ config }, others)).toThrow('needs a listener with SASL. Add one.')
+})
+
+const planFor = (cluster: Parameters<typeof kafka>[0], spec: Fields = {}) =>
+  planAccess(ownerOf(registryOf({ cluster: 'my', ...spec }), settings), kafka(cluster))
+
+test('a User Operator that watches another namespace counts as none', () => {
+  const userWith = (watchedNamespace: string) =>
+    planFor({
+      kafka: { listeners: [plain, withLogin('tls')] },
+      entityOperator: { userOperator: { watchedNamespace } },
+    }).user?.metadata.name
+  expect([userWith('kafka'), userWith('other')]).toEqual([NAME, undefined])
+})
+
+test('the schemas topic of a replicated cluster waits for three brokers, unless the spec says otherwise', () => {
+  const key = 'kafkastore.topic.replication.factor'
+  const factorOf = (factor: number, spec?: Fields) => {
+    const config = { 'offsets.topic.replication.factor': factor }
+    return planFor({ kafka: { listeners: [plain], config } }, spec).connect('').spec?.config?.[key]
+  }
+  expect([factorOf(1), factorOf(5), factorOf(3, { config: { [key]: 2 } })]).toEqual([
+    undefined,
+    3,
+    2,
+  ])
+})
+
 const rendered = (text: string) =>
   render([{ name: 'f', text }], { namespace: 'kafka', image: 'samsa:1' })
 
