@@ -3,6 +3,7 @@ import type { SchemaVersion } from '../state/id-space.ts'
 import {
   contextKey,
   deletedIdRecord,
+  pinnedIdRecord,
   schemaKey,
   type SchemasRecord,
   settingKey,
@@ -104,7 +105,10 @@ function deleteVersions(
   const space = state.spaces.get(context)!
   const idRecords = [...new Set(targets.map(({ id }) => space.get(id)!))]
     .filter(({ versions }) => versions.every((version) => deleted.has(version)))
-    .map(({ id, content }) => deletedIdRecord(context, id, content.digest))
+    .flatMap(({ id, content }) => [
+      deletedIdRecord(context, id, state.deepDigestOf(context, content)),
+      ...(space.pinned.has(id) ? [pinnedIdRecord(context, id, null)] : []),
+    ])
   const keys = targets.map(({ subject, version }) => schemaKey(subject, version))
   return [...idRecords, ...keys.flatMap((key) => state.tombstonesOf(key))]
 }

@@ -13,7 +13,7 @@ function entryOf({ state }: CheckingView, { subject, id }: SchemaVersion): IdEnt
 /** Whether a lookup of the version's ID returns the version's schema, although perhaps written differently. */
 export function ownsId(view: CheckingView, version: SchemaVersion): boolean {
   const contents = [entryOf(view, version).content, version.content] as const
-  if (contents[0] === contents[1]) return true
+  if (contents[0] === contents[1] || contents[0].equals(contents[1])) return true
   const describeRest = ({ fields }: SchemaContent): string =>
     JSON.stringify({ ...fields, schema: '' })
   if (describeRest(contents[0]) !== describeRest(contents[1])) return false
@@ -41,7 +41,7 @@ export function ensureOwnsId(view: CheckingView, version: SchemaVersion): void {
   )
 }
 
-/** If the first schema's record were rewritten or removed, compaction would leave its ID to the second. */
+/** If the first schema's record were rewritten or removed, other registries would give its ID to the second. */
 export function ensureRewritable(view: CheckingView, target: SchemaVersion): void {
   const rival = entryOf(view, target).versions.find((version) => !ownsId(view, version))
   if (rival === undefined || !ownsId(view, target)) return

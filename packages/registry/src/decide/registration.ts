@@ -121,13 +121,14 @@ function decideImport(view: CheckingView, request: SchemaRequest): Registered {
   const { schemaType, references, metadata, ruleSet, schema } = proposal
   const proposed = new SchemaContent({ schemaType, references, metadata, ruleSet, schema })
   const space = state.spaces.get(contextOf(subject))
-  const content = space?.get(id)?.content ?? proposed
+  const content = space?.get(id)?.content ?? space?.pinned.get(id) ?? proposed
   if (!hasSameContracts(content, proposed) || keepSameSchema(view, proposal, [content]).size === 0)
     throw reject(
       `Overwrite new schema with id ${id} is not permitted. The ID names another schema.`,
     )
   const deletedDigest = space?.deletedIds.get(id) ?? space?.unrecorded.get(id)?.digest
-  const isReuse = content === proposed && (deletedDigest ?? content.digest) !== content.digest
+  const digest = state.deepDigestOf(contextOf(subject), content)
+  const isReuse = content === proposed && (deletedDigest ?? digest) !== digest
   if (isReuse && !policy.importsDeletedIds) {
     throw reject(
       `The ID ${id} belonged to another schema, which was deleted permanently but which clients may have cached. Import into another context, or set samsa.registry.import.deleted.ids=true.`,
@@ -146,6 +147,11 @@ function decideImport(view: CheckingView, request: SchemaRequest): Registered {
   if (existing !== undefined) ensureRewritable(view, existing)
   const added = { subject, version: request.version ?? nextVersionOf(view, subject), id, content }
   ensureNotUnread(view, added)
+  if (existing === undefined && state.isReferenced(subject, added.version)) {
+    throw reject(
+      `Version ${added.version} of subject ${subject} was deleted while other schemas referenced it, and a new one would change their meaning. Choose another version, or delete them permanently first.`,
+    )
+  }
   return addVersion(view, added)
 }
 
@@ -164,6 +170,8 @@ function nextVersionOf({ state }: View, subject: string): number {
   let highest = state.versionsOf(subject, true).at(-1)?.version ?? 0
   for (const unread of state.unreadVersions.values())
     if (unread.subject === subject) highest = Math.max(highest, unread.version)
+  // Another registry may have deleted a referenced version. A new one with its number would change the referrer's meaning.
+  while (state.isReferenced(subject, highest + 1)) highest++
   if (highest < ID_MAX) return highest + 1
   throw new RegistryError('notPermitted', `Subject ${subject} has no version left. Use a new one.`)
 }

@@ -1,4 +1,9 @@
-import { deletedIdRecord, highestIdRecord, type SchemasRecord } from '../state/records.ts'
+import {
+  deletedIdRecord,
+  highestIdRecord,
+  pinnedIdRecord,
+  type SchemasRecord,
+} from '../state/records.ts'
 import { ID_MAX, RegistryState } from '../state/registry-state.ts'
 
 export interface TopicHistory {
@@ -24,7 +29,7 @@ export function countUnseen(gaps: number, aborted: readonly { readonly offset: n
 /**
  * Returns the records that a new writer must commit first, so that no ID is assigned that a client or another registry
  * may know. That includes the ID of an aborted registration, because Confluent's registry reads uncommitted records.
- * They also complete the deletions that another registry has written in only one spelling of a key.
+ * They also pin the IDs that have had two schemas, and complete the deletions that compaction could undo.
  */
 export function decideReservations(
   state: RegistryState,
@@ -35,10 +40,18 @@ export function decideReservations(
   const records: SchemasRecord[] = []
   for (const context of new Set([...state.spaces.keys(), ...uncommitted.spaces.keys()])) {
     const [space, other] = [state.spaces.get(context), uncommitted.spaces.get(context)]
-    const taken = new Map([...(space?.unrecorded ?? []), ...(other?.unrecorded ?? [])])
-    for (const { id, content } of other?.entries() ?? []) taken.set(id, content)
-    for (const [id, { digest }] of taken) {
+    const taken = new Map<number, string>()
+    // The references of these schemas may have changed since, so one that has any matches no import.
+    for (const [id, { digest }] of [...(space?.unrecorded ?? []), ...(other?.unrecorded ?? [])])
+      taken.set(id, digest)
+    for (const { id, content } of other?.entries() ?? [])
+      taken.set(id, state.deepDigestOf(context, content))
+    for (const [id, digest] of taken) {
       if (space?.get(id) === undefined) records.push(deletedIdRecord(context, id, digest))
+    }
+    for (const id of space?.contested ?? []) {
+      const entry = space!.get(id)
+      if (entry !== undefined) records.push(pinnedIdRecord(context, id, entry.content))
     }
     if (unseenRecords === 0) continue
     const highestId = Math.min(ID_MAX, (space?.highestId ?? 0) + unseenRecords)

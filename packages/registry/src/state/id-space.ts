@@ -15,7 +15,7 @@ export interface SchemaVersion {
 /** A schema with an ID, and the versions that use it. */
 export interface IdEntry {
   readonly id: number
-  readonly content: SchemaContent
+  content: SchemaContent
   readonly versions: SchemaVersion[]
 }
 
@@ -27,6 +27,10 @@ export class IdSpace {
   readonly deletedIds: Map<number, string> = new Map()
   /** The permanently deleted schemas that would be forgotten after compaction. */
   readonly unrecorded: Map<number, SchemaContent> = new Map()
+  /** The IDs that could name another schema after compaction, because the topic has records with two. */
+  readonly contested: Set<number> = new Set()
+  /** The schemas that a writer has recorded for contested IDs. They hold whatever else the topic has. */
+  readonly pinned: Map<number, SchemaContent> = new Map()
   readonly #entries = new Map<number, IdEntry>()
   /** The entries by digest and by GUID. Built at the first such lookup, because it hashes every schema. */
   #byHash: Map<string, readonly IdEntry[]> | undefined
@@ -60,13 +64,31 @@ export class IdSpace {
     this.reserveUpTo(id)
     this.deletedIds.set(id, digest)
     this.unrecorded.delete(id)
+    this.pinned.delete(id)
+  }
+
+  contest(id: number): void {
+    if (!this.pinned.has(id)) this.contested.add(id)
+  }
+
+  pin(id: number, content: SchemaContent): void {
+    this.reserveUpTo(id)
+    this.pinned.set(id, content)
+    this.contested.delete(id)
+    const entry = this.#entries.get(id)
+    if (entry === undefined || entry.content.equals(content)) return
+    this.#index(entry, false)
+    entry.content = content
+    this.#index(entry, true)
   }
 
   add(version: SchemaVersion): void {
     const { id, content } = version
     const known = this.#entries.get(id)
+    const earlier = known?.content ?? this.unrecorded.get(id) ?? content
+    if (earlier !== content && !earlier.equals(content)) this.contest(id)
     if (known !== undefined) return void known.versions.push(version)
-    const entry = { id, content, versions: [version] }
+    const entry = { id, content: this.pinned.get(id) ?? content, versions: [version] }
     this.#entries.set(id, entry)
     this.unrecorded.delete(id)
     this.#index(entry, true)

@@ -53,6 +53,16 @@ export function deletedIdRecord(context: string, id: number, digest: string): Sc
   return noopRecord(`${prefixOf(context)}samsa.deleted.id.${id}`, { deletedId: id, digest })
 }
 
+/** Keeps an ID at its schema, whichever of its other records compaction removes. Null removes the record. */
+export function pinnedIdRecord(
+  context: string,
+  id: number,
+  content: SchemaContent | null,
+): SchemasRecord {
+  const fields = content && { pinnedId: id, ...content.describe() }
+  return noopRecord(`${prefixOf(context)}samsa.pinned.id.${id}`, fields)
+}
+
 /** Keeps all IDs up to `highestId` from being assigned. */
 export function highestIdRecord(context: string, highestId: number): SchemasRecord {
   return noopRecord(`${prefixOf(context)}samsa.highest.id`, { highestId })
@@ -64,7 +74,7 @@ export function writerRecord(address: string): SchemasRecord {
 }
 
 /** Other registries skip a NOOP record, whereas an unknown key type is an error to them. */
-function noopRecord(subject: string, fields: JsonFields): SchemasRecord {
+function noopRecord(subject: string, fields: JsonFields | null): SchemasRecord {
   const key = JSON.stringify({ keytype: 'NOOP', subject, magic: 0 })
-  return { key, value: JSON.stringify(fields) }
+  return { key, value: fields && JSON.stringify(fields) }
 }

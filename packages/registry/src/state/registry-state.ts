@@ -8,13 +8,14 @@
  * | CONTEXT | adds or removes a context |
  * | DELETE_SUBJECT | soft-deletes a subject's versions, all or up to a number; only other registries write it |
  * | CLEAR_SUBJECT | permanently deletes the soft-deleted versions; only other registries write it |
- * | NOOP | keeps IDs taken or names a writer, if Samsa wrote it |
+ * | NOOP | keeps IDs taken, pins an ID's schema or names a writer, if Samsa wrote it |
  * | any other | none |
  *
  * Invariants, for each context:
  *
- * 1. An ID never names two schemas. If another registry has written two, the first keeps the ID. A version is never
- *    overwritten, and cannot be deleted permanently while another one references it.
+ * 1. An ID never names two schemas. If another registry has written two, the first keeps the ID, and a writer
+ *    pins it, so that compaction cannot change the order. A version is never overwritten, and cannot be deleted
+ *    permanently while another one references it. If another registry has deleted it, its number is not used again.
  * 2. An ID is never reused. New IDs lie above `highestId`, which never falls, and which is the same after compaction:
  *    the tombstone of an ID's last version follows a record that keeps the ID taken. A writer adds the records that
  *    another registry has left out before it writes anything else (`decide/reserve-ids.ts`).
@@ -33,7 +34,7 @@ import {
   type SchemasRecord,
   settingKey,
 } from './records.ts'
-import { readReferences, SchemaContent } from './schema-content.ts'
+import { digestOf, readReferences, SchemaContent } from './schema-content.ts'
 import { contextOf, DEFAULT_CONTEXT, qualify } from './subject-name.ts'
 
 /** IDs and versions are Java's `int`, and an ID takes four bytes in a record. */
@@ -99,6 +100,26 @@ export class RegistryState {
     return [...(this.#referrers.get(schemaKey(subject, version)) ?? [])]
   }
 
+  /** Whether a schema references this version number, which need not exist. */
+  isReferenced(subject: string, version: number): boolean {
+    const key = schemaKey(subject, version)
+    if (this.#referrers.has(key)) return true
+    // A pinned schema may have no version left.
+    for (const [context, { pinned }] of this.#spaces) {
+      for (const content of pinned.values())
+        if (referencedKeysOf(context, content).includes(key)) return true
+    }
+    return false
+  }
+
+  /** Returns a digest that also covers the referenced schemas, since their version numbers can be used again. */
+  deepDigestOf(context: string, { digest, fields }: SchemaContent): string {
+    const ids = fields.references.map(
+      ({ subject, version }) => this.versionOf(qualify(subject, context), version)?.id,
+    )
+    return ids.length === 0 ? digest : digestOf([digest, ...ids].join())
+  }
+
   /** Returns the records that remove a key, in every spelling that the topic has. */
   tombstonesOf(key: string): readonly SchemasRecord[] {
     const others = [...(this.#spellings.get(key) ?? [])].map((text) => Buffer.from(text, 'latin1'))
@@ -154,11 +175,7 @@ export class RegistryState {
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
       if (keytype === 'SCHEMA' && isId(version))
-        this.unreadVersions.set(schemaKey(scope, version), {
-          subject: scope,
-          version,
-          id: value?.['id'],
-        })
+        this.#addUnread({ subject: scope, version, id: value?.['id'] })
       return error.message
     }
   }
@@ -179,7 +196,19 @@ export class RegistryState {
     this.#trackSpelling(usualKey, keyBytes, true)
     if (this.versionOf(subject, version) === undefined && !this.unreadVersions.has(usualKey))
       this.leftoverKeys.add(usualKey)
-    if (isId(id)) this.#spaceOf(contextOf(subject)).reserveUpTo(id)
+    if (!isId(id)) return
+    const space = this.#spaceOf(contextOf(subject))
+    space.reserveUpTo(id)
+    // The write is no longer recognized as lost once compaction has removed the one that won.
+    space.contest(id)
+  }
+
+  #addUnread(unread: UnreadVersion): void {
+    const { subject, version } = unread
+    this.unreadVersions.set(schemaKey(subject, version), unread)
+    // Compaction will remove the readable record, and its ID must stay taken.
+    const replaced = this.versionOf(subject, version)
+    if (replaced !== undefined) this.#spaceOf(contextOf(subject)).contest(replaced.id)
   }
 
   #spaceOf(context: string): IdSpace {
@@ -201,7 +230,7 @@ export class RegistryState {
   }
 
   #replayCommand(keytype: unknown, scope: string, value: JsonFields): undefined {
-    const { highestId, deletedId, digest, writer } = value
+    const { highestId, deletedId, digest, pinnedId, writer } = value
     // Redpanda gives no version.
     const version = value['version'] ?? ID_MAX
     if (keytype === 'DELETE_SUBJECT' && isId(version)) {
@@ -210,11 +239,16 @@ export class RegistryState {
       const inScope = [...this.#subjects]
         .filter(([subject]) => scope === subject || scope === qualify('', contextOf(subject)))
         .flatMap(([, versions]) => versions)
-      for (const each of inScope) if (each.isDeleted) this.#remove(each)
+      for (const each of inScope.filter(({ isDeleted }) => isDeleted)) {
+        this.#remove(each)
+        this.leftoverKeys.add(schemaKey(each.subject, each.version))
+      }
     } else if (keytype === 'NOOP' && isId(highestId)) {
       this.#spaceOf(contextOf(scope)).reserveUpTo(highestId)
     } else if (keytype === 'NOOP' && isId(deletedId) && typeof digest === 'string') {
       this.#spaceOf(contextOf(scope)).recordDeleted(deletedId, digest)
+    } else if (keytype === 'NOOP' && isId(pinnedId)) {
+      this.#spaceOf(contextOf(scope)).pin(pinnedId, readStoredContent(value))
     } else if (keytype === 'NOOP' && typeof writer === 'string') {
       this.writers.add(writer)
     }
@@ -231,7 +265,7 @@ export class RegistryState {
     const space = this.#spaceOf(contextOf(subject))
     space.reserveUpTo(id)
     const read = readStoredContent(stored)
-    const known = space.get(id)?.content
+    const known = space.get(id)?.content ?? space.pinned.get(id)
     const content = known !== undefined && known.equals(read) ? known : read
     this.#add({ subject, version, id, content, stored, isDeleted: stored['deleted'] === true })
     // The previous record goes last, so that the ID is never without a version and keeps its first schema.
@@ -251,7 +285,7 @@ export class RegistryState {
         added,
       )
     this.#spaceOf(contextOf(added.subject)).add(added)
-    for (const key of referencedKeysOf(added)) {
+    for (const key of referencedKeysOf(contextOf(added.subject), added.content)) {
       this.#referrers.set(key, (this.#referrers.get(key) ?? new Set()).add(added))
     }
   }
@@ -261,7 +295,7 @@ export class RegistryState {
     versions.splice(versions.indexOf(removed), 1)
     if (versions.length === 0) this.#subjects.delete(removed.subject)
     this.#spaceOf(contextOf(removed.subject)).remove(removed)
-    for (const key of referencedKeysOf(removed)) {
+    for (const key of referencedKeysOf(contextOf(removed.subject), removed.content)) {
       const referrers = this.#referrers.get(key)
       referrers?.delete(removed)
       if (referrers?.size === 0) this.#referrers.delete(key)
@@ -269,9 +303,9 @@ export class RegistryState {
   }
 }
 
-function referencedKeysOf({ subject, content }: SchemaVersion): readonly string[] {
+function referencedKeysOf(context: string, content: SchemaContent): readonly string[] {
   return content.fields.references.map((reference) =>
-    schemaKey(qualify(reference.subject, contextOf(subject)), reference.version),
+    schemaKey(qualify(reference.subject, context), reference.version),
   )
 }
 
