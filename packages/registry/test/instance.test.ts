@@ -12,18 +12,17 @@ import { TaskResults } from '../src/checks/task-results.ts'
 import { assignWriter, readRole } from '../src/store/election.ts'
 import { foreign, Registry, runTask } from './support/memory-registry.ts'
 
-/** Each task takes 20 seconds. */
-function createResults(run: (task: SchemaTask) => TaskResult) {
+function createResults(run: (task: SchemaTask) => TaskResult, taskMs = 20_000) {
   const seen = { nowMs: 0, tasks: 0 }
   const runner = {
     async run(task: SchemaTask): Promise<TaskResult> {
-      seen.nowMs += 20_000
+      seen.nowMs += taskMs
       seen.tasks++
       return run(task)
     },
     close: async () => {},
   }
-  const clock = { monotonicMs: () => seen.nowMs } as Clock
+  const clock = { monotonicMs: () => seen.nowMs, afterIo: (run) => void setImmediate(run) } as Clock
   return { seen, clock, results: new TaskResults(runner, clock) }
 }
 
@@ -49,6 +48,22 @@ describe('checks', () => {
     const requests = ['a', 'b', 'c'].map((key) => results.use((run) => run([compare(key)])))
     const [, , last] = await Promise.allSettled(requests)
     expect([seen.tasks, last]).toMatchObject([2, { reason: { kind: 'timeout' } }])
+  })
+
+  test('of one caller that fill the queue neither displace nor delay those of another', async () => {
+    const order: string[] = []
+    const { results, seen } = createResults(({ source: { key } }) => {
+      order.push(key)
+      seen.nowMs += key === 'slow' ? 3000 : 0
+      return { incompatibilities: [] }
+    }, 1)
+    const slow = (at: number) => ({ ...compare('slow'), writer: compare(String(at)).source })
+    const flood = Promise.allSettled(
+      Array.from({ length: 300 }, (_, at) => results.use((run) => run([slow(at)]), 'one')),
+    )
+    await results.use((run) => run(['a', 'b', 'c'].map(compare)), 'other')
+    expect(order).toEqual(['slow', 'a', 'b', 'c'])
+    expect((await flood).at(-1)).toMatchObject({ reason: { kind: 'overloaded' } })
   })
 })
 

@@ -3,16 +3,15 @@
  * and runs again once the result is there. So its last run sees one state from start to end, and a slow check holds
  * up no other write.
  */
-import { type Clock, SerialQueue } from '@samsa/base'
+import type { Clock } from '@samsa/base'
 import { BoundedCache } from '@samsa/serde'
 import { RegistryError } from '../registry-error.ts'
+import { FairQueue } from './fair-queue.ts'
 import type { RunTasks, SchemaTask, TaskResult, TaskRunner } from './schema-task.ts'
 
 const CACHED_CHARACTERS_MAX = 4_000_000
 /** The time for all checks of one request, such as those against every version of a subject. */
 const REQUEST_MS_MAX = 30_000
-/** Each waiting task holds its request's schema in memory. */
-const WAITING_MAX = 256
 /** A task that ran out of time may succeed when the machine is less busy, so its result expires. */
 const OVER_LIMIT_MS = 60_000
 
@@ -48,15 +47,22 @@ export class TaskResults {
   readonly #clock: Clock
   readonly #cache = new BoundedCache<string, Cached>(CACHED_CHARACTERS_MAX)
   readonly #waiting = new Map<string, Waiting>()
-  readonly #queue = new SerialQueue()
+  readonly #queue: FairQueue
 
   constructor(runner: TaskRunner, clock: Clock) {
     this.#runner = runner
     this.#clock = clock
+    this.#queue = new FairQueue(clock)
   }
 
-  /** Calls `attempt` until it has all the results that it needs. It must have no effect before its last `run`. */
-  async use<Value>(attempt: (run: RunTasks) => Value | Promise<Value>): Promise<Value> {
+  /**
+   * Calls `attempt` until it has all the results that it needs. It must have no effect before its last `run`. Requests
+   * with the same `caller` get one share of the thread's time.
+   */
+  async use<Value>(
+    attempt: (run: RunTasks) => Value | Promise<Value>,
+    caller?: unknown,
+  ): Promise<Value> {
     const deadlineMs = this.#clock.monotonicMs() + REQUEST_MS_MAX
     // The request keeps its own results, because the shared cache may drop them before the next attempt.
     const own = new Map<string, TaskResult>()
@@ -77,7 +83,7 @@ export class TaskResults {
         // One task at a time, so that the tasks of other requests run in between.
         let failed: TaskResult | undefined
         for (const task of error.tasks) {
-          const result = failed ?? (await this.#compute(task, deadlineMs))
+          const result = failed ?? (await this.#compute(task, deadlineMs, caller))
           own.set(keyOf(task), result)
           // A comparison over the limit fails the request, whatever the later ones yield.
           if (task.kind === 'compare' && result.isOverLimit === true) failed = result
@@ -92,7 +98,7 @@ export class TaskResults {
   }
 
   /** Requests that need the same result share one task. */
-  async #compute(task: SchemaTask, deadlineMs: number): Promise<TaskResult> {
+  async #compute(task: SchemaTask, deadlineMs: number, caller: unknown): Promise<TaskResult> {
     const key = keyOf(task)
     const cached = this.#findCached(key)
     if (cached !== undefined) return cached
@@ -101,27 +107,23 @@ export class TaskResults {
       shared.deadlineMs = Math.max(shared.deadlineMs, deadlineMs)
       return shared.result
     }
-    if (this.#waiting.size >= WAITING_MAX)
-      throw new RegistryError('overloaded', 'Too many schemas are being checked. Retry later.')
-    const result = this.#queue.run(() => this.#runNow(task, key))
+    const result = this.#queue
+      .run(caller, () => this.#runNow(task, key))
+      .finally(() => this.#waiting.delete(key))
     this.#waiting.set(key, { result, deadlineMs })
     return result
   }
 
   async #runNow(task: SchemaTask, key: string): Promise<TaskResult> {
-    try {
-      if (this.#clock.monotonicMs() > this.#waiting.get(key)!.deadlineMs) {
-        throw new RegistryError(
-          'timeout',
-          `The request's schemas were not checked within ${REQUEST_MS_MAX} ms. Retry, which continues the checks.`,
-        )
-      }
-      const result = await this.#runner.run(task)
-      const lifeMs = result.isOverLimit === true ? OVER_LIMIT_MS : Infinity
-      const cached = { result, expiresAtMs: this.#clock.monotonicMs() + lifeMs }
-      return this.#cache.set(key, cached, key.length + JSON.stringify(result).length).result
-    } finally {
-      this.#waiting.delete(key)
+    if (this.#clock.monotonicMs() > this.#waiting.get(key)!.deadlineMs) {
+      throw new RegistryError(
+        'timeout',
+        `The request's schemas were not checked within ${REQUEST_MS_MAX} ms. Retry, which continues the checks.`,
+      )
     }
+    const result = await this.#runner.run(task)
+    const lifeMs = result.isOverLimit === true ? OVER_LIMIT_MS : Infinity
+    const cached = { result, expiresAtMs: this.#clock.monotonicMs() + lifeMs }
+    return this.#cache.set(key, cached, key.length + JSON.stringify(result).length).result
   }
 }
