@@ -60,14 +60,14 @@ export const registryKeys: readonly ServiceKey[] = [
     'string',
     null,
     'The scheme of the listener to which other instances forward writes. By default, `https` if there is such a listener.',
-    oneOf('http', 'https'),
+    oneOf('HTTP', 'HTTPS'),
   ),
   key(
     'schema.registry.inter.instance.protocol',
     'string',
     null,
     'An older name of `inter.instance.protocol`.',
-    oneOf('http', 'https'),
+    oneOf('HTTP', 'HTTPS'),
   ),
   key(
     'schema.registry.group.id',
