@@ -27,6 +27,11 @@ export class Call {
     return (this.request.caller as LoginCaller<Permissions> | undefined)?.clients
   }
 
+  /** Equal for the requests of one login or, if login is off, of one address. */
+  get caller(): unknown {
+    return this.permissions ?? this.request.remoteAddress
+  }
+
   /** The context in a path that starts with `/contexts/`. */
   get pathContext(): string | undefined {
     const name = this.request.parameters['context'] as string | undefined

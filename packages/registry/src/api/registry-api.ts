@@ -1,5 +1,6 @@
 import { type Address, addressText, type Clock, tryParseObject } from '@samsa/base'
 import { type HttpResponse, type PeerClient, PeerError } from '@samsa/service/http'
+import { BodyBudget } from '../checks/body-budget.ts'
 import type { TaskResults } from '../checks/task-results.ts'
 import type { CheckingView, Decision, Policy, View } from '../decide/decision.ts'
 import { errorCodes, RegistryError } from '../registry-error.ts'
@@ -34,17 +35,22 @@ export class RegistryApi implements View {
   readonly policy: Policy
   forwardedCount = 0
   readonly #parts: ApiParts
-  #bodiesBytes = 0
+  readonly #bodies: BodyBudget
 
   constructor(parts: ApiParts) {
     this.#parts = parts
     this.state = parts.store.log.state
     this.policy = parts.policy
+    this.#bodies = new BodyBudget(parts.bodiesBytesMax)
+  }
+
+  get isLoaded(): boolean {
+    return this.#parts.store.log.isLoaded
   }
 
   /** Runs a handler, unless the request is meant for another registry or there is no room to keep its body. */
   admit(call: Call, handle: Handler): HttpResponse | Promise<HttpResponse> {
-    const { bodiesBytesMax, store } = this.#parts
+    const { store } = this.#parts
     const topicId = call.request.headers[TOPIC_ID_HEADER]
     if (topicId !== undefined && topicId !== store.log.topicId)
       throw noWriter(
@@ -52,12 +58,8 @@ export class RegistryApi implements View {
       )
     const { length } = call.bodyText
     if (length === 0) return handle(call)
-    if (this.#bodiesBytes + length > bodiesBytesMax)
-      throw new RegistryError('overloaded', 'Too many requests are waiting. Retry later.')
-    this.#bodiesBytes += length
-    return new Promise<HttpResponse>((resolve) => resolve(handle(call))).finally(
-      () => (this.#bodiesBytes -= length),
-    )
+    const release = this.#bodies.reserve(call.caller, length)
+    return new Promise<HttpResponse>((resolve) => resolve(handle(call))).finally(release)
   }
 
   /** Runs a handler whose response would be wrong on an old state, so it fails while Kafka is down. */
@@ -85,9 +87,12 @@ export class RegistryApi implements View {
   }
 
   /** Computes a value that needs schemas to be parsed or compared. */
-  check<Value>(compute: (view: CheckingView) => Value | Promise<Value>): Promise<Value> {
+  check<Value>(
+    call: Call,
+    compute: (view: CheckingView) => Value | Promise<Value>,
+  ): Promise<Value> {
     const { state, policy } = this
-    return this.#parts.results.use((run) => compute({ state, policy, run }))
+    return this.#parts.results.use((run) => compute({ state, policy, run }), call.caller)
   }
 
   /** Makes a change. Any instance handles one that is invalid or needs no records, and only the writer the others. */
@@ -96,7 +101,7 @@ export class RegistryApi implements View {
     // Even a change that needs no records would confirm an ID that the topic may have lost.
     if (store.log.damage !== undefined)
       throw new RegistryError('store', `The schemas topic cannot be used: ${store.log.damage}`)
-    const { records, response } = await this.check(decide)
+    const { records, response } = await this.check(call, decide)
     if (records.length === 0) return jsonResponse(response)
     const deadlineMs = clock.monotonicMs() + timeoutMs
     const isForwarded = call.request.headers[FORWARDED_HEADER] !== undefined
@@ -123,7 +128,7 @@ export class RegistryApi implements View {
     if (role.kind === 'writer') {
       const write = (view: CheckingView): Promise<unknown> =>
         store.writer.write(() => decide(view), clock.monotonicMs() + timeoutMs)
-      return jsonResponse(await this.check(write))
+      return jsonResponse(await this.check(call, write))
     }
     if (role.kind === 'none') throw noWriter(role.reason)
     if (isForwarded) throw noWriter('a follower got the write. Check host.name of all instances.')

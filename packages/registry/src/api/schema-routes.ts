@@ -90,7 +90,9 @@ export function schemaEndpoints(api: RegistryApi): Endpoints {
     const handle = respondWith(find, respond)
     return (call) => {
       const entries = find(api, call)
-      if (!isCertain(call, entries[0])) return api.withCurrentState(() => handle(call))
+      // In the middle of another registry's history, an ID can still have a schema that was deleted later.
+      if (!api.isLoaded || !isCertain(call, entries[0]))
+        return api.withCurrentState(() => handle(call))
       if (call.flag('fetchMaxId')) return fresh(handle)(call)
       return call.permissions === undefined ? respond(call, entries) : handle(call)
     }

@@ -25,7 +25,7 @@ async function renderText(
 ): Promise<string> {
   const format = call.text('format')
   if (!format) return content.fields.schema
-  return api.check((view) =>
+  return api.check(call, (view) =>
     textOf(view, { kind: 'render', source: resolveSource(view.state, context, content), format }),
   )
 }

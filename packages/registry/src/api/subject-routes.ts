@@ -39,8 +39,11 @@ export function subjectEndpoints(api: RegistryApi): Endpoints {
   }
   const on =
     (operation: SubjectOperation, handle: SubjectHandler): Handler =>
-    (call) =>
-      api.withFreshState(async () => handle(call, await authorize(call, operation)))
+    (call) => {
+      const run = async (): Promise<HttpResponse> => handle(call, await authorize(call, operation))
+      // On an old state, a registration could be confirmed with an ID that has been deleted.
+      return operation === 'describe' ? api.withFreshState(run) : api.withCurrentState(run)
+    }
   const check: Handler = (call) =>
     api.withCurrentState(async () => respondToCheck(api, call, await authorize(call, 'describe')))
   return {
@@ -50,7 +53,7 @@ export function subjectEndpoints(api: RegistryApi): Endpoints {
       return versionResponse(
         api,
         call,
-        await api.check((view) => lookUp(view, request, call.flag('deleted'))),
+        await api.check(call, (view) => lookUp(view, request, call.flag('deleted'))),
       )
     }),
     'DELETE /subjects/{subject}': on('delete', (call, subject) =>
@@ -60,7 +63,7 @@ export function subjectEndpoints(api: RegistryApi): Endpoints {
       versionResponse(
         api,
         call,
-        await findForProducer(api, () => findByMetadata(api, call, subject)),
+        await findForProducer(api, call, () => findByMetadata(api, call, subject)),
       ),
     ),
     'GET /subjects/{subject}/versions': on('describe', (call, subject) => {
@@ -114,11 +117,15 @@ async function readVersion(api: RegistryApi, call: Call): Promise<SchemaVersion>
   const find = (): SchemaVersion =>
     found ?? requireVersion(api.state, subject, number, includesDeleted)
   // Clients resolve references by number, and do not use the ID.
-  return number === LATEST ? findForProducer(api, find) : find()
+  return number === LATEST ? findForProducer(api, call, find) : find()
 }
 
-function findForProducer(api: RegistryApi, find: () => SchemaVersion): Promise<SchemaVersion> {
-  return api.check((view) => {
+function findForProducer(
+  api: RegistryApi,
+  call: Call,
+  find: () => SchemaVersion,
+): Promise<SchemaVersion> {
+  return api.check(call, (view) => {
     const found = find()
     ensureOwnsId(view, found)
     return found
@@ -169,7 +176,7 @@ async function respondToCheck(
 ): Promise<HttpResponse> {
   const request = await readRequest(call, subject)
   const number = call.inPath('version') === '' ? undefined : parseVersion(call.inPath('version'))
-  const conflict = await api.check((view) => testCompatibility(view, request, number))
+  const conflict = await api.check(call, (view) => testCompatibility(view, request, number))
   return jsonResponse({
     is_compatible: conflict === undefined,
     ...(call.flag('verbose') && { messages: conflict?.messages ?? [] }),
