@@ -172,6 +172,7 @@ class Instance {
       cors,
       limits,
       routes,
+      servesHead: true,
       authenticate:
         logins &&
         (({ headers, remoteAddress }) =>

@@ -43,6 +43,8 @@ export interface HttpExchange {
 export interface HttpServerOptions extends Omit<GuardOptions, 'host'> {
   readonly address: Address
   readonly routes: readonly Route[]
+  /** Whether HEAD runs the GET routes, which then must not change any state. */
+  readonly servesHead?: boolean
   readonly limits: HttpLimits
   readonly tls?: HttpTls | undefined
   readonly cors?: CorsPolicy | undefined

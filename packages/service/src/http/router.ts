@@ -12,10 +12,14 @@ const METHODS: readonly HttpMethod[] = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
 const PARAMETER_LENGTH_MAX = 16_384
 
 /**
- * Matches requests to routes, and passes them to the dispatcher. HEAD matches no route, because it must not run a GET
- * handler that changes state, such as a consumer's poll.
+ * Matches requests to routes, and passes them to the dispatcher. HEAD matches the GET routes only with `servesHead`,
+ * because it must not run a handler that changes state, such as a consumer's poll.
  */
-export function createRouter(routes: readonly Route[], dispatcher: Dispatcher): RequestListener {
+export function createRouter(
+  routes: readonly Route[],
+  dispatcher: Dispatcher,
+  servesHead: boolean,
+): RequestListener {
   const rejectUrl = (_url: string, _request: IncomingMessage, response: ServerResponse): void => {
     const error = new HttpError('badRequest', 'The URL is not valid. Percent-encode it as UTF-8.')
     dispatcher.reject(response, error)
@@ -44,7 +48,7 @@ export function createRouter(routes: readonly Route[], dispatcher: Dispatcher): 
   })
   for (const route of routes) {
     router.on(
-      route.method,
+      servesHead && route.method === 'GET' ? ['GET', 'HEAD'] : route.method,
       route.path.replaceAll(/\{(\w+)\}/g, ':$1'),
       (_request, response, inPath, _route, inQuery) =>
         dispatcher.dispatch(response, route, inPath, inQuery),

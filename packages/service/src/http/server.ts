@@ -19,7 +19,10 @@ export interface HttpServer {
 /** Starts an HTTP/1.1 server. Rejects with `NetError`. */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const dispatcher = new Dispatcher(options)
-  const server = createNodeServer(options, createRouter(options.routes, dispatcher))
+  const server = createNodeServer(
+    options,
+    createRouter(options.routes, dispatcher, options.servesHead ?? false),
+  )
   const sockets = new Set<Socket>()
   server.on('connection', (socket: Socket) => {
     sockets.add(socket)
