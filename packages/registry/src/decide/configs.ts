@@ -1,7 +1,14 @@
+import { Buffer } from 'node:buffer'
 import { RegistryError } from '../registry-error.ts'
 import { readMetadata, readNewRuleSet } from '../state/data-contract.ts'
 import { type JsonFields, settingKey, settingRecord } from '../state/records.ts'
-import { contextOf, localNameOf, qualify, validateScope } from '../state/subject-name.ts'
+import {
+  contextOf,
+  localNameOf,
+  qualify,
+  validateScope,
+  validateSubject,
+} from '../state/subject-name.ts'
 import type { Decision, View } from './decision.ts'
 import { ensureWritable, scopesOf } from './modes.ts'
 
@@ -42,9 +49,16 @@ const readText: ReadField = (value, field) => {
   throw invalid(field, 'a string')
 }
 
+/** An empty alias removes the alias. */
+const readAlias: ReadField = (value, field) => {
+  if (typeof value !== 'string') throw invalid(field, 'a string')
+  if (value !== '') validateSubject(value)
+  return value
+}
+
 /** The members of a request to change a config. */
 const fieldReaders: Readonly<Record<string, ReadField>> = {
-  alias: readText,
+  alias: readAlias,
   normalize: readFlag,
   validateFields: readFlag,
   validateRules: readFlag,
@@ -98,6 +112,14 @@ export function decideSetConfig(view: View, scope: string, request: JsonFields):
   const changes = Object.entries(fieldReaders)
     .filter(([name]) => request[name] !== undefined)
     .map(([name, read]) => [name, request[name] === null ? undefined : read(request[name], name)])
+  // A client may send back the config that it has read, but one that wants another level must not get a 200.
+  const level = request['compatibility'] === undefined ? request['compatibilityLevel'] : undefined
+  if (typeof level === 'string' && level !== configOf(view, scope).compatibilityLevel) {
+    throw new RegistryError(
+      'invalidCompatibility',
+      'Only responses have the member compatibilityLevel. To change the level, send it as "compatibility".',
+    )
+  }
   ensureWritable(view, scope)
   const stored = changes.map(([name, value]) => [
     name === 'compatibility' ? 'compatibilityLevel' : name,
@@ -106,10 +128,15 @@ export function decideSetConfig(view: View, scope: string, request: JsonFields):
   const fields = { ...view.state.configs.get(scope), ...Object.fromEntries(stored) } as JsonFields
   if (changes.length === 0)
     return { records: [], response: { compatibility: configOf(view, scope).compatibilityLevel } }
-  return {
-    records: [settingRecord('CONFIG', scope, fields)],
-    response: Object.fromEntries(changes),
+  const record = settingRecord('CONFIG', scope, fields)
+  const [bytes, bytesMax] = [Buffer.byteLength(record.value!), view.policy.schemaBytesMax]
+  if (bytes > bytesMax) {
+    throw new RegistryError(
+      'tooLarge',
+      `The config takes ${bytes} bytes, and the limit is ${bytesMax}. Shorten its metadata and rules, or raise samsa.registry.max.schema.bytes.`,
+    )
   }
+  return { records: [record], response: Object.fromEntries(changes) }
 }
 
 export function decideDeleteConfig(view: View, scope: string): Decision {

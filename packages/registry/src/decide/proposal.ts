@@ -9,6 +9,7 @@ import {
   readMetadata,
   readNewRuleSet,
   readRuleSet,
+  type RuleSet,
 } from '../state/data-contract.ts'
 import type { SchemaVersion } from '../state/id-space.ts'
 import type { JsonFields } from '../state/records.ts'
@@ -26,6 +27,8 @@ import { findReferenced, invalidSchema, REFERENCES_MAX, resolveSource, textOf } 
 
 /** The metadata property in which clients give the version that they expect, and find the one that was assigned. */
 const VERSION_PROPERTY = 'confluent:version'
+
+type Contract = Metadata | RuleSet | undefined
 
 export interface SchemaRequest extends ContentFields {
   readonly subject: string
@@ -64,7 +67,8 @@ export function readSchemaRequest(
     references,
     metadata: readMetadata(body['metadata'], 'metadata'),
     ruleSet: readNewRuleSet(body['ruleSet'], 'ruleSet'),
-    schema,
+    // A file that was saved on Windows may begin with a byte order mark.
+    schema: schema.replace(/^\uFEFF/, ''),
     // Some clients send 0 for a number that they have not set.
     id: readNumber('id', 1),
     version: readNumber('version', 1),
@@ -94,7 +98,10 @@ export function propose(view: CheckingView, request: SchemaRequest): Proposal {
     schema,
     references: given,
   } = (isContractOnly ? live.at(-1)?.content.fields : undefined) ?? request
-  if (schema.trim() === '') throw invalidSchema('the request has an empty schema.')
+  if (schema.trim() === '')
+    throw invalidSchema(
+      'the request has an empty schema. Send {"schema": "..."}, with the schema as a JSON string.',
+    )
   ensureSmallEnough(view, schema)
   const pinned = given.map((reference) => ({
     ...reference,
@@ -107,8 +114,16 @@ export function propose(view: CheckingView, request: SchemaRequest): Proposal {
   if (!normalizes && live.some(({ content }) => content.equals(proposed)))
     return { ...fields, subject, normalizes }
   const source = resolveSource(state, context, proposed)
-  const text = textOf(view, { kind: 'parse', source, normalizes })
+  const text = textOf(view, { kind: 'parse', source, normalizes }, suggestSchemaType(fields))
   return { ...fields, schema: text, subject, normalizes }
+}
+
+/** Returns advice for a text that is read as Avro, but looks like a `.proto` file or a JSON Schema. */
+function suggestSchemaType({ schemaType, schema }: ContentFields): string {
+  if (schemaType !== 'AVRO') return ''
+  const isProtobuf = !/^\s*["[{]/.test(schema) && /\bmessage\s/.test(schema)
+  if (!isProtobuf && !/"(?:\$schema|object)"/.test(schema)) return ''
+  return ` (Without schemaType, a schema is Avro. Send "schemaType": "${isProtobuf ? 'PROTOBUF' : 'JSON'}".)`
 }
 
 function sortReferences(references: readonly SchemaReference[]): readonly SchemaReference[] {
@@ -138,9 +153,19 @@ export function completeContent(view: View, proposal: Proposal, version: number)
   return new SchemaContent({ schemaType, references, metadata, ruleSet, schema })
 }
 
-/** Whether two pieces of metadata or two rule sets are equal. An empty one equals none. */
-export function isSameContract(one: object | undefined, other: object | undefined): boolean {
-  return JSON.stringify(one ?? {}) === JSON.stringify(other ?? {})
+/**
+ * Returns a test for whether metadata or a rule set equals one of `wanted`. An empty one equals none. A request's may
+ * be large and meet thousands of versions on the main thread, so it is serialized only once.
+ */
+function matchContracts(...wanted: readonly Contract[]): (contract: Contract) => boolean {
+  const texts = wanted.map((contract) => JSON.stringify(contract ?? {}))
+  return (contract) => texts.includes(JSON.stringify(contract ?? {}))
+}
+
+/** Returns a test for whether a content has exactly these metadata and rules. */
+export function matchContractsOf(wanted: ContentFields): (content: SchemaContent) => boolean {
+  const [isMetadata, isRuleSet] = [matchContracts(wanted.metadata), matchContracts(wanted.ruleSet)]
+  return ({ fields }) => isMetadata(fields.metadata) && isRuleSet(fields.ruleSet)
 }
 
 /**
@@ -153,20 +178,15 @@ export function findVersion(
   versions: readonly SchemaVersion[],
 ): SchemaVersion | undefined {
   const { metadata, ruleSet } = proposal
-  const isExact = ({ content: { fields } }: SchemaVersion): boolean =>
-    isSameContract(fields.metadata, metadata) && isSameContract(fields.ruleSet, ruleSet)
+  const isExact = matchContractsOf(proposal)
   const complete = completeContent(view, proposal, 0).fields
-  const fits = (version: SchemaVersion): boolean => {
-    const { fields } = version.content
-    const expected = Number(metadata?.properties?.[VERSION_PROPERTY])
-    const hasMetadata = (wanted: Metadata | undefined): boolean =>
-      isSameContract(withoutVersion(fields.metadata), withoutVersion(wanted))
-    return (
-      !(expected > 0 && expected !== version.version) &&
-      (metadata === undefined || hasMetadata(metadata) || hasMetadata(complete.metadata)) &&
-      [ruleSet ?? fields.ruleSet, complete.ruleSet].some((it) => isSameContract(fields.ruleSet, it))
-    )
-  }
+  const expected = Number(metadata?.properties?.[VERSION_PROPERTY])
+  const isMetadata = matchContracts(withoutVersion(metadata), withoutVersion(complete.metadata))
+  const isRuleSet = matchContracts(ruleSet, complete.ruleSet)
+  const fits = ({ version, content: { fields } }: SchemaVersion): boolean =>
+    !(expected > 0 && expected !== version) &&
+    (metadata === undefined || isMetadata(withoutVersion(fields.metadata))) &&
+    (ruleSet === undefined || isRuleSet(fields.ruleSet))
   const candidates = versions.filter(fits)
   const contents = keepSameSchema(
     view,
@@ -176,7 +196,7 @@ export function findVersion(
   const found = candidates.filter(({ content }) => contents.has(content))
   const live = found.filter(({ isDeleted }) => !isDeleted)
   const best = live.length > 0 ? live : found
-  return best.findLast(isExact) ?? best.at(-1)
+  return best.findLast(({ content }) => isExact(content)) ?? best.at(-1)
 }
 
 function withoutVersion(metadata: Metadata | undefined): Metadata | undefined {

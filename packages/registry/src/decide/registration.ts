@@ -12,8 +12,8 @@ import {
   completeContent,
   ensureSmallEnough,
   findVersion,
-  isSameContract,
   keepSameSchema,
+  matchContractsOf,
   type Proposal,
   propose,
   type SchemaRequest,
@@ -90,24 +90,18 @@ function findDeletedTwin(
   proposed: SchemaContent,
 ): Pick<SchemaVersion, 'content' | 'id'> | undefined {
   const space = view.state.spaces.get(contextOf(proposal.subject))
+  const hasContracts = matchContractsOf(proposed.fields)
   const entries = view.state
     .versionsOf(proposal.subject, true)
     .filter(({ isDeleted }) => isDeleted)
     .map(({ id }) => space!.get(id)!)
-    .filter(({ content }) => hasSameContracts(content, proposed))
+    .filter(({ content }) => hasContracts(content))
   const same = keepSameSchema(
     view,
     proposal,
     entries.map(({ content }) => content),
   )
   return entries.findLast(({ content }) => same.has(content))
-}
-
-function hasSameContracts(
-  { fields: one }: SchemaContent,
-  { fields: other }: SchemaContent,
-): boolean {
-  return isSameContract(one.metadata, other.metadata) && isSameContract(one.ruleSet, other.ruleSet)
 }
 
 /** Stores a schema under the request's ID, with no compatibility check and no inherited metadata. */
@@ -122,7 +116,7 @@ function decideImport(view: CheckingView, request: SchemaRequest): Registered {
   const proposed = new SchemaContent({ schemaType, references, metadata, ruleSet, schema })
   const space = state.spaces.get(contextOf(subject))
   const content = space?.get(id)?.content ?? space?.pinned.get(id) ?? proposed
-  if (!hasSameContracts(content, proposed) || keepSameSchema(view, proposal, [content]).size === 0)
+  if (!matchContractsOf(proposal)(content) || keepSameSchema(view, proposal, [content]).size === 0)
     throw reject(
       `Overwrite new schema with id ${id} is not permitted. The ID names another schema.`,
     )

@@ -83,9 +83,9 @@ function ensureWithinLimits(count: number, depth: number, characters: number): v
   )
 }
 
-/** Runs a task that yields text. Throws `RegistryError` if the schema is invalid. */
-export function textOf({ run }: CheckingView, task: SchemaTask): string {
+/** Runs a task that yields text. Throws `RegistryError`, which ends with `advice`, if the schema is invalid. */
+export function textOf({ run }: CheckingView, task: SchemaTask, advice: string = ''): string {
   const { text, problem } = run([task])[0]!
-  if (text === undefined) throw invalidSchema(problem!)
+  if (text === undefined) throw invalidSchema(problem! + advice)
   return text
 }
