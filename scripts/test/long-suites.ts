@@ -128,6 +128,7 @@ export const longSuites: readonly LongSuite[] = [
     requires: [apacheKafka],
   },
   { name: 'bridge', kind: 'real', script: ['bridge:test'] },
+  { name: 'registry', kind: 'real', script: ['registry:test'], requires: [apacheKafka] },
   { name: 'exporter', kind: 'real', script: ['exporter:test'] },
   { name: 'connect', kind: 'real', script: ['connect:test'] },
   { name: 'mirror', kind: 'real', script: ['mirror:test'] },
@@ -140,6 +141,7 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'chaos-outage', kind: 'real', script: ['chaos:outage', '--rounds', '6'] },
   { name: 'chaos-transactions', kind: 'real', script: ['chaos:transactions'] },
   { name: 'chaos-queue', kind: 'real', script: ['chaos:queue'] },
+  { name: 'chaos-registry', kind: 'real', script: ['chaos:registry'] },
   {
     name: 'chaos-reassignments',
     kind: 'real',
