@@ -63,7 +63,7 @@ test('the package is small and has no required dependencies or install scripts',
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(22.25 * MIB)
+  expect(bytes).toBeLessThan(26 * MIB)
 })
 
 /** The size limit of each script in KiB, and texts that occur only in its own code. */
@@ -71,12 +71,14 @@ const scripts = {
   samsa: { kibMax: 32, marks: [] },
   client: { kibMax: 2150, marks: [] },
   node: { kibMax: 4750, marks: ['recovery-point-offset-checkpoint'] },
-  operator: { kibMax: 2400, marks: ['YAMLParseError', 'StrimziPodSet'] },
+  operator: { kibMax: 2450, marks: ['YAMLParseError', 'StrimziPodSet'] },
   bridge: { kibMax: 2250, marks: ['ignoreDuplicateSlashes', 'application/vnd.kafka.v2+json'] },
   exporter: { kibMax: 1130, marks: ['kafka_consumergroup_lag'] },
   connect: { kibMax: 2350, marks: ['YAMLParseError', 'ignoreDuplicateSlashes', 'tasks-fencing-'] },
   balancer: { kibMax: 2450, marks: ['ignoreDuplicateSlashes', 'samsa-task-'] },
-  connectors: { kibMax: 3600, marks: ['pg_replication_slots'] },
+  registry: { kibMax: 2550, marks: ['ignoreDuplicateSlashes', 'samsa.highest.id'] },
+  'schema-worker': { kibMax: 450, marks: [] },
+  connectors: { kibMax: 3800, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 900, marks: [] },
   'connect-api': { kibMax: 24, marks: [] },
   'queue-library': { kibMax: 800, marks: ['retryDelayMs failed'] },
@@ -89,7 +91,7 @@ test.each(Object.entries(scripts))(
     const marks = [...new Set(Object.values(scripts).flatMap((script) => script.marks))]
     expect(marks.filter((mark) => text.includes(mark))).toEqual(own.marks)
     expect(text.includes('function createServiceContext')).toBe(
-      ['bridge', 'exporter', 'connect', 'balancer'].includes(name),
+      ['bridge', 'exporter', 'connect', 'balancer', 'registry'].includes(name),
     )
     expect(statSync(installed(`${name}.cjs`)).size / 1024).toBeLessThan(own.kibMax)
   },
