@@ -17,12 +17,15 @@ function end(exitCode, what) {
 /** Reads the first listener's address from the ready file. Returns undefined until the node has written that file. */
 function readAddress(readyFile) {
   try {
-    const { listeners, service, tlsListeners = [] } = JSON.parse(readFileSync(readyFile, 'utf8'))
+    const fields = JSON.parse(readFileSync(readyFile, 'utf8'))
+    const { listeners, service, url, tlsListeners = [] } = fields
     const [[name, first]] = Object.entries(listeners)
     const [, host, port] = /^\[?(.*?)\]?:(\d+)$/.exec(first)
     return {
       host: ['', '::', '0.0.0.0'].includes(host) ? 'localhost' : host,
       port: Number(port),
+      service,
+      isSecure: url?.startsWith('https:'),
       speaksKafka: service === undefined && !tlsListeners.includes(name),
     }
   } catch {
@@ -78,10 +81,24 @@ function probeConnection(address) {
   )
 }
 
+/** A registry listens before it has read its topic, and cannot serve schemas until then. */
+function probeRegistry({ host, port, isSecure }) {
+  const { get } = process.getBuiltinModule(isSecure ? 'https' : 'http')
+  // The certificate need not name this address, and the request carries no secret.
+  const options = { host, port, path: '/ready', rejectUnauthorized: false, timeout: responseMsMax }
+  get(options, ({ statusCode }) => {
+    if (statusCode === 200) end(0, 'the registry is ready')
+    else end(1, 'the registry has not read its topic yet: see its log')
+  })
+    .on('error', ({ message }) => end(1, message))
+    .on('timeout', () => end(1, `${host}:${port} did not respond within ${responseMsMax} ms`))
+}
+
 const address = readAddress(process.argv[2])
 // The image's entry point leaves this file when the container runs another program, such as a shell or a tool.
 const runsOtherProgram = existsSync('/dev/shm/samsa.program')
 if (address === undefined && runsOtherProgram) end(0, 'the container runs its own command')
 else if (address === undefined) reportNotReady()
 else if (address.speaksKafka) probeApiVersions(address)
+else if (address.service === 'registry') probeRegistry(address)
 else probeConnection(address)

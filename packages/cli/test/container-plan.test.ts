@@ -176,6 +176,7 @@ test('the variables of Confluent’s registry image become properties, except th
     ...registryStore,
     ...zooKeeperStore,
     [`${STORE}A__B___C`]: 'one \\\n  two',
+    [`${STORE}SSL_ENDPOINT_IDENTIFICATION_ALGORITHM`]: '',
     SCHEMA_REGISTRY_HOST_NAME: 'registry',
     SCHEMA_REGISTRY_DEBUG: '',
     SCHEMA_REGISTRY_HEAP_OPTS: '-Xmx1g',
@@ -184,7 +185,8 @@ test('the variables of Confluent’s registry image become properties, except th
     SCHEMA_REGISTRY_SERVICE_HOST: '10.0.0.1',
   })
   expect(stdout).toBe(
-    'host.name=registry\nkafkastore.a_b-c=one two\nkafkastore.bootstrap.servers=kafka\n',
+    'host.name=registry\nkafkastore.a_b-c=one two\nkafkastore.bootstrap.servers=kafka\n' +
+      'kafkastore.ssl.endpoint.identification.algorithm=\n',
   )
   expect(await print(zooKeeperStore)).toMatchObject({
     code: 1,

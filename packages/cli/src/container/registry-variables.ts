@@ -10,6 +10,8 @@ const NO_PROPERTY =
   /^((\w+_)?OPTS|(JMX|CUB|(TOOLS_)?LOG4J2?)_\w+|KAFKASTORE_(CONNECTION_URL|ZK_\w+)|URL)$/
 /** What Kubernetes sets for a Service named `schema-registry`. */
 const SERVICE_LINK = /^(SERVICE_(HOST|PORT)(_\w+)?=|PORT_\d+_|PORT=tcp:)/
+/** An empty value turns off the check of host names here. Elsewhere it usually comes from an unset Compose variable. */
+const MAY_BE_EMPTY = /_ENDPOINT_IDENTIFICATION_ALGORITHM$/
 const separators: Readonly<Record<string, string>> = { _: '.', __: '_', ___: '-' }
 
 /** Reads the variables of `confluentinc/cp-schema-registry` as properties. Throws `CommandError`. */
@@ -26,7 +28,8 @@ export function readRegistryVariables(environment: Environment): GivenSetting[] 
       const name = variable.slice(PREFIX.length)
       // Confluent's image copies values into a properties file, in which a backslash continues the line.
       const value = environment[variable]?.replaceAll(/\\\r?\n[ \t]*/g, '').trim()
-      if (!value || NO_PROPERTY.test(name) || SERVICE_LINK.test(`${name}=${value}`)) return []
+      if (value === undefined || (value === '' && !MAY_BE_EMPTY.test(name))) return []
+      if (NO_PROPERTY.test(name) || SERVICE_LINK.test(`${name}=${value}`)) return []
       const key = name.toLowerCase().replaceAll(/_{1,3}/g, (run) => separators[run]!)
       return [{ key, value, source: `environment variable ${variable}` }]
     })
