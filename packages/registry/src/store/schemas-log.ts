@@ -7,6 +7,7 @@ import { RegistryError } from '../registry-error.ts'
 import { RegistryState } from '../state/registry-state.ts'
 import { waitAtMost } from './deadline.ts'
 import type { StoreSettings } from './store-settings.ts'
+import { TruncationCheck } from './truncation-check.ts'
 
 /** Marks the records of Samsa's writers. Its value is the topic's ID, because a mirror copies headers. */
 export const WRITER_HEADER = 'samsa.registry'
@@ -37,6 +38,7 @@ export class SchemasLog {
   readonly #logger: Logger
   readonly #throttle: LogThrottle
   readonly #store: TopicStore
+  readonly #truncation: TruncationCheck
   readonly #loaded = Promise.withResolvers<void>()
   #topicIdBytes = Buffer.alloc(0)
   #lastOffset = -1
@@ -55,6 +57,7 @@ export class SchemasLog {
     this.#clock = doors.clock
     this.#logger = logger
     this.#throttle = new LogThrottle(doors.clock, LOG_INTERVAL_MS)
+    this.#truncation = new TruncationCheck(context, settings)
     this.#store = new TopicStore({
       ...kafka,
       admin: { ...kafka.admin, operationMsMax: settings.timeoutMs },
@@ -110,6 +113,7 @@ export class SchemasLog {
 
   close(): void {
     this.#store.close()
+    this.#truncation.close()
     this.#loaded.resolve()
   }
 
@@ -163,6 +167,7 @@ export class SchemasLog {
     try {
       if (this.damage !== undefined) throw new Error(this.damage)
       const [[endOffset]] = await Promise.all([this.#store.readToEndOffsets(), this.#checkTopic()])
+      if (await this.#truncation.isTruncated(this.topicId as Uuid)) this.#onDamage('was truncated')
       if (this.damage !== undefined) throw new Error(this.damage)
       // A former partition leader can report an old end, so this alone is not taken as lasting damage.
       if (endOffset! <= lastOffset)
@@ -192,6 +197,7 @@ export class SchemasLog {
       if (offset <= this.#lastOffset) this.#onDamage('was truncated or created again')
       if (this.damage !== undefined) return
       this.#lastOffset = offset
+      this.#truncation.add(record, this.isLoaded || record === records[0])
       if (this.#isOwn(record)) [this.#lastOwnOffset, this.#foreignRecords] = [offset, 0]
       else this.#onForeignRecord()
       const problem = this.state.replay(record.key, record.value, offset)
@@ -199,6 +205,8 @@ export class SchemasLog {
       this.invalidRecords++
       this.#warn('invalid record in the schemas topic', { offset, problem })
     }
+    // An instance without requests must report the damage too. The read logs its own failure.
+    if (this.#truncation.isDue) this.#readSoon().catch(() => {})
   }
 
   #isOwn({ headers }: ConsumedRecord): boolean {
