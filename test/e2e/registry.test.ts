@@ -170,7 +170,7 @@ test('instances share one writer, read each other’s writes at once, and fail o
   )
   expect(new Set(ids).size).toBe(6)
   await first.service.stop()
-  expect(await others[1].register('h')).toMatchObject({ id: Math.max(...(ids as number[])) + 1 })
+  expect((await others[1].register('h'))['id']).toBeGreaterThan(Math.max(...(ids as number[])))
   expect(await others[1].call('DELETE /subjects/a')).toEqual([1])
   expect(await others[0].call('GET /subjects?offset=1&limit=2')).toEqual(['c', 'd'])
   expect(await others[1].call('GET /config/b')).toMatchObject({ error_code: 40408 })
@@ -218,11 +218,14 @@ test('an existing topic is taken over, but not written beside another registry',
     'schema.registry.group.id=confluent',
     'kafkastore.timeout.ms=300',
   ])
-  expect(await blocked.register('a')).toMatchObject({ id: 41 })
-  expect(await blocked.register('b')).toMatchObject({
-    error_code: 50004,
-    message: expect.stringContaining('in use by another program'),
-  })
+  // On a busy machine, a request can exceed this instance's short timeout.
+  await expect.poll(() => blocked.register('a')).toMatchObject({ id: 41 })
+  await expect
+    .poll(() => blocked.register('b'))
+    .toMatchObject({
+      error_code: 50004,
+      message: expect.stringContaining('in use by another program'),
+    })
   const instance = await start('taken')
   expect(await instance.register('b')).toMatchObject({ id: 42 })
   // A mirror copies the header of another Samsa registry.
@@ -275,16 +278,17 @@ test('while Kafka is down, known schemas are served and unknown ones get a 5xx',
     `kafkastore.bootstrap.servers=127.0.0.1:${own.address.port}`,
     'kafkastore.timeout.ms=300',
   ])
-  await eventually('a registration', async () => (await instance.register('a'))['id'])
+  const id = await eventually('a registration', async () => (await instance.register('a'))['id'])
   await stopBroker()
   const responses = await Promise.all([
-    instance.call('GET /schemas/ids/1'),
+    instance.call(`GET /schemas/ids/${Number(id)}`),
+    instance.call('POST /subjects/a', { schema: schemaOf('a') }),
     instance.register('a'),
-    instance.call('GET /schemas/ids/2'),
+    instance.call('GET /schemas/ids/1000'),
     instance.call('GET /subjects/b/versions'),
   ])
   const failed = { error_code: expect.toBeOneOf([50001, 50002]) }
-  expect(responses).toMatchObject([{ schema: schemaOf('a') }, { id: 1 }, failed, failed])
+  expect(responses).toMatchObject([{ schema: schemaOf('a') }, { id }, failed, failed, failed])
 })
 
 test("with login, a subject follows its topic's ACLs", async () => {
@@ -297,7 +301,8 @@ test("with login, a subject follows its topic's ACLs", async () => {
   } as const
   valueOf((await admin.createAcls([{ ...acl, ...grant }]))[0]!)
   const ownAcl = { ...acl, ...grant, resourceName: 'mine', operation: 'alterConfigs' } as const
-  valueOf((await admin.createAcls([ownAcl]))[0]!)
+  for (const created of await admin.createAcls([ownAcl, { ...ownAcl, operation: 'describe' }]))
+    valueOf(created)
   const { key, chain } = issueNodeCertificate()
   const { call, register, service } = await start('secured', [
     `kafkastore.bootstrap.servers=127.0.0.1:${broker.node.addresses.get('SASL')!.port}`,

@@ -82,8 +82,8 @@ test.each([
   expect(roles.map(({ kind }) => kind)).toEqual(expected)
 })
 
-describe('a follower that cannot read the topic', () => {
-  function createApi(damage?: string) {
+describe('a follower', () => {
+  function createApi({ damage, isKafkaDown }: { damage?: string; isKafkaDown?: true } = {}) {
     const registry = new Registry()
     registry.append(
       foreign(':.eu:a', 1, 5, '"int"'),
@@ -91,8 +91,9 @@ describe('a follower that cannot read the topic', () => {
       foreign('c', 1, 7, '"long"'),
     )
     const { state, policy } = registry
-    const catchUp = () => Promise.reject(new Error('Kafka is down'))
-    const log = { state, damage, topicId: 'own', catchUp, tryCatchUp: async () => false }
+    const catchUp = async () => (isKafkaDown ? Promise.reject(new Error('Kafka is down')) : 0)
+    const tryCatchUp = async () => !isKafkaDown
+    const log = { state, damage, isLoaded: true, topicId: 'own', catchUp, tryCatchUp }
     const election = { role: { kind: 'follower', writer: { host: 'h', port: 1 } } }
     const peers = { send: async () => ({ status: 200, body: 'forwarded' }) }
     const { clock, results } = createResults(runTask)
@@ -122,22 +123,27 @@ describe('a follower that cannot read the topic', () => {
   }
   const REGISTER = 'POST /subjects/{subject}/versions'
 
-  test('serves an ID only from the context that the request names', async () => {
-    const get = (query: string) => createApi().send('GET /schemas/ids/{id}', { id: '5' }, { query })
+  test('without Kafka serves an ID only from the context that the request names', async () => {
+    const get = (query: string) =>
+      createApi({ isKafkaDown: true }).send('GET /schemas/ids/{id}', { id: '5' }, { query })
     expect(await get('subject=:.eu:a')).toMatchObject({ status: 200 })
     await expect(get('subject=a')).rejects.toThrow('Kafka is down')
   })
 
-  test('calls no schema compatible', async () => {
-    const checked = createApi().send('POST /compatibility/subjects/{subject}/versions', {
-      subject: 'new',
-    })
-    await expect(checked).rejects.toThrow('Kafka is down')
+  test('serves no ID until the topic is loaded', async () => {
+    const { log, send } = createApi({ isKafkaDown: true })
+    log.isLoaded = false
+    await expect(send('GET /schemas/ids/{id}', { id: '7' })).rejects.toThrow('Kafka is down')
+  })
+
+  test('without Kafka calls no schema compatible, and confirms no registration', async () => {
+    const { send } = createApi({ isKafkaDown: true })
+    for (const name of ['POST /compatibility/subjects/{subject}/versions', REGISTER])
+      await expect(send(name, { subject: 'b' })).rejects.toThrow('Kafka is down')
   })
 
   test('does not serve the second schema of an ID as the latest version', async () => {
-    const { log, send } = createApi()
-    log.tryCatchUp = async () => true
+    const { send } = createApi()
     const get = (version: string) =>
       send('GET /subjects/{subject}/versions/{version}', { subject: 'c', version })
     await expect(get('latest')).rejects.toThrow('has the ID 7')
@@ -146,9 +152,9 @@ describe('a follower that cannot read the topic', () => {
 
   test('confirms no registration if the topic has lost records', async () => {
     expect(await createApi().send(REGISTER, { subject: 'b' })).toMatchObject({ status: 200 })
-    await expect(createApi('truncated').send(REGISTER, { subject: 'b' })).rejects.toThrow(
-      'truncated',
-    )
+    await expect(
+      createApi({ damage: 'truncated' }).send(REGISTER, { subject: 'b' }),
+    ).rejects.toThrow('truncated')
   })
 
   test('rejects a write that was forwarded for another topic', async () => {
@@ -168,13 +174,15 @@ describe('a follower that cannot read the topic', () => {
     expect(await register()).toMatchObject({ body: 'forwarded' })
   })
 
-  test('counts a body until its response', async () => {
+  test('counts a body until its response, and leaves room for other callers', async () => {
     const { send } = createApi()
-    const register = () => send(REGISTER, { subject: 'b' }, { bodyText: '123456' })
-    const first = register()
-    await expect(register()).rejects.toThrow('Too many requests')
-    await first
-    expect(await register()).toMatchObject({ status: 200 })
+    const register = (remoteAddress: string) =>
+      send(REGISTER, { subject: 'b' }, { bodyText: '1234', remoteAddress })
+    const outcomes = await Promise.allSettled(['one', 'one', 'other', 'third'].map(register))
+    const rejected = { reason: { kind: 'overloaded' } }
+    const accepted = { value: { status: 200 } }
+    expect(outcomes).toMatchObject([accepted, rejected, accepted, rejected])
+    expect(await register('one')).toMatchObject({ status: 200 })
   })
 })
 
