@@ -23,6 +23,18 @@ export class SerdeError extends Error {
   }
 }
 
+/** A subject has no latest schema, or has rejected a new one. Callers can advise their own users from the fields. */
+export class SubjectError extends SerdeError {
+  readonly subject: string
+  readonly problem: 'missing' | 'incompatible'
+
+  constructor(subject: string, problem: SubjectError['problem'], message: string) {
+    super(problem === 'missing' ? 'schema' : 'subject', message)
+    this.subject = subject
+    this.problem = problem
+  }
+}
+
 /** Runs a schema library's code, and rethrows its plain errors as `SerdeError` with `what` as a message prefix. */
 export function translateErrors<T>(kind: SerdeErrorKind, what: string, run: () => T): T {
   try {

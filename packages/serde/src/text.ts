@@ -17,7 +17,8 @@ import { frame, unframe, unframeHeader } from './wire.ts'
 
 export { findImports } from './imports/find-imports.ts'
 export { findSchemaHeader } from './wire.ts'
-export type { SchemaFormat, SerdeError }
+export type { SubjectError } from './serde-error.ts'
+export type { SchemaFormat, SchemaImport, SerdeError }
 
 export interface EncoderRequest {
   readonly topic: string

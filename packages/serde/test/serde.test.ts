@@ -43,7 +43,10 @@ test('a schema and its references are fetched once, with the login, from the URL
     '{"n":7}',
   ])
   expect(serde.decode(SEVEN)).toBe('{"n":7}')
-  expect(requests).toEqual(['/schemas/ids/1 Basic dTpw', '/subjects/a%2Fb/versions/2 Basic dTpw'])
+  expect(requests).toEqual([
+    '/schemas/ids/1 Basic dTpw',
+    '/subjects/a%2Fb/versions/2?deleted=true Basic dTpw',
+  ])
 })
 
 test.for<Response>([
@@ -114,6 +117,18 @@ test.for(['feffffff0f00', '000affffffff0f', '0204'])(
     )
   },
 )
+
+test('Protobuf data without message indexes is read only if its schema has one message', () => {
+  const decode = (more: string, hex: string): object =>
+    new ProtobufSchema({
+      format: 'PROTOBUF',
+      text: `syntax="proto3"; message A { string a = 1; } ${more}`,
+    }).decode(Buffer.from(hex, 'hex')).value
+  for (const hex of ['0a0178', '000a0178', '02000a0178'])
+    expect(decode('', hex)).toMatchObject({ a: 'x' })
+  expect(decode('', '')).toMatchObject({ a: '' })
+  expect(() => decode('message B {}', '0a0178')).toThrow('@kafkajs/confluent-schema-registry')
+})
 
 test('a JSON Schema pattern that would backtrack is matched in linear time', () => {
   const schema = new JsonSchema({

@@ -11,6 +11,9 @@ export type { Enum as ProtobufEnum, Field as ProtobufField, Type as ProtobufMess
 /** These files only declare options or Protobuf's own types, so a registered copy of one is not parsed. */
 const FIXED_FILE = /^(google\/protobuf\/|confluent\/meta\.proto$)/
 
+/** The first byte of field 1. As a count of message indexes, it would mean four levels of nesting. */
+const FIELD_TAG_MIN = 8
+
 function messagesIn(parent: protobuf.NamespaceBase): Type[] {
   return parent.nestedArray.filter((each) => each instanceof protobuf.Type)
 }
@@ -59,13 +62,22 @@ export class ProtobufSchema {
 
   decode(payload: Buffer): { readonly message: Type; readonly value: object } {
     const reader = new VarintReader(payload)
-    const count = reader.read()
+    // @kafkajs/confluent-schema-registry writes no indexes. With one message, a field's tag cannot be taken for them.
+    const mayLackIndexes = (payload[0] ?? FIELD_TAG_MIN) >= FIELD_TAG_MIN
+    const hasOneMessage = this.#messages.length === 1 && messagesIn(this.#messages[0]!).length === 0
+    const count = mayLackIndexes && hasOneMessage ? 0 : reader.read()
     let found = count === 0 ? this.#messages[0] : undefined
     for (let level = 0; level < count && (level === 0 || found !== undefined); level++)
       found = (found === undefined ? this.#messages : messagesIn(found))[reader.read()]
     const message = found
-    if (message === undefined)
-      throw new SerdeError('record', 'The data names a Protobuf message that its schema lacks.')
+    if (message === undefined) {
+      throw new SerdeError(
+        'record',
+        mayLackIndexes
+          ? 'The data does not say which message of its Protobuf schema it is. If @kafkajs/confluent-schema-registry has written it, use @confluentinc/schemaregistry, or a schema with one message.'
+          : 'The data names a Protobuf message that its schema lacks.',
+      )
+    }
     const read = (): object => message.decode(payload.subarray(reader.at))
     return { message, value: translateErrors('record', 'Invalid Protobuf data', read) }
   }

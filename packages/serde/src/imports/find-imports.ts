@@ -78,7 +78,8 @@ class ImportFinder {
     outer: readonly string[],
   ): Promise<SchemaImport | undefined> {
     const path = await this.#locate(name, importer)
-    if (path === undefined || resolve(path) === resolve(importer)) return undefined
+    if (path === undefined) return undefined
+    if (resolve(path) === resolve(importer)) return this.#checkSelfReference(name, path)
     const importers = [...outer, importer]
     if (importers.some((each) => resolve(each) === resolve(path))) {
       const cycle = [...importers, path].join(', ')
@@ -99,6 +100,16 @@ class ImportFinder {
     return found
   }
 
+  /** A registry knows no file names, so a `$ref` to a schema's own file resolves only through its `$id`. */
+  async #checkSelfReference(name: string, path: string): Promise<undefined> {
+    const { format } = this.#file
+    if (format !== 'JSON' || outlineSchema(format, await readText(path)).name !== undefined) return
+    throw new SerdeError(
+      'schema',
+      `${path} refers to itself as ${name}. Start those references with #, or add "$id": ${JSON.stringify(name)}.`,
+    )
+  }
+
   /** As in Confluent's serializers, the subject is the import's name. A relative `$ref` differs between its users. */
   #nameSubject(name: string, path: string): string {
     if (this.#file.format !== 'JSON' || URL.canParse(name)) return name
@@ -109,8 +120,16 @@ class ImportFinder {
   async #locate(name: string, importer: string): Promise<string | undefined> {
     const { format } = this.#file
     if (format === 'PROTOBUF' && KNOWN_FILES.has(name)) return undefined
-    if (format === 'AVRO' || URL.canParse(name)) return this.#locateByName(name)
-    const folders = format === 'JSON' ? [dirname(importer), ...this.#folders] : this.#folders
+    if (format === 'AVRO') return this.#locateByName(name)
+    if (!URL.canParse(name)) return this.#locateByPath(name, importer)
+    // Several validators take `file:a.json` and `file://a.json` as relative paths.
+    const path = /^file:(?:\/\/)?([^/].*)/s.exec(name)?.[1]
+    return (await this.#locateByName(name)) ?? (path && this.#locateByPath(path, importer))
+  }
+
+  async #locateByPath(name: string, importer: string): Promise<string | undefined> {
+    const isRelative = this.#file.format === 'JSON'
+    const folders = isRelative ? [dirname(importer), ...this.#folders] : this.#folders
     for (const folder of folders) if (await isFile(join(folder, name))) return join(folder, name)
     return undefined
   }

@@ -6,7 +6,7 @@ import type {
   SchemaImport,
   SchemaSource,
 } from '../schema-source.ts'
-import { SerdeError, type SerdeErrorKind } from '../serde-error.ts'
+import { SerdeError, type SerdeErrorKind, SubjectError } from '../serde-error.ts'
 import { RegistryHttp, type RegistryResponse } from './http.ts'
 import type { RegistrySettings } from './settings.ts'
 
@@ -56,7 +56,15 @@ export class RegistryClient {
 
   getLatest(subject: string): Awaitable<RegisteredSchema> {
     return this.#latest.get(subject, async () => {
-      const body = await this.#getVersion(subject, 'latest')
+      const path = `/subjects/${encodeURIComponent(subject)}/versions/latest`
+      const response = await this.#http.send(path)
+      const { body, status } = response
+      if (status !== 200) {
+        const problem = describeFailure(`find the latest version of subject ${subject}`, response)
+        throw status === 404
+          ? new SubjectError(subject, 'missing', problem)
+          : new SerdeError('schema', problem)
+      }
       return this.#byId.get(readId(body), () => this.#resolve(readId(body), body))
     })
   }
@@ -111,14 +119,16 @@ export class RegistryClient {
     if (response.status === 200) return response.body
     const problem = describeFailure(action, response)
     if (response.status !== (registers ? 409 : 404)) throw new SerdeError('schema', problem)
-    const advice = registers
-      ? `If the topic's consumers can read the new schema, send {"compatibility":"NONE"} with PUT /config/${encodeURIComponent(subject)}, try again, and then restore the level. Otherwise write to a new topic.`
-      : 'Register it, or set auto.register.schemas=true.'
-    throw new SerdeError('subject', `${problem} ${advice}`)
+    if (!registers)
+      throw new SerdeError('subject', `${problem} Register it, or set auto.register.schemas=true.`)
+    const advice = `If the topic's consumers can read the new schema, send {"compatibility":"NONE"} with PUT /config/${encodeURIComponent(subject)}, try again, and then restore the level. Otherwise write to a new topic.`
+    throw new SubjectError(subject, 'incompatible', `${problem} ${advice}`)
   }
 
+  /** A version number also finds a soft-deleted version, because records of the schemas that reference it remain. */
   #getVersion(subject: string, version: number | 'latest'): Promise<JsonObject> {
-    const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`
+    const query = version === 'latest' ? '' : '?deleted=true'
+    const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}${query}`
     return this.#request('schema', `find version ${version} of subject ${subject}`, path)
   }
 

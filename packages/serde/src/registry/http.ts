@@ -22,7 +22,7 @@ export interface RegistryResponse {
 
 export interface RequestOptions {
   /** Without a method, a request with a body is a POST. */
-  readonly method?: 'DELETE'
+  readonly method?: 'DELETE' | 'PUT'
   /** Whether some registries lack the route. Their 404 or 405 is then returned, instead of meaning a wrong URL. */
   readonly isOptional?: boolean
   readonly responseBytesMax?: number
