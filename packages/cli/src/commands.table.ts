@@ -355,9 +355,16 @@ export const commands: readonly CommandEntry[] = [
   {
     words: ['schema', 'check'],
     summary: 'check that a schema file is compatible with a subject or with earlier files',
-    elsewhere: ['schema validate', 'schema check-compatibility', 'schema compatibility'],
+    elsewhere: ['schema validate', 'schema check-compatibility'],
     script: 'registry',
     module: './commands/schema-check.ts',
+  },
+  {
+    words: ['schema', 'compatibility'],
+    summary: 'show or change the compatibility level of a subject, or the global one',
+    elsewhere: ['schema config', 'schema level', 'registry compatibility-level'],
+    script: 'registry',
+    module: './commands/schema-compatibility.ts',
   },
   {
     words: ['schema', 'diff'],

@@ -267,6 +267,22 @@ describe('samsa schema', () => {
     })
   })
 
+  test('takes Avro with comments under any name, and $refs that are file URLs', async () => {
+    await write('gen.avro', `// Users\n${JSON.stringify(order(ID))}`)
+    expect((await samsa('schema check ~/gen.avro')).code).toBe(0)
+    const span = {
+      definitions: { Id: { type: 'integer' } },
+      items: { $ref: 'file://span.json#/definitions/Id' },
+    }
+    await write('urls/span.json', span)
+    await write('urls/spans.json', { items: { $ref: 'file://span.json' } })
+    expect((await samsa('schema check ~/urls/spans.json')).stderr).toContain(
+      'add "$id": "file://span.json"',
+    )
+    await write('urls/span.json', { $id: 'file://span.json', ...span })
+    expect((await samsa('schema types ~/urls/spans.json')).stdout).toContain('Id = number')
+  })
+
   test("serde registers a file's imports, and reads its records in a context", async () => {
     await write('serde/unit.avsc', { type: 'enum', name: 'shop.Unit', symbols: ['KG'] })
     const schemaText = JSON.stringify(order({ name: 'unit', type: 'Unit' }))
@@ -289,6 +305,94 @@ describe('samsa schema', () => {
       { subject: ':.us:shop.Unit' },
       { subject: ':.us:weights-value' },
     ])
+  })
+
+  test('produce takes the files that register takes, and its records outlive a soft deletion of their references', async () => {
+    const produce = (line: string, input = '{"size":"S"}'): Promise<CommandResult> =>
+      run(`produce ${line.replaceAll('~', node.folder)}`.split(' '), node.environment, undefined, [
+        Buffer.from(input),
+      ])
+    const size = (symbol: string): object => ({
+      type: 'enum',
+      name: 'shop.Size',
+      symbols: [symbol],
+    })
+    expect((await produce('shirts --value-format auto')).stderr).toContain(
+      'samsa schema register shirts-value FILE',
+    )
+    const imported = await write('vendor/size.avsc', size('S'))
+    await write('shirts/shirt.JSON', order({ name: 'size', type: 'Size' }))
+    const line = 'shirts --value-schema ~/shirts/shirt.JSON -I ~/vendor'
+    expect(await produce(line)).toMatchObject({ code: 0 })
+    await write('vendor/size.avsc', size('M'))
+    expect((await produce(line)).stderr).toContain(
+      `run "samsa schema check ${imported} --subject shop.Size"`,
+    )
+    await json('schema delete shirts-value')
+    await json('schema delete shop.Size')
+    expect((await samsa('consume shirts -e --value-format auto')).stdout).toBe('{"size":"S"}\n')
+  })
+
+  test('produce takes JSON with a byte order mark and CRLF, but not in another encoding', async () => {
+    const argv = [
+      'produce',
+      'words',
+      '--value-schema',
+      await write('word.avsc', '["null","string"]'),
+    ]
+    const produce = (input: Buffer): Promise<CommandResult> =>
+      run(argv, node.environment, undefined, [input])
+    expect(await produce(Buffer.from('\uFEFF"é"\r\n'))).toMatchObject({ code: 0, stderr: '' })
+    expect((await produce(Buffer.from('"é"\n', 'latin1'))).stderr).toContain(
+      'line 1, value: the JSON is not UTF-8',
+    )
+    expect((await samsa('consume words -e --value-format auto')).stdout).toBe('"é"\n')
+  })
+
+  test('shows, sets and resets the rules of a subject, and the global ones only with --global', async () => {
+    const open = (...names: string[]): object => ({
+      properties: Object.fromEntries(names.map((name) => [name, { type: 'string' }])),
+    })
+    await json(`schema register open ${await write('open.json', open('a'))}`)
+    await write('open.json', open('a', 'b'))
+    expect((await samsa('schema register open ~/open.json')).stderr).toContain('--policy LENIENT')
+    expect(await json('schema compatibility open')).toMatchObject({
+      level: 'BACKWARD',
+      isInherited: true,
+    })
+    await json('schema compatibility open --policy lenient')
+    expect(await json('schema compatibility open --set full-transitive')).toEqual({
+      subject: 'open',
+      level: 'FULL_TRANSITIVE',
+      policy: 'LENIENT',
+      isInherited: false,
+    })
+    await json('schema register open ~/open.json')
+    for (const mistake of ['--set NONE', 'NONE', 'open --global', 'open --set NONE --reset'])
+      expect((await samsa(`schema compatibility ${mistake}`)).code).toBe(2)
+    expect((await samsa('schema compatibility opne')).stderr).toContain('Did you mean open?')
+    await json('schema compatibility --global --set FORWARD')
+    expect(await json('schema compatibility open --reset')).toMatchObject({
+      level: 'FORWARD',
+      policy: 'STRICT',
+      isInherited: true,
+    })
+    expect(await json('schema compatibility --global --reset')).toMatchObject({
+      subject: null,
+      level: 'BACKWARD',
+    })
+    await fetch(`${registryUrl}/config/open`, {
+      method: 'PUT',
+      headers: { 'content-type': 'application/json' },
+      body: '{"normalize":true}',
+    })
+    expect((await samsa('schema compatibility open --reset')).stderr).toContain(
+      'would also delete these settings: normalize',
+    )
+  })
+
+  test('the registry responds to HEAD, with which health checks wait for it', async () => {
+    expect((await fetch(`${registryUrl}/subjects`, { method: 'HEAD' })).status).toBe(200)
   })
 
   test('a permanent deletion warns of the IDs that no other subject keeps', async () => {

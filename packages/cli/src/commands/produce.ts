@@ -20,7 +20,7 @@ import { time } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import type { InputBatch } from '../records/inputs.ts'
 import { openInput } from '../records/produce-input.ts'
-import { encodeInput, schemaFileOptions, schemaOptions } from '../records/schemas.ts'
+import { encodeInput, listParts, schemaFileOptions, schemaOptions } from '../records/schemas.ts'
 import { StopSignal } from '../records/stop-signal.ts'
 import { createStallReporter } from '../connection/stall-reporter.ts'
 import { throwUnwritten } from '../records/unwritten.ts'
@@ -174,7 +174,7 @@ export const produceCommand: Command = command({
   }),
 
   async run({ words: { topic, files }, options: given, terminal }) {
-    const batches = openInput(topic, files, given, terminal)
+    const batches = openInput(topic, files, given, terminal, listParts(given).includes('value'))
     const stop = new StopSignal(terminal)
     try {
       return await produce(await encodeInput(batches, given), given, terminal, stop)

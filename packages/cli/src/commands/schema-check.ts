@@ -1,11 +1,18 @@
 import { escapeUnprintable } from '@samsa/base'
 import { command, type Command, ExitCode } from '../frame/command.ts'
-import { oneOf, text, texts, word } from '../frame/option.ts'
+import { text, texts, word } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, keepDocumented, list, nullable, number, object, string } from '../frame/shape.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { conflictsShape, formatConflicts } from '../schemas/conflicts.ts'
-import { checkSubject, fileOptions, LEVELS, registryOptions } from '../schemas/options.ts'
+import {
+  checkSubject,
+  fileOptions,
+  LEVEL_NOTES,
+  levelOption,
+  policyOption,
+  registryOptions,
+} from '../schemas/options.ts'
 import { withRegistry } from '../schemas/with-registry.ts'
 
 const checkShape = object('', {
@@ -33,13 +40,11 @@ export const schemaCheckCommand: Command = command({
       about: 'compare with this earlier file, without a registry; give the oldest first',
       completes: 'file',
     }),
-    level: oneOf(LEVELS, {
-      value: 'LEVEL',
+    level: levelOption({
       about: "the compatibility level, instead of the subject's or BACKWARD",
       elsewhere: ['compatibility'],
     }),
-    policy: oneOf(['STRICT', 'LENIENT'] as const, {
-      value: 'POLICY',
+    policy: policyOption({
       about: "the policy for JSON Schema, instead of the subject's or STRICT",
     }),
     ...outputOption,
@@ -49,8 +54,7 @@ export const schemaCheckCommand: Command = command({
   notes: `The exit code is 1 if the schema is invalid or incompatible. Each incompatible change is shown with its field, a value
 that breaks, and a fix. Without --subject or --against, the file is only validated. Nothing is registered.
 
-BACKWARD means that consumers with the new schema can read earlier records, FORWARD that consumers with the earlier
-schema can read new records, and FULL both. A transitive level compares with all earlier schemas, not only the last.`,
+${LEVEL_NOTES}`,
   examples: [
     { line: 'samsa schema check order.avsc --subject orders-value' },
     {

@@ -38,6 +38,7 @@ export function openInput(
   files: readonly string[],
   given: InputArgs,
   terminal: Terminal,
+  isValueJson: boolean = false,
 ): AsyncGenerator<InputBatch, void> {
   const { partition, timestamp, key } = given
   // Node.js decodes arguments as UTF-8, so invalid bytes have already been replaced with U+FFFD.
@@ -68,7 +69,8 @@ export function openInput(
   const batches = given.lines
     ? recordsInFiles(files, newReader)
     : parseRecords(terminal.input(), newReader())
-  const remedy = crlfRemedy(given)
+  // A carriage return after JSON is white space.
+  const remedy = isValueJson && given.format === undefined ? undefined : crlfRemedy(given)
   return remedy === undefined ? batches : warnOfCrlf(batches, remedy, terminal)
 }
 

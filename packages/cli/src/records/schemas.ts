@@ -1,33 +1,29 @@
+import { isUtf8 } from 'node:buffer'
 import { readFile } from 'node:fs/promises'
-import { extname } from 'node:path'
 import { decodeTextFile, escapeControls, partitionName } from '@samsa/base'
 import type { ConsumedRecord, ProducerRecord } from '@samsa/client'
 import type {
   EncoderRequest,
-  SchemaFormat,
+  SchemaImport,
   SerdeError,
+  SubjectError,
   TextEncoder,
   TextSerde,
 } from '@samsa/serde/text'
 import type { ConnectionArgs } from '../connection/broker-options.ts'
 import type { GivenRegistry } from '../connection/find-service.ts'
 import { CommandError } from '../frame/command-error.ts'
-import { oneOf, type Option, text, valued } from '../frame/option.ts'
+import { oneOf, type Option, text, texts, valued, type ValuesOf } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { describeSystemError } from '../frame/system-error.ts'
+import { detectFormat, FORMATS } from '../schemas/detect-format.ts'
 import type { InputBatch } from './inputs.ts'
+import { RecordInputError } from './record-error.ts'
 
 const section = 'Schemas'
+const utf8 = new TextDecoder()
 const PARTS = ['key', 'value'] as const
 const FORMAT_NAMES = ['raw', 'auto', 'avro', 'jsonschema', 'protobuf'] as const
-const FORMATS: ReadonlyMap<string, SchemaFormat> = new Map([
-  ['avro', 'AVRO'],
-  ['.avsc', 'AVRO'],
-  ['jsonschema', 'JSON'],
-  ['.json', 'JSON'],
-  ['protobuf', 'PROTOBUF'],
-  ['.proto', 'PROTOBUF'],
-])
 
 type Part = (typeof PARTS)[number]
 type FormatName = (typeof FORMAT_NAMES)[number]
@@ -65,7 +61,7 @@ export const schemaOptions: {
 
 export const schemaFileOptions: Readonly<
   Record<`${Part}-${'schema' | 'message'}`, Option<string | undefined>>
-> = {
+> & { readonly 'import-path': Option<readonly string[]> } = {
   'key-schema': text({
     value: 'FILE',
     about: 'register this schema and write keys with it',
@@ -86,14 +82,22 @@ export const schemaFileOptions: Readonly<
     without: 'the first',
     section,
   }),
+  'import-path': texts({
+    short: 'I',
+    value: 'DIR',
+    about: "where to find the files that a schema imports, after the schema's own directory",
+    completes: 'folder',
+    section,
+  }),
 }
 
 export type SchemaArgs = ConnectionArgs &
   Readonly<Record<'schema-registry', GivenRegistry | undefined>> &
   Readonly<Record<`${Part}-format`, FormatName | undefined>> &
-  Readonly<Partial<Record<keyof typeof schemaFileOptions, string | undefined>>>
+  Partial<ValuesOf<typeof schemaFileOptions>>
 
-function listParts(given: SchemaArgs): Part[] {
+/** Lists the parts of a record that are converted with a schema. */
+export function listParts(given: SchemaArgs): Part[] {
   return PARTS.filter((part) => {
     const format = given[`${part}-format`]
     const hasSchema = (given[`${part}-schema`] ?? given[`${part}-message`]) !== undefined
@@ -106,6 +110,7 @@ function listParts(given: SchemaArgs): Part[] {
 
 /** Tests the name, because the class is in a script that is loaded lazily. */
 function explain(error: unknown, where: string): CommandError {
+  if (error instanceof RecordInputError) return new CommandError(`${where}: ${error.message}.`)
   if (!(error instanceof Error) || error.name !== 'SerdeError') throw error
   const isOfRecord = (error as SerdeError).kind === 'record'
   return new CommandError(
@@ -127,21 +132,54 @@ async function openSerde(given: SchemaArgs): Promise<TextSerde> {
 
 async function readRequest(given: SchemaArgs, part: Part): Promise<Omit<EncoderRequest, 'topic'>> {
   const path = given[`${part}-schema`]
-  const format = FORMATS.get(given[`${part}-format`] ?? '') ?? FORMATS.get(extname(path ?? ''))
-  const request = { part, format, recordName: given[`${part}-message`] }
+  const named = FORMATS.get(given[`${part}-format`] ?? '')
+  const request = { part, format: named, recordName: given[`${part}-message`] }
   if (path === undefined) return request
-  if (format === undefined)
-    throw new UsageError(`Set --${part}-format, because the name ${path} does not show the format.`)
   const schemaText = await readFile(path).then(decodeTextFile, (error: unknown) => {
     throw new CommandError(`cannot read ${path}: ${describeSystemError(error, 'no such file')}.`, {
       cause: error,
     })
   })
+  const format = named ?? detectFormat(path, schemaText)
+  if (format === undefined)
+    throw new UsageError(`Set --${part}-format, because the name ${path} does not show the format.`)
+  const folders = given['import-path'] ?? []
   const { findImports } = await import('@samsa/serde/text')
-  const imports = await findImports({ path, format, text: schemaText }).catch((error: unknown) => {
-    throw explain(error, path)
-  })
-  return { ...request, schemaText, imports }
+  const imports = await findImports({ path, format, text: schemaText, folders }).catch(
+    (error: unknown) => {
+      throw explain(error, path)
+    },
+  )
+  return { ...request, format, schemaText, imports }
+}
+
+/** Replaces the advice for users of the REST API with the command to run. */
+function explainSubjectError(
+  error: unknown,
+  given: SchemaArgs,
+  { part, imports = [] }: Omit<EncoderRequest, 'topic'>,
+): CommandError | undefined {
+  if (!(error instanceof Error && 'subject' in error)) return undefined
+  const { subject, problem } = error as SubjectError
+  const path = findImport(imports, subject)?.path ?? given[`${part}-schema`]
+  const message =
+    problem === 'missing'
+      ? `subject ${subject} has no schema. Give one with --${part}-schema FILE, or register one with "samsa schema register ${subject} FILE".`
+      : `${path} is not compatible with subject ${subject}. To see why and how to fix it, run "samsa schema check ${path} --subject ${subject}".`
+  return new CommandError(escapeControls(message), { cause: error })
+}
+
+function findImport(imports: readonly SchemaImport[], subject: string): SchemaImport | undefined {
+  const all = new Set(imports)
+  for (const each of all) for (const inner of each.imports) all.add(inner)
+  return all.values().find((each) => each.subject === subject)
+}
+
+/** Removes a byte order mark. Bytes of another encoding would otherwise be written as replacement characters. */
+function decodeInput(json: string | Uint8Array): string {
+  if (typeof json === 'string') return json
+  if (isUtf8(json)) return utf8.decode(json)
+  throw new RecordInputError('the JSON is not UTF-8. Convert the input, for example with iconv')
 }
 
 /** Encodes the JSON of keys and values with their schemas, if the options ask for that. */
@@ -164,15 +202,15 @@ export async function encodeInput(
             const key = `${request.part} ${topic}`
             if (!encoders.has(key))
               encoders.set(key, await serde.createEncoder({ ...request, topic }))
-            const encoded = encoders
-              .get(key)!
-              .encode(typeof json === 'string' ? json : Buffer.from(json).toString())
+            const encoded = encoders.get(key)!.encode(decodeInput(json))
             record = { ...record, [request.part]: encoded }
           } catch (error) {
             yield {
               ...batch,
               records,
-              error: explain(error, `${batch.nameOf(records.length)}, ${request.part}`),
+              error:
+                explainSubjectError(error, given, request) ??
+                explain(error, `${batch.nameOf(records.length)}, ${request.part}`),
             }
             return
           }

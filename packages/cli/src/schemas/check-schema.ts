@@ -20,6 +20,10 @@ import {
 } from './schema-registry.ts'
 
 const REASON_LENGTH_MAX = 2000
+/** The comparison's advice is written for users of the REST API. */
+const LENIENT_ADVICE = "set the subject's compatibilityPolicy to LENIENT"
+const LENIENT_COMMAND =
+  'use --policy LENIENT, which "samsa schema compatibility" sets for a subject'
 
 /** A schema file, and the subject that it belongs in. */
 export interface Candidate {
@@ -63,7 +67,15 @@ export function compareSchemas(
       reader.parsed.compare(writer.parsed, { policy, isReaderNew, budget: new StepBudget() }),
     )
     return found.map(({ type, field, description, example = null, fix }) => {
-      return { earlier, direction, type, field, description, example, fix }
+      return {
+        earlier,
+        direction,
+        type,
+        field,
+        description,
+        example,
+        fix: fix.replace(LENIENT_ADVICE, LENIENT_COMMAND),
+      }
     })
   })
 }

@@ -1,7 +1,7 @@
 /** Reads and parses a schema from a file or from the registry, with everything that it references. */
 import { existsSync, statSync } from 'node:fs'
 import { extname } from 'node:path'
-import { decodeTextFile, tryParseObject } from '@samsa/base'
+import { decodeTextFile } from '@samsa/base'
 import { readSmallFile } from '@samsa/base/node'
 import {
   InvalidSchemaError,
@@ -15,17 +15,10 @@ import { findImports } from '@samsa/serde/imports'
 import { CommandError } from '../frame/command-error.ts'
 import { describeSystemError } from '../frame/system-error.ts'
 import { UsageError } from '../frame/usage-error.ts'
+import { detectFormat, FORMATS } from './detect-format.ts'
 import { type FileArgs, parseSubjectVersion, type SubjectVersion } from './options.ts'
 import type { SchemaRegistry } from './schema-registry.ts'
 
-const FORMATS: ReadonlyMap<string, SchemaFormat> = new Map([
-  ['avro', 'AVRO'],
-  ['.avsc', 'AVRO'],
-  ['jsonschema', 'JSON'],
-  ['.json', 'JSON'],
-  ['protobuf', 'PROTOBUF'],
-  ['.proto', 'PROTOBUF'],
-])
 /** The parsers' advice for a missing reference is written for users of the REST API. */
 const MISSING_REFERENCE =
   / (Define it, or add a reference|Register that file, and add a reference|The registry fetches no schemas).*/s
@@ -80,13 +73,6 @@ export async function loadFile(
   const folders = given['import-path']
   const imports = await findImports({ path, format, text, folders, registered })
   return parseWithImports(path, format, { text, imports })
-}
-
-/** Avro schemas are often kept in `.json` files, and their named types are not valid in JSON Schema. */
-function detectFormat(path: string, text: string): SchemaFormat | undefined {
-  const format = FORMATS.get(extname(path).toLowerCase())
-  const type = format === 'JSON' ? tryParseObject(text)?.['type'] : undefined
-  return type === 'record' || type === 'enum' || type === 'fixed' ? 'AVRO' : format
 }
 
 export async function loadVersion(

@@ -1,7 +1,7 @@
 /** The options and arguments that the `samsa schema` commands share. */
 import { brokerOptions, type ConnectionArgs } from '../connection/broker-options.ts'
 import type { GivenRegistry } from '../connection/find-service.ts'
-import { oneOf, type Option, texts, valued } from '../frame/option.ts'
+import { oneOf, type Option, type OptionSpec, texts, valued } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 export const LEVELS = [
@@ -14,6 +14,10 @@ export const LEVELS = [
   'NONE',
 ] as const
 
+export const LEVEL_NOTES = `BACKWARD means that consumers with the new schema can read earlier records, FORWARD that consumers with the earlier
+schema can read new records, and FULL both. A transitive level compares with all earlier schemas, not only the last.`
+
+const POLICIES = ['STRICT', 'LENIENT'] as const
 const FORMAT_NAMES = ['avro', 'jsonschema', 'protobuf'] as const
 const section = 'Schema files'
 
@@ -33,6 +37,23 @@ export interface FileArgs {
 }
 
 type OptionsOf<Args> = { readonly [Name in keyof Args]: Option<Args[Name]> }
+
+type Described = Pick<OptionSpec, 'about' | 'elsewhere'>
+
+export function levelOption(spec: Described): Option<(typeof LEVELS)[number] | undefined> {
+  return ignoringCase(oneOf(LEVELS, { ...spec, value: 'LEVEL' }))
+}
+
+export function policyOption(spec: Described): Option<(typeof POLICIES)[number] | undefined> {
+  return ignoringCase(oneOf(POLICIES, { ...spec, value: 'POLICY' }))
+}
+
+/** The registry takes its levels in any case, and `backward-transitive` is how other tools write one. */
+function ignoringCase<Value>(option: Option<Value>): Option<Value> {
+  const spell = (given: string): string =>
+    option.choices?.find((each) => each === given.toUpperCase().replace('-', '_')) ?? given
+  return { ...option, read: (given, label) => option.read(given.map(spell), label) }
+}
 
 export const registryOptions: OptionsOf<RegistryArgs> = {
   'schema-registry': valued(

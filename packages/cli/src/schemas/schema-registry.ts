@@ -50,6 +50,16 @@ export function qualifySubject(subject: string, owner: string): string {
 
 const pathOf = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`
 
+function configPathOf(subject: string | undefined): string {
+  return subject === undefined ? '/config' : `/config/${encodeURIComponent(subject)}`
+}
+
+function describeConfig(subject: string | undefined): string {
+  return subject === undefined
+    ? 'the global compatibility level'
+    : `the compatibility level of subject ${subject}`
+}
+
 /** Methods reject with `CommandError` or `SerdeError`. */
 export class SchemaRegistry {
   readonly #given: RegistryArgs
@@ -110,14 +120,39 @@ export class SchemaRegistry {
     return response.status === 200 ? readList(response).map(Number) : []
   }
 
-  async getRules(subject: string): Promise<Rules> {
-    const own = await this.#send(`/config/${encodeURIComponent(subject)}?defaultToGlobal=true`)
+  /** Returns the rules in effect. Here and below, a config without a subject is the global one. */
+  async getRules(subject: string | undefined): Promise<Rules> {
+    const own = await this.#send(`${configPathOf(subject)}?defaultToGlobal=true`)
     const response = own.status === 404 ? await this.#send('/config') : own
-    const { body } = expectOk(response, `read the compatibility level of subject ${subject}`)
+    const { body } = expectOk(response, `read ${describeConfig(subject)}`)
     return {
       level: readText(body['compatibilityLevel']) || 'BACKWARD',
       policy: body['compatibilityPolicy'] === 'LENIENT' ? 'LENIENT' : 'STRICT',
     }
+  }
+
+  /** Returns undefined if the subject has no config of its own. */
+  async getOwnConfig(subject: string | undefined): Promise<JsonObject | undefined> {
+    const response = await this.#send(configPathOf(subject))
+    if (response.status === 404) return undefined
+    return expectOk(response, `read ${describeConfig(subject)}`).body
+  }
+
+  async setRules(
+    subject: string | undefined,
+    { level, policy }: { readonly [Name in keyof Rules]: Rules[Name] | undefined },
+  ): Promise<void> {
+    const body = {
+      ...(level && { compatibility: level }),
+      ...(policy && { compatibilityPolicy: policy }),
+    }
+    const response = await this.#send(configPathOf(subject), body, { method: 'PUT' })
+    expectOk(response, `change ${describeConfig(subject)}`)
+  }
+
+  async deleteConfig(subject: string | undefined): Promise<void> {
+    const response = await this.#send(configPathOf(subject), undefined, { method: 'DELETE' })
+    expectOk(response, `reset ${describeConfig(subject)}`)
   }
 
   /** Reads the schemas of references, and those that they reference. `owner` is the subject that has the references. */
