@@ -8,10 +8,8 @@ import { Decimal, logicalTypes, type Schema, type Struct, type Value } from '@sa
 import { MemoryStore, place, runS3Sink } from '@samsa/connectors/sink-testing'
 import fc from 'fast-check'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
-import { cache } from '../peers/cache.ts'
-import { createPythonEnvironment } from '../peers/installers.ts'
+import { installPeer } from '../peers/releases.ts'
 
-const READERS = ['pyarrow==27.0.0', 'duckdb==2.0.1']
 const CODECS = ['none', 'snappy', 'gzip', 'brotli', 'zstd']
 const SCRIPT = join(import.meta.dirname, 'support/read-parquet.py')
 
@@ -66,7 +64,9 @@ const optional = ({ schema, values }: Generated): Generated => ({
 })
 
 function structOf(members: readonly Generated[]): Generated {
-  const names = members.map((_, index) => ['__proto__', 'a.b', 'größe'][index] ?? `f${index}`)
+  const names = members.map(
+    (_, index) => ['__proto__', '2024', 'a.b', 'größe'][index] ?? `f${index}`,
+  )
   const values = fc.tuple(...members.map((member) => member.values))
   return leaf(
     'struct',
@@ -125,10 +125,7 @@ function describeValue(value: Value, schema: Schema): unknown {
 let python = ''
 
 beforeAll(async () => {
-  const directory = await cache.install(READERS.join('-').replaceAll('==', '-'), (target) =>
-    createPythonEnvironment(target, READERS),
-  )
-  python = join(directory, 'bin/python')
+  python = join(await installPeer('parquet'), 'bin/python')
 }, 600_000)
 
 /** Writes each file with the sink, and returns the first row of each that a reader gets differently. */

@@ -20,6 +20,7 @@ export type ReleaseName =
   | 'prometheus'
   | 'python'
   | 'avro'
+  | 'parquet'
 
 interface Release {
   /** Part of the installation's name in the cache. It must change whenever `install` installs something else. */
@@ -77,6 +78,11 @@ export const releases: Readonly<Record<ReleaseName, Release>> = {
     version: '1.12.1',
     install: (directory, version) =>
       installJars(join(directory, 'libs'), [`org.apache.avro:avro:${version}`]),
+  },
+  parquet: {
+    version: 'pyarrow-27.0.0-duckdb-2.0.1',
+    install: (directory) =>
+      createPythonEnvironment(directory, ['pyarrow==27.0.0', 'duckdb==2.0.1']),
   },
 }
 

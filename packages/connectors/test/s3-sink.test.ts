@@ -8,10 +8,11 @@ import {
   type Properties,
   RetriableError,
   type Schema,
+  type Value,
 } from '@samsa/connect/api'
 import { signPost } from '@samsa/object-store'
 import fc from 'fast-check'
-import { parquetReadObjects } from 'hyparquet'
+import { parquetMetadata, parquetReadObjects } from 'hyparquet'
 import { describe, expect, test } from 'vitest'
 import { readCredentials } from '../src/s3/credentials.ts'
 import { s3Keys } from '../src/s3/keys.table.ts'
@@ -143,6 +144,26 @@ describe('ParquetFormat', () => {
       { id: null, at: null, price: null, zero: 0, lines: [], note: 'none' },
     ])
     expect((await write(records, { 'flush.size': '10' })).store.objects).toEqual(store.objects)
+  })
+
+  const listChunks = async (valueSchema: Schema, values: readonly Value[]) => {
+    const records = values.map((value) => ({ value, valueSchema }))
+    const { store } = await write(records, { 'flush.size': `${values.length}` })
+    const [group] = parquetMetadata(new Uint8Array(store.list()[0]!).buffer).row_groups
+    return group!.columns.map((chunk) => chunk.meta_data!)
+  }
+
+  test("column chunks are in the schema's order, also if a field's name is a number", async () => {
+    const names = ['total', '2025', '2024']
+    const fields = names.map((name) => ({ name, schema: of('int32') }))
+    const chunks = await listChunks({ type: 'struct', isOptional: false, fields }, [{}])
+    expect(chunks.map((chunk) => chunk.path_in_schema[0])).toEqual(names)
+  })
+
+  test('a column with NaN has no bounds, by which a query would skip that row', async () => {
+    const values = [1, NaN].map((a) => ({ a, b: 2 }))
+    const chunks = await listChunks(struct({ a: of('float64'), b: of('float64') }), values)
+    expect(chunks.map((chunk) => chunk.statistics?.max_value)).toEqual([undefined, 2])
   })
 
   test('an older schema is written in the newer one, and a newer one starts an object', async () => {

@@ -40,6 +40,11 @@ export interface Column {
   read(row: RowReader): unknown
 }
 
+/** A record's value, whose fields are the file's top-level columns. */
+export interface Row extends Column {
+  readonly fieldNames: readonly string[]
+}
+
 /** Where a schema is in the record's schema. */
 interface Position {
   readonly name: string
@@ -54,9 +59,10 @@ const ELEMENTS_MAX = 20_000
 const PRECISION_MAX = 1000
 
 /** `decimalPrecision` applies to decimals whose schema has none. Throws `DataError` if Parquet cannot hold the schema. */
-export function compileRow(schema: StructSchema, decimalPrecision: number): Column {
+export function compileRow(schema: StructSchema, decimalPrecision: number): Row {
   const shared = { decimalPrecision, elementsLeft: ELEMENTS_MAX }
-  return compileStruct(schema, { name: schema.name ?? 'record', path: '', depth: 0, shared })
+  const position = { name: schema.name ?? 'record', path: '', depth: 0, shared }
+  return { ...compileStruct(schema, position), fieldNames: schema.fields.map(({ name }) => name) }
 }
 
 function compileChild(

@@ -3,7 +3,7 @@ import { DataError, type Schema } from '@samsa/connect/api'
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer'
 import type { Container, Format } from '../format.ts'
 import type { S3Config } from '../keys.table.ts'
-import { type Column, compileRow } from './columns.ts'
+import { compileRow, type Row } from './columns.ts'
 import { RowReader, RowWriter } from './row-bytes.ts'
 
 /** The buffered size at which records become a row group. It is below S3's smallest part, which is buffered anyway. */
@@ -30,8 +30,8 @@ const compressors = {
 }
 
 export function createParquetFormat(config: S3Config, extension: string): Format {
-  const rows = new WeakMap<Schema, Column>()
-  const rowOf = (schema: Schema | undefined): Column => {
+  const rows = new WeakMap<Schema, Row>()
+  const rowOf = (schema: Schema | undefined): Row => {
     if (schema === undefined)
       throw new DataError(
         'ParquetFormat needs values with a schema. Use a converter that has schemas, or JsonFormat.',
@@ -62,11 +62,11 @@ export function createParquetFormat(config: S3Config, extension: string): Format
 class ParquetFile implements Container {
   readonly header: Uint8Array
   memoryBytes = 0
-  readonly #row: Column
+  readonly #row: Row
   readonly #output = new ByteWriter(4)
   readonly #writer: ParquetWriter
 
-  constructor(row: Column, codec: ParquetWriter['codec']) {
+  constructor(row: Row, codec: ParquetWriter['codec']) {
     this.#row = row
     const schema = [...row.elements]
     this.#writer = new ParquetWriter({ writer: this.#output, schema, codec, compressors })
@@ -75,17 +75,15 @@ class ParquetFile implements Container {
 
   wrapBlock(records: Buffer, count: number): Uint8Array {
     const reader = new RowReader(records)
-    const columns = new Map<string, unknown[]>()
+    // Readers match column chunks to fields by position, and an object lists keys such as `2024` before all others.
+    const columns = this.#row.fieldNames.map((name) => ({ name, data: [] as unknown[] }))
     for (let index = 0; index < count; index++) {
       const struct = this.#row.read(reader) as Record<string, unknown>
-      for (const name in struct) {
-        if (index === 0) columns.set(name, [])
-        columns.get(name)!.push(struct[name])
-      }
+      for (const { name, data } of columns) data.push(struct[name])
     }
     // The library's dictionaries take 0 and -0 for one value.
     const encoding = reader.hasNegativeZero ? { encoding: 'PLAIN' as const } : {}
-    const columnData = [...columns].map(([name, data]) => ({ name, data, ...encoding }))
+    const columnData = columns.map((column) => ({ ...column, ...encoding }))
     void this.#writer.write({ columnData, rowGroupSize: count })
     this.#releaseBounds()
     return this.#takeOutput()
@@ -108,8 +106,10 @@ class ParquetFile implements Container {
     for (const chunk of this.#writer.row_groups.at(-1)!.columns) {
       const metadata = chunk.meta_data!
       const { min_value: min, max_value: max, ...counts } = metadata.statistics!
+      // The bounds leave NaN out, so pyarrow would skip the row group in a query that a NaN matches.
+      const hasNaN = 'nan_count' in counts && Number(counts.nan_count) > 0
       metadata.statistics =
-        min === undefined || max === undefined || isLong(min) || isLong(max)
+        min === undefined || max === undefined || hasNaN || isLong(min) || isLong(max)
           ? counts
           : { ...counts, min_value: release(min), max_value: release(max) }
       this.memoryBytes += CHUNK_METADATA_BYTES
