@@ -76,6 +76,41 @@ test('bitnami-sasl.yaml admits its users by password, and applies its ACLs', asy
   )
 })
 
+test('confluent-registry.yaml registers a schema at one registry, and reads it at the other', async () => {
+  const project = await createProject('confluent-registry')
+  onTestFinished(async () => void (await project.compose('down', '--volumes')))
+  await project.compose('up', '--detach', '--wait')
+  const exec = (line: string) => project.compose('exec', '--no-TTY', 'registry', 'sh', '-c', line)
+  await exec('cub sr-ready follower 8085 30')
+  const post = `curl -sSf -X POST -H 'Content-Type: application/json' -d '{"schema":"\\"string\\""}'`
+  const registered = await exec(`${post} follower:8085/subjects/orders-value/versions`)
+  expect(JSON.parse(registered)).toMatchObject({ id: 1 })
+  const address = await project.compose('port', 'registry', '8081')
+  const get = async (path: string): Promise<unknown> =>
+    (await fetch(`http://${address}${path}`)).json()
+  expect(await get('/schemas/ids/1')).toMatchObject({ schema: '"string"' })
+  expect(await get('/config')).toMatchObject({ compatibilityLevel: 'FULL' })
+
+  const missing = 'localhost:8081/schemas/ids/2'
+  expect(await exec(`curl -s -o /dev/null -w '%{http_code}' ${missing}`)).toBe('404')
+  expect(await exec(`curl -f ${missing}; echo $?; curl localhost:8082; echo $?`)).toBe('22\n7')
+  await expect(exec(`curl --upload-file a ${missing}`)).rejects.toThrow('supports only')
+})
+
+test('a registry is not healthy until it has read its topic', async () => {
+  const project = await createProject('confluent-registry')
+  onTestFinished(async () => void (await project.compose('down', '--volumes')))
+  await project.compose('up', '--detach', 'kafka')
+  await project.compose('pause', 'kafka')
+  await project.compose('up', '--detach', '--no-deps', 'registry')
+  const command = 'node /opt/samsa/healthcheck.mjs /dev/shm/samsa.json || true'
+  const check = () => project.compose('exec', '--no-TTY', 'registry', 'sh', '-c', command)
+  const options = { timeout: 60_000, interval: 500 }
+  await expect.poll(check, options).toContain('has not read its topic')
+  await project.compose('unpause', 'kafka')
+  await expect.poll(check, options).toBe('the registry is ready')
+})
+
 test('cub kafka-ready waits for the given number of brokers', async () => {
   const project = await createProject('confluent-zookeeper')
   onTestFinished(async () => void (await project.compose('down', '--volumes')))
