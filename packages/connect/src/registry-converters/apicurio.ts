@@ -56,14 +56,21 @@ export const apicurioAvroConverter: ConverterPlugin = defineConverter({
     'apicurio.registry.auth.username': {
       type: 'string',
       default: null,
+      aliases: ['apicurio.auth.username'],
       about: 'A user of Apicurio.',
     },
     'apicurio.registry.auth.password': {
       type: 'password',
       default: null,
+      aliases: ['apicurio.auth.password'],
       about: "That user's password.",
     },
   },
+  // Apicurio 2 has its OAuth settings outside the prefix of all others.
+  unsupported: ['service.*', 'realm', 'client.*'].map((name) => ({
+    key: `apicurio.auth.${name}`,
+    advice: 'Log in with apicurio.registry.auth.username and apicurio.registry.auth.password.',
+  })),
   create({ config, properties, logger }, part) {
     const version = API_PATH.exec(config[URL_KEY])?.[1]
     if (version === undefined || !/^https?:\/\//.test(config[URL_KEY]))

@@ -3,12 +3,14 @@ import { describe, expect, test } from 'vitest'
 import {
   DataError,
   Decimal,
+  parseConfig,
   type Properties,
   type Schema,
   type TypedValue,
 } from '../../src/api/index.ts'
 import { findPlugin } from '../../src/common/index.ts'
 import { corePlugins } from '../../src/core-plugins.ts'
+import { apicurioAvroConverter } from '../../src/registry-converters/apicurio.ts'
 import { createAvroEncoder, createAvroMapping } from '../../src/registry-converters/avro.ts'
 import { createJsonSchemaMapping } from '../../src/registry-converters/json-schema.ts'
 import { createProtobufMapping } from '../../src/registry-converters/protobuf.ts'
@@ -311,5 +313,22 @@ describe("Debezium's and Apicurio's converters", () => {
       )
     if (problem === undefined) expect(create).not.toThrow()
     else expect(create).toThrow(problem)
+  })
+
+  test("Apicurio 2's login is read, and its OAuth settings are rejected", () => {
+    const plugin = apicurioAvroConverter
+    const properties = {
+      'apicurio.registry.url': 'http://127.0.0.1/apis/registry/v2',
+      'apicurio.auth.username': 'ada',
+      'apicurio.auth.password': 'secret',
+      'apicurio.auth.client.id': 'connect',
+    }
+    expect(parseConfig(plugin.config, properties, plugin.unsupported)).toMatchObject({
+      config: {
+        'apicurio.registry.auth.username': 'ada',
+        'apicurio.registry.auth.password': 'secret',
+      },
+      problems: [{ key: 'apicurio.auth.client.id' }],
+    })
   })
 })
