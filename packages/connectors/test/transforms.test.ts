@@ -109,6 +109,18 @@ describe('PartitionRouting', () => {
     },
   )
 
+  test("a tombstone follows its delete, so that it cannot overtake the row's next insert", () => {
+    const transform = testTransform(partitionRouting, {
+      'partition.payload.fields': 'change.id, change.name',
+      'partition.topic.num': '100',
+    })
+    const remove = { ...eventOf(columns, { op: 'd', before: row }), key: { id: 1 } }
+    const tombstone = (id: number) => ({ topic: remove.topic, key: { id }, value: null })
+    expect(
+      [remove, tombstone(1), tombstone(2)].map((record) => transform(record)!.partition),
+    ).toEqual([39, 39, undefined])
+  })
+
   test('an event without the fields keeps its partition, unless that would split a row', () => {
     expect(route('change.id', { op: 't' })).toBeUndefined()
     expect(route('change.id', { after: { id: null } })).toBeUndefined()

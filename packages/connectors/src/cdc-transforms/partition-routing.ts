@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import {
   ConfigError,
   DataError,
@@ -25,8 +26,19 @@ export const partitionRouting: TransformPlugin = defineTransform({
     if (paths.length === 0 || paths.flat().includes(''))
       throw new ConfigError(FIELDS_KEY, `${FIELDS_KEY} must list fields such as change.id.`)
     const hash = config['partition.hash.function'] === 'murmur' ? hashWithMurmur : hashAsJava
+    let lastDelete: { topic: string; key: Value | undefined; partition: number } | undefined
     return (record) => {
+      const { topic, key } = record
+      // A tombstone has no fields to hash, and comes directly after its delete. In its key's partition, it would not
+      // compact the row away, and a sink could apply it after the row's next insert.
+      if (
+        record.value === null &&
+        lastDelete?.topic === topic &&
+        isDeepStrictEqual(lastDelete.key, key)
+      )
+        return { ...record, partition: lastDelete.partition }
       const event = readChangeEvent(record)
+      lastDelete = undefined
       // Truncate events and logical decoding messages have no row.
       if (event === undefined || event.value['op'] === 't' || event.value['op'] === 'm')
         return record
@@ -42,7 +54,9 @@ export const partitionRouting: TransformPlugin = defineTransform({
         sum = ((sum ?? 0) + part) | 0
       }
       if (sum === undefined) return record
-      return { ...record, partition: ((sum & INT_MAX) % INT_MAX) % config['partition.topic.num'] }
+      const partition = ((sum & INT_MAX) % INT_MAX) % config['partition.topic.num']
+      if (event.value['op'] === 'd') lastDelete = { topic, key, partition }
+      return { ...record, partition }
     }
   },
 })
