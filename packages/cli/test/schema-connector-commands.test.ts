@@ -12,6 +12,7 @@ import { findImports, TextSerde } from '@samsa/serde/text'
 import type { RunningService, ServiceDefinition } from '@samsa/service'
 import { startService } from '@samsa/service/node'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { listCauses } from '../src/connectors/failure-causes.ts'
 import { createLocalCa } from '../src/local/local-security.ts'
 import { diffLines } from '../src/schemas/diff-lines.ts'
 import { type CommandNode, startCommandNode } from './support/command-node.ts'
@@ -333,6 +334,17 @@ describe('samsa schema', () => {
     expect((await samsa('consume shirts -e --value-format auto')).stdout).toBe('{"size":"S"}\n')
   })
 
+  test.for([
+    ['a.avsc', '["gone"]'],
+    ['a.proto', 'import "gone"; message A {}'],
+    ['a.json', '{"$ref":"gone"}'],
+  ] as const)('produce says what to do if %s imports a missing file', async ([name, text]) => {
+    const argv = ['produce', 'lost', '--value-schema', await write(`lost/${name}`, text)]
+    expect((await run(argv, node.environment, undefined, [Buffer.from('{}')])).stderr).toMatch(
+      /uses gone, which was not found.* -I/,
+    )
+  })
+
   test('produce takes JSON with a byte order mark and CRLF, but not in another encoding', async () => {
     const argv = [
       'produce',
@@ -346,6 +358,7 @@ describe('samsa schema', () => {
     expect((await produce(Buffer.from('"é"\n', 'latin1'))).stderr).toContain(
       'line 1, value: the JSON is not UTF-8',
     )
+    expect((await produce(Buffer.from('\n'))).stderr).toContain('empty input is not JSON')
     expect((await samsa('consume words -e --value-format auto')).stdout).toBe('"é"\n')
   })
 
@@ -388,6 +401,12 @@ describe('samsa schema', () => {
     })
     expect((await samsa('schema compatibility open --reset')).stderr).toContain(
       'would also delete these settings: normalize',
+    )
+  })
+
+  test("deleting the registry's topic comes with a warning", async () => {
+    expect((await samsa('topic delete _schemas --dry-run')).stderr).toContain(
+      'Warning: a schema registry',
     )
   })
 
@@ -546,6 +565,12 @@ describe('samsa connector', () => {
       code: 1,
       stdout: '',
     })
+  })
+
+  test('a cause is not repeated in the messages that it has led to', () => {
+    expect(listCauses('Error: offset 1 failed: bad byte\nCaused by: SerdeError: bad byte')).toEqual(
+      ['SerdeError: bad byte', 'offset 1 failed'],
+    )
   })
 
   test("a Java trace is reduced to its causes, and the connector's secrets are hidden", async () => {

@@ -118,6 +118,13 @@ test.for(['feffffff0f00', '000affffffff0f', '0204'])(
   },
 )
 
+test('a registry that rejects the login is not called unavailable, but the record may succeed later', async () => {
+  await expect(open(await serve(() => [401, {}])).decode(SEVEN)).rejects.toMatchObject({
+    kind: 'unavailable',
+    message: expect.stringContaining('has denied access'),
+  })
+})
+
 test('Protobuf data without message indexes is read only if its schema has one message', () => {
   const decode = (more: string, hex: string): object =>
     new ProtobufSchema({

@@ -22,6 +22,9 @@ const json = list(
 
 type TopicToDelete = (typeof json)['example'][number]
 
+const SCHEMAS_WARNING =
+  'Warning: a schema registry keeps its schemas in _schemas. Without it, records with a schema cannot be read, and their schema IDs go to other schemas.'
+
 export const topicDeleteCommand: Command = command({
   words: { topics: topicWords },
   options: {
@@ -46,6 +49,7 @@ export const topicDeleteCommand: Command = command({
       const missing = options['if-exists'] ? new Failures() : failures
       const topics = await resolveTopics(admin, words.topics, options.regex, missing)
       const toDelete = await countRecords(admin, topics)
+      if (toDelete.some(({ name }) => name === '_schemas')) terminal.printMessage(SCHEMAS_WARNING)
       if (isDryRun || toDelete.length === 0) return toDelete
       await confirmOrThrow(terminal, `Delete ${toDelete.map(topicText).join(', ')}?`, options.yes)
       const outcomes = await admin.deleteTopics(toDelete.map(({ name }) => name))

@@ -17,8 +17,14 @@ export function listCauses(trace: string): readonly string[] {
   // An exception that only wraps another repeats that one's message, with or without its class.
   const isWrapper = (message: string, inner: string | undefined): boolean =>
     inner !== undefined && [inner, textOf(inner)].includes(textOf(message))
+  // Others add their own words before that message.
+  const removeInner = (message: string, inner: string | undefined): string =>
+    inner !== undefined && message.endsWith(`: ${textOf(inner)}`)
+      ? message.slice(0, -textOf(inner).length - 2)
+      : message
   return messages
     .filter((message, index) => message !== '' && !isWrapper(message, messages[index + 1]))
+    .map((message, index, kept) => removeInner(message, kept[index + 1]))
     .map((message) =>
       message.replace(/^(?:[a-z][a-z\d_]*\.)+(?=[\w$]*(?:Exception|Error)\b)|^Error: /, ''),
     )

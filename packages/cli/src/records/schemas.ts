@@ -21,6 +21,9 @@ import type { InputBatch } from './inputs.ts'
 import { RecordInputError } from './record-error.ts'
 
 const section = 'Schemas'
+/** How the Avro and Protobuf parsers and Samsa's registry report an import that is missing. */
+const MISSING_IMPORT =
+  /Avro schema: the type (\S+) is not defined|Protobuf schema: it imports (.+?), which|\$ref refers to \\"([^#].*?)\\", which was not found/
 const utf8 = new TextDecoder()
 const PARTS = ['key', 'value'] as const
 const FORMAT_NAMES = ['raw', 'auto', 'avro', 'jsonschema', 'protobuf'] as const
@@ -154,14 +157,24 @@ async function readRequest(given: SchemaArgs, part: Part): Promise<Omit<EncoderR
 }
 
 /** Replaces the advice for users of the REST API with the command to run. */
-function explainSubjectError(
+function explainForCommandLine(
   error: unknown,
   given: SchemaArgs,
   { part, imports = [] }: Omit<EncoderRequest, 'topic'>,
 ): CommandError | undefined {
-  if (!(error instanceof Error && 'subject' in error)) return undefined
+  if (!(error instanceof Error)) return undefined
+  const file = given[`${part}-schema`]
+  const missing = MISSING_IMPORT.exec(error.message)?.slice(1).find(Boolean)
+  if (file !== undefined && missing !== undefined) {
+    const advice = 'Put its file beside this one, or name its directory with -I.'
+    return new CommandError(
+      escapeControls(`${file} uses ${missing}, which was not found. ${advice}`),
+      { cause: error },
+    )
+  }
+  if (!('subject' in error)) return undefined
   const { subject, problem } = error as SubjectError
-  const path = findImport(imports, subject)?.path ?? given[`${part}-schema`]
+  const path = findImport(imports, subject)?.path ?? file
   const message =
     problem === 'missing'
       ? `subject ${subject} has no schema. Give one with --${part}-schema FILE, or register one with "samsa schema register ${subject} FILE".`
@@ -177,6 +190,8 @@ function findImport(imports: readonly SchemaImport[], subject: string): SchemaIm
 
 /** Removes a byte order mark. Bytes of another encoding would otherwise be written as replacement characters. */
 function decodeInput(json: string | Uint8Array): string {
+  if (json.length === 0)
+    throw new RecordInputError('empty input is not JSON. Remove it, or use -Z to write it as null')
   if (typeof json === 'string') return json
   if (isUtf8(json)) return utf8.decode(json)
   throw new RecordInputError('the JSON is not UTF-8. Convert the input, for example with iconv')
@@ -209,7 +224,7 @@ export async function encodeInput(
               ...batch,
               records,
               error:
-                explainSubjectError(error, given, request) ??
+                explainForCommandLine(error, given, request) ??
                 explain(error, `${batch.nameOf(records.length)}, ${request.part}`),
             }
             return

@@ -64,11 +64,10 @@ export class RegistryHttp {
         }
       }
     }
-    const reasons = [...failures].map(([url, reason]) => `${url} (${reason})`)
-    throw new SerdeError(
-      'unavailable',
-      `The schema registry is unavailable: ${reasons.join(', ')}.`,
-    )
+    const reasons = [...failures].map(([url, reason]) => `${url} (${reason.replace(/\.$/, '')})`)
+    const isDenied = failures.values().every((reason) => /^HTTP 40[13]\b/.test(reason))
+    const problem = isDenied ? 'has denied access' : 'is unavailable'
+    throw new SerdeError('unavailable', `The schema registry ${problem}: ${reasons.join(', ')}.`)
   }
 
   async #sendTo(
