@@ -32,8 +32,7 @@ RUN warm() { \
     node /samsa/container.mjs kafka-topics --bootstrap-server localhost:9092 --list \
     && printf 'connector.class=FileStreamSource\nfile=LICENSE\ntopic=lines\n' >/tmp/lines.properties \
     && printf 'listeners=http://localhost:0\noffset.storage.file.filename=/tmp/offsets\n' >/tmp/worker.properties \
-    && warm thread.connectors connect start /tmp/worker.properties /tmp/lines.properties \
-    && warm registry.registry container registry -o listeners=http://localhost:0; \
+    && warm thread.connectors connect start /tmp/worker.properties /tmp/lines.properties; \
   }; \
   warm broker.node broker start -c docker/server.properties --format -o log.dirs=/tmp/data \
   && warm bridge.bridge bridge -o http.host=localhost -o http.port=0 -o management.port=0 \
