@@ -262,6 +262,9 @@ test('after its topic is deleted or recreated, an instance serves known IDs and 
   const instance = await start('deleted')
   await instance.register('a')
   await admin.deleteTopic('deleted')
+  await expect
+    .poll(() => instance.register('b'))
+    .toMatchObject({ message: expect.stringMatching(/been deleted.*Save them/) })
   await createTopic('deleted')
   expect(await instance.register('b')).toMatchObject({ error_code: 50001 })
   expect(await instance.call('GET /schemas/ids/2')).toMatchObject({ error_code: 50001 })

@@ -1,6 +1,14 @@
 import { Buffer } from 'node:buffer'
 import { type Clock, type Logger, LogThrottle, messageOf, type Uuid } from '@samsa/base'
-import { type Admin, type ConsumedRecord, Consumer, TopicStore, valueOf } from '@samsa/client'
+import {
+  type Admin,
+  ClientError,
+  type ConsumedRecord,
+  Consumer,
+  TopicStore,
+  valueOf,
+} from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
 import type { ServiceContext } from '@samsa/service'
 import { countUnseen, type TopicHistory } from '../decide/reserve-ids.ts'
 import { RegistryError } from '../registry-error.ts'
@@ -14,6 +22,9 @@ export const WRITER_HEADER = 'samsa.registry'
 /** How long a read that could use the local state waits for the end of the topic. */
 const OPTIONAL_WAIT_MS_MAX = 1000
 const LOG_INTERVAL_MS = 10_000
+
+const RECOVERY =
+  'The instance still serves the schemas that it knows, and writes nothing. Save them with GET /schemas?deleted=true, and stop all instances. Then start one on a port that no client uses, and import the missing schemas there, so that no producer takes their IDs.'
 
 const WRITER_HEADER_BYTES = Buffer.from(WRITER_HEADER)
 
@@ -175,10 +186,12 @@ export class SchemasLog {
       this.#isBehind = false
       return endOffset!
     } catch (cause) {
-      this.#warn('cannot read the schemas topic to its end', { reason: messageOf(cause) })
-      throw new RegistryError('store', `Topic ${topic} cannot be read: ${messageOf(cause)}`, {
-        cause,
-      })
+      // A broker with old metadata reports the same, so this is not taken as lasting damage.
+      const isMissing =
+        cause instanceof ClientError && cause.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+      const reason = isMissing ? `it seems to have been deleted. ${RECOVERY}` : messageOf(cause)
+      this.#warn('cannot read the schemas topic to its end', { reason })
+      throw new RegistryError('store', `Topic ${topic} cannot be read: ${reason}`, { cause })
     }
   }
 
@@ -223,7 +236,7 @@ export class SchemasLog {
 
   #onDamage(event: string): void {
     if (this.damage !== undefined) return
-    this.damage = `it ${event} while this instance ran. The instance still serves the schemas that it knows, and writes nothing. Save them with GET /schemas?deleted=true, and stop all instances. Then start one on a port that no client uses, and import the missing schemas there, so that no producer takes their IDs.`
+    this.damage = `it ${event} while this instance ran. ${RECOVERY}`
     const { topic } = this.#settings
     this.#logger.log('error', 'the schemas topic has lost records', { topic, reason: this.damage })
   }
