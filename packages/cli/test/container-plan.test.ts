@@ -1,8 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { loadStaticConfig } from '@samsa/broker'
+import { registry } from '@samsa/registry/node'
+import { readSettings } from '@samsa/service'
 import { expect, test } from 'vitest'
 import { chooseCommand } from '../src/container/choose-command.ts'
 import { IMAGE_FILE, ORIGINAL_FILE, planStart } from '../src/container/plan-start.ts'
+import { readRegistryVariables } from '../src/container/registry-variables.ts'
 import { Settings } from '../src/container/settings.ts'
 import { run } from './support/run.ts'
 
@@ -192,4 +195,15 @@ test('the variables of Confluent’s registry image become properties, except th
     code: 1,
     stderr: expect.stringContaining(`Set ${STORE}BOOTSTRAP_SERVERS`),
   })
+})
+
+test('the registry accepts the variables that are common in Compose files', () => {
+  const properties = readRegistryVariables({
+    ...registryStore,
+    [`${STORE}SECURITY_PROTOCOL`]: 'PLAINTEXT',
+    SCHEMA_REGISTRY_SCHEMA_REGISTRY_INTER_INSTANCE_PROTOCOL: 'http',
+    SCHEMA_REGISTRY_SCHEMA_COMPATIBILITY_LEVEL: 'backward',
+    SCHEMA_REGISTRY_DEBUG: 'true',
+  })
+  expect(readSettings(registry, { properties }).warnings).toEqual([])
 })
