@@ -37,6 +37,7 @@ export interface RegistryConfig {
 export async function readRegistryConfig(context: ServiceContext): Promise<RegistryConfig> {
   const { settings } = context
   rejectUnsupportedAccess(settings)
+  rejectZooKeeper(settings)
   const listeners = settings.list('listeners').map((url) => parseListener('listeners', url))
   if (listeners.length === 0)
     throw new SettingsError('listeners', 'needs a URL, such as http://0.0.0.0:8081')
@@ -75,6 +76,16 @@ function rejectUnsupportedAccess(settings: ServiceSettings): void {
       'not supported. Remove it, and require a login as a Kafka user with samsa.registry.login.mechanisms',
     )
   }
+}
+
+/** With only a warning, the registry would create its topic at the default broker, which may be of another cluster. */
+function rejectZooKeeper(settings: ServiceSettings): void {
+  const key = 'kafkastore.connection.url'
+  if (!settings.text(key) || settings.isSet('kafkastore.bootstrap.servers')) return
+  throw new SettingsError(
+    key,
+    'ZooKeeper is not supported. Set kafkastore.bootstrap.servers to the brokers instead',
+  )
 }
 
 function choosePeerListener(settings: ServiceSettings, listeners: readonly Listener[]): Listener {

@@ -212,6 +212,7 @@ export const registryKeys: readonly ServiceKey[] = [
     'authentication.roles',
     'debug',
     'kafkagroup.rebalance.timeout.ms',
+    'kafkastore.connection.url',
     'kafkastore.group.id',
     'kafkastore.init.timeout.ms',
     'kafkastore.topic.skip.validation',
