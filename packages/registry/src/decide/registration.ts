@@ -71,16 +71,25 @@ export function decideRegister(view: CheckingView, request: SchemaRequest): Regi
   return addVersion(view, { subject, version, id, content })
 }
 
-/** A Protobuf descriptor has lost the spelling of its file, such as relative type names, so it matches in normal form too. */
+/**
+ * Protobuf matches in normal form too if a descriptor has lost the spelling of its file, such as relative type names,
+ * or if a text has a nested message before a map, which Confluent's registry and serializers move after the map.
+ */
 function findRequested(
   view: CheckingView,
   request: SchemaRequest,
   versions: readonly SchemaVersion[],
 ): SchemaVersion | undefined {
-  const found = findVersion(view, propose(view, request), versions)
-  const isDescriptor = request.schemaType === 'PROTOBUF' && /^[\w+/]+=*$/.test(request.schema)
-  if (found !== undefined || !isDescriptor || versions.length === 0) return found
-  return findVersion(view, propose(view, { ...request, normalizes: true }), versions)
+  const proposal = propose(view, request)
+  const found = findVersion(view, proposal, versions)
+  if (found !== undefined || request.schemaType !== 'PROTOBUF') return found
+  const hasMessageBeforeMap = (stored: string): boolean => /\}\n +map</.test(stored)
+  const candidates =
+    /^[\w+/]+=*$/.test(request.schema) || hasMessageBeforeMap(proposal.schema)
+      ? versions
+      : versions.filter(({ content }) => hasMessageBeforeMap(content.fields.schema))
+  if (candidates.length === 0) return undefined
+  return findVersion(view, propose(view, { ...request, normalizes: true }), candidates)
 }
 
 /** Finds the schema among the subject's soft-deleted versions, whose texts may be written differently. */
