@@ -49,3 +49,9 @@ test.each([
 test('a byte order mark before a schema is ignored', () => {
   expect(new Registry().register('a', '\uFEFF"int"')['schema']).toBe('"int"')
 })
+
+test.each(['name', 'subject'])('a reference with a very long %s is rejected briefly', (member) => {
+  const references = [{ name: 'a', subject: 'a', version: 1, [member]: 'x'.repeat(5000) }]
+  const failure = failureOf(() => new Registry().register('b', '"int"', { references }))
+  expect(failure).toMatch(/^invalidSchema.{1,200}$/)
+})

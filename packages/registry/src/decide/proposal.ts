@@ -27,6 +27,7 @@ import { findReferenced, invalidSchema, REFERENCES_MAX, resolveSource, textOf } 
 
 /** The metadata property in which clients give the version that they expect, and find the one that was assigned. */
 const VERSION_PROPERTY = 'confluent:version'
+const REFERENCE_LENGTH_MAX = 4096
 
 type Contract = Metadata | RuleSet | undefined
 
@@ -61,6 +62,10 @@ export function readSchemaRequest(
   const references = readReferences(body['references'])
   if (references.length > REFERENCES_MAX)
     throw invalidSchema(`it has too many references. The limit is ${REFERENCES_MAX}.`)
+  if (references.some((it) => Math.max(it.name.length, it.subject.length) > REFERENCE_LENGTH_MAX))
+    throw invalidSchema(
+      `a reference's name and subject may each have ${REFERENCE_LENGTH_MAX} characters. Shorten them.`,
+    )
   return {
     subject,
     schemaType: schemaType || 'AVRO',
