@@ -251,11 +251,9 @@ test('the topic is not created with fewer replicas than are set', async () => {
     'kafkastore.topic.replication.factor=2',
     'kafkastore.timeout.ms=300',
   ])
-  await eventually(
-    'the reason',
-    async () =>
-      String((await call('GET /subjects'))['message']).includes('needs 2 brokers') || undefined,
-  )
+  await expect
+    .poll(() => call('GET /subjects'))
+    .toMatchObject({ message: expect.stringContaining('needs 2 brokers') })
 })
 
 test('after its topic is deleted or recreated, an instance serves known IDs and assigns none', async () => {

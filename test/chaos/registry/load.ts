@@ -37,7 +37,6 @@ export async function send(url: string, request: string, body?: object): Promise
       method,
       headers: { 'content-type': 'application/json' },
       body: body === undefined ? null : JSON.stringify(body),
-      signal: AbortSignal.timeout(WAIT_MS_MAX),
     })
     return { status: response.status, body: await response.json() }
   } catch (error) {
