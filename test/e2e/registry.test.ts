@@ -270,6 +270,20 @@ test('after its topic is deleted or recreated, an instance serves known IDs and 
   await instance.waitForMetric('topic_damaged 1')
 })
 
+test('a topic that was deleted is created again only by hand', async () => {
+  const first = await start('gone')
+  await first.register('a')
+  await first.service.stop()
+  await admin.deleteTopic('gone')
+  const overrides = ['schema.registry.group.id=new', 'kafkastore.timeout.ms=300']
+  const { call } = await start('gone', overrides)
+  await expect
+    .poll(() => call('GET /subjects'))
+    .toMatchObject({ message: expect.stringContaining('samsa topic create gone') })
+  await createTopic('gone')
+  await expect.poll(() => call('GET /subjects')).toEqual([])
+})
+
 test('while Kafka is down, known schemas are served and unknown ones get a 5xx', async () => {
   const own = await startInProcessNode(NODE_CONFIGS)
   let stopped: Promise<void> | undefined

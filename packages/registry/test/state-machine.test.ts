@@ -293,6 +293,12 @@ describe('a registration', () => {
     expect(registry.records).toHaveLength(2)
   })
 
+  test('is refused if the expression of a rule is no string', () => {
+    const ruleSet = { domainRules: [{ name: 'a', expr: [1] }] }
+    const register = () => new Registry().register('a', '"int"', { ruleSet })
+    expect(failureOf(register)).toMatch(/^invalidRuleSet.*expr must be a string/)
+  })
+
   test('of a stored text parses nothing', () => {
     const { state, policy } = new Registry()
     const { key, value } = foreign('a', 1, 1, '"int"')

@@ -103,19 +103,24 @@ function readRule(value: unknown, field: string): Rule {
   return withoutEmpty(Object.fromEntries(sortedEntries<unknown>(rule))) as Rule
 }
 
+const RULE_TEXTS = ['doc', 'type', 'expr', 'onSuccess', 'onFailure'] as const
+
 /** Reads a request's rule set. Stored rules are not held to these checks, since a newer registry may allow more. */
 export function readNewRuleSet(value: unknown, field: string): RuleSet | undefined {
   const ruleSet = readRuleSet(value, field)
   for (const list of ruleLists) {
     const names = new Set<string>()
     const modes: readonly unknown[] = ruleModes[list]
-    for (const [at, { name, kind = 'TRANSFORM', mode }] of (ruleSet?.[list] ?? []).entries()) {
+    for (const [at, rule] of (ruleSet?.[list] ?? []).entries()) {
+      const { name, kind = 'TRANSFORM', mode } = rule
       const path = `${field}.${list}[${at}]`
       if (!name || names.has(name)) throw invalidRules(path, 'a rule needs a name of its own')
       if (kind !== 'TRANSFORM' && kind !== 'CONDITION')
         throw invalidRules(path, 'kind must be TRANSFORM or CONDITION')
       if (mode !== undefined && !modes.includes(mode))
         throw invalidRules(path, `mode must be one of ${modes.join(', ')}`)
+      const other = RULE_TEXTS.find((member) => !isText(rule[member] ?? ''))
+      if (other !== undefined) throw invalidRules(path, `${other} must be a string`)
       names.add(name)
     }
   }

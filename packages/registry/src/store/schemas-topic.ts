@@ -12,6 +12,10 @@ import type { StoreSettings } from './store-settings.ts'
 
 const KEY = 'kafkastore.topic'
 
+export function transactionalIdOf(topic: string): string {
+  return `samsa-registry-${topic}`
+}
+
 /**
  * Creates the schemas topic if it is missing, and resolves with its ID. Rejects with `SettingsError` if it could lose
  * or reorder records.
@@ -31,6 +35,12 @@ export async function prepareTopic(
     if (((await describeGroup(admin, groupId))?.members.length ?? 0) > 0) {
       throw new Error(
         `topic ${name} does not exist, although group ${groupId} has running instances. Save their schemas with GET /schemas?deleted=true before you stop them.`,
+      )
+    }
+    const transactions = await admin.listTransactions()
+    if (transactions.some(({ transactionalId }) => transactionalId === transactionalIdOf(name))) {
+      throw new Error(
+        `topic ${name} does not exist, although a registry has used it. A new one would give its IDs to other schemas, so restore it from a copy. If no record or client needs the old IDs, run "samsa topic create ${name} --partitions 1 --config cleanup.policy=compact".`,
       )
     }
     replicationFactor = await chooseReplicationFactor(context, admin, settings)

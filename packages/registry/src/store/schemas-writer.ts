@@ -16,6 +16,7 @@ import { RegistryError } from '../registry-error.ts'
 import { type SchemasRecord, writerRecord } from '../state/records.ts'
 import { waitAtMost } from './deadline.ts'
 import { type SchemasLog, WRITER_HEADER } from './schemas-log.ts'
+import { transactionalIdOf } from './schemas-topic.ts'
 import type { StoreSettings } from './store-settings.ts'
 
 /** Another registry cannot be fenced, so nothing is written until it has been silent for this long. */
@@ -179,7 +180,7 @@ export class SchemasWriter {
       acks: -1,
       isIdempotent: true,
       lingerMs: 0,
-      transactionalId: `samsa-registry-${topic}`,
+      transactionalId: transactionalIdOf(topic),
       transactionTimeoutMs: TRANSACTION_MS_MAX,
       allowsTopicCreation: false,
       operationMsMax: timeoutMs,
