@@ -446,8 +446,8 @@ describe('samsa schema', () => {
     ).toMatchObject({
       checks: [{ level: 'FULL', conflicts: [{ field: 'Order.currency' }] }],
     })
-    const verdict = [200, { is_compatible: false, messages: ['note is reserved\u001b'] }] as const
-    const strict = await serve({ ...old, 'POST /compatibility/subjects/s/versions': verdict })
+    const rejection = [200, { is_compatible: false, messages: ['note is reserved\u001b'] }] as const
+    const strict = await serve({ ...old, 'POST /compatibility/subjects/s/versions': rejection })
     expect(await samsa(`schema check ~/v2.avsc -s s --schema-registry ${strict}`)).toMatchObject({
       code: 1,
       stdout: expect.stringContaining(String.raw`note is reserved\u001b`),

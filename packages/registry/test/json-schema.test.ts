@@ -492,7 +492,7 @@ export type Any = unknown
   })
 
   test('text from a schema stays text', () => {
-    expect(writeDocComment('a */ b\n@ts-ignore')).toBe('/**\n * a *\\/ b\n * \\@ts-ignore\n */\n')
+    expect(writeDocComment('a */ b\n@ts-check')).toBe('/**\n * a *\\/ b\n * \\@ts-check\n */\n')
     expect(writeStringLiteral('\\\'"\n\u2028')).toBe(`'\\\\\\'"\\n\\u2028'`)
     const names = new TypeNames()
     expect(['A2', 'A', 'A', 'class', '1 = x;', ''].map((text) => names.claim(text))).toEqual([

@@ -29,7 +29,7 @@ const json = object('', {
 })
 
 /** One file's result, and what to say about the file if it has no conflicts. */
-type Check = (typeof checkShape)['example'] & { readonly verdict: string }
+type Check = (typeof checkShape)['example'] & { readonly summary: string }
 
 export const schemaCheckCommand: Command = command({
   words: { file: word('FILE', 'the new .avsc, .json or .proto file', { completes: 'file' }) },
@@ -90,7 +90,7 @@ ${LEVEL_NOTES}`,
         const load = (path: string) => loadFile(registry, path, options, { usualFormat })
         const conflicts = await findConflicts(schema, against, load, { level, policy })
         const isAlone = against.length === 0
-        const verdict = isAlone
+        const summary = isAlone
           ? 'is a valid schema.'
           : `is compatible with ${against.join(', ')} (${level}).`
         return [
@@ -100,7 +100,7 @@ ${LEVEL_NOTES}`,
             level: isAlone ? 'NONE' : level,
             version: null,
             conflicts,
-            verdict,
+            summary,
           },
         ]
       }
@@ -112,7 +112,7 @@ ${LEVEL_NOTES}`,
         level: each.level,
         version: each.stored?.version ?? null,
         conflicts: each.conflicts,
-        verdict: each.isSubjectNew
+        summary: each.isSubjectNew
           ? `would be the first version of ${each.subject}.${hint && each.subject === subject ? ` ${hint}` : ''}`
           : each.stored === undefined
             ? `is compatible with ${each.subject} (${each.level}).`
@@ -128,8 +128,8 @@ ${LEVEL_NOTES}`,
   },
 })
 
-function formatCheck({ file, level, conflicts, verdict }: Check): string {
-  if (conflicts.length === 0) return `${escapeUnprintable(`${file} ${verdict}`)}\n`
+function formatCheck({ file, level, conflicts, summary }: Check): string {
+  if (conflicts.length === 0) return `${escapeUnprintable(`${file} ${summary}`)}\n`
   const head = `${file} is not compatible with ${conflicts[0]!.earlier} (${level}).`
   return `${escapeUnprintable(head)}\n\n${formatConflicts(conflicts)}\n`
 }

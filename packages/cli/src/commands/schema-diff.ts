@@ -61,11 +61,11 @@ schemas differ: use "samsa schema check" in CI.`,
     await show(terminal, options.output, json, result, ({ diff, conflicts, ...facts }) => {
       if (diff === '') return 'The schemas are the same.\n'
       const [backward, forward] = [facts.isBackwardCompatible, facts.isForwardCompatible]
-      const verdict =
+      const summary =
         backward === forward
           ? `${backward ? 'backward and' : 'neither backward nor'} forward compatible`
           : `${backward ? 'backward' : 'forward'} compatible, but not ${backward ? 'forward' : 'backward'}`
-      return `${diff}\nThe change is ${verdict}.\n${conflicts.length > 0 ? `\n${formatConflicts(conflicts)}` : ''}`
+      return `${diff}\nThe change is ${summary}.\n${conflicts.length > 0 ? `\n${formatConflicts(conflicts)}` : ''}`
     })
     return ExitCode.done
   },

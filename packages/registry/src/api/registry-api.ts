@@ -132,7 +132,7 @@ export class RegistryApi implements View {
     }
     if (role.kind === 'none') throw noWriter(role.reason)
     if (isForwarded) throw noWriter('a follower got the write. Check host.name of all instances.')
-    // Whoever may join the group can claim to be the writer, and would get the caller's credentials.
+    // Any member of the group can claim to be the writer, and would get the caller's credentials.
     const address = addressText(role.writer)
     if (call.permissions !== undefined && !this.state.writers.has(address)) {
       throw noWriter(

@@ -65,7 +65,7 @@ export function writeDocComment(text: string | undefined, indent: string = ''): 
   if (trimmed === '') return ''
   const lines = trimmed
     .replaceAll('*/', '*\\/')
-    // The compiler obeys directives such as `@ts-expect-error` in comments too.
+    // The compiler obeys the directives that suppress its errors in doc comments too.
     .replaceAll('@ts-', '\\@ts-')
     .split(/\r\n|[\n\r\u2028\u2029]/)
   if (lines.length === 1) return `${indent}/** ${lines[0]} */\n`

@@ -1,7 +1,7 @@
 /**
  * Finds why a reader's schema cannot read a writer's data, with the answers, types and paths of `SchemaCompatibility` in
  * Avro for Java. Java compares each pair of types once, assumes that a pair is compatible while it is being compared,
- * and begins paths anew inside a reader's union. All three show in its results, so the order of visits here is Java's.
+ * and restarts paths inside a reader's union. All three show in its results, so the order of visits here is Java's.
  */
 import { SCHEMA_DEPTH_MAX, SchemaTooComplexError, type StepBudget } from '../parsed-schema.ts'
 import {
