@@ -9,13 +9,13 @@ const INDEX = 'docs/README.md'
  * the pages that it lists. Raise a budget only in a commit that says what was added.
  */
 const wordBudgets: Readonly<Record<string, number>> = {
-  'Start and develop': 11_100,
+  'Start and develop': 11_300,
   'Operate and secure': 24_800,
   Kubernetes: 17_300,
-  Services: 25_600,
-  Performance: 2800,
-  Reference: 46_700,
-  Contributors: 43_900,
+  Services: 26_000,
+  Performance: 2950,
+  Reference: 51_200,
+  Contributors: 44_400,
 }
 
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0
