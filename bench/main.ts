@@ -20,6 +20,7 @@ import { micro } from './micro/command.ts'
 import { compareMirror } from './mirror/command.ts'
 import { compareOperations } from './operations/command.ts'
 import { records } from './records/command.ts'
+import { compareRegistry } from './registry/command.ts'
 import { saturate } from './saturate/command.ts'
 import { compareSecurity } from './security/command.ts'
 import { compareShares } from './shares/command.ts'
@@ -56,6 +57,9 @@ Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set KAFKA_VERSION for a
 Comparison with Strimzi's HTTP Bridge (set SAMSA_STRIMZI_BRIDGE):
   compare-bridge       single-record POSTs, startup time and idle memory
 
+Comparison with AxonOps Schema Registry:
+  compare-registry     lookups by ID, startup time and idle memory
+
 Comparison with Apache Kafka's Connect worker and Debezium:
   compare-connect      snapshots, streaming, the SQL sink, startup time and idle memory
   compare-mirror       mirroring throughput, CPU, delay and idle memory, against MirrorMaker 2
@@ -87,6 +91,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['stalls', withProgramOptions(stalls)],
   ['compare-targets', withProgramOptions(compareTargets)],
   ['compare-saturation', withProgramOptions(compareSaturation)],
+  ['compare-registry', withProgramOptions(compareRegistry)],
   ['compare-tools', withProgramOptions(compareTools)],
   ['compare-cli', withProgramOptions(compareCommandLines)],
   ['compare-cluster', withProgramOptions(compareCluster)],
