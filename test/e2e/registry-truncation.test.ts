@@ -37,7 +37,9 @@ test(
     await broker.startAgain()
     const producer = new Producer(clientOptions(broker.bootstrap))
     onTestFinished(() => producer.abort())
-    const filler = { topic: '_schemas', key: '{"keytype":"NOOP","magic":0}', value: '{}' }
+    // These tombstones must not remove the instance's only copy of the lost version.
+    const key = '{"keytype":"SCHEMA","subject":"float","version":1,"magic":1}'
+    const filler = { topic: '_schemas', key, value: null }
     await producer.sendAll(Array.from({ length: 10 }, () => filler))
     process.kill(instance.pid, 'SIGCONT')
 

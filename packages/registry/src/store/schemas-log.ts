@@ -14,6 +14,7 @@ import { countUnseen, type TopicHistory } from '../decide/reserve-ids.ts'
 import { RegistryError } from '../registry-error.ts'
 import { RegistryState } from '../state/registry-state.ts'
 import { waitAtMost } from './deadline.ts'
+import { RECOVERY_GUIDE } from './schemas-topic.ts'
 import type { StoreSettings } from './store-settings.ts'
 import { TruncationCheck } from './truncation-check.ts'
 
@@ -23,8 +24,7 @@ export const WRITER_HEADER = 'samsa.registry'
 const OPTIONAL_WAIT_MS_MAX = 1000
 const LOG_INTERVAL_MS = 10_000
 
-const RECOVERY =
-  'The instance still serves the schemas that it knows, and writes nothing. Save them with GET /schemas?deleted=true, and stop all instances. Then start one on a port that no client uses, and import the missing schemas there, so that no producer takes their IDs.'
+const RECOVERY = `The instance still serves the schemas that it knows, and writes nothing. Save them before you stop it. Then create the topic if it is missing, and import them, as ${RECOVERY_GUIDE} describes.`
 
 const WRITER_HEADER_BYTES = Buffer.from(WRITER_HEADER)
 
@@ -51,6 +51,8 @@ export class SchemasLog {
   readonly #store: TopicStore
   readonly #truncation: TruncationCheck
   readonly #loaded = Promise.withResolvers<void>()
+  /** The records that wait for the truncation check, because those of a diverged log could overwrite a lost version. */
+  #held: ConsumedRecord[] = []
   #topicIdBytes = Buffer.alloc(0)
   #lastOffset = -1
   #lastOwnOffset = -1
@@ -178,8 +180,12 @@ export class SchemasLog {
     try {
       if (this.damage !== undefined) throw new Error(this.damage)
       const [[endOffset]] = await Promise.all([this.#store.readToEndOffsets(), this.#checkTopic()])
+      const checked = this.#held.length
       if (await this.#truncation.isTruncated(this.topicId as Uuid)) this.#onDamage('was truncated')
       if (this.damage !== undefined) throw new Error(this.damage)
+      // Records that came during the check wait for the next one if the epoch has changed again.
+      for (const record of this.#held.splice(0, this.#truncation.isDue ? checked : Infinity))
+        this.#apply(record)
       // A former partition leader can report an old end, so this alone is not taken as lasting damage.
       if (endOffset! <= lastOffset)
         throw new Error(`it ends at offset ${endOffset}, but had a record at ${lastOffset}.`)
@@ -211,15 +217,22 @@ export class SchemasLog {
       if (this.damage !== undefined) return
       this.#lastOffset = offset
       this.#truncation.add(record, this.isLoaded || record === records[0])
-      if (this.#isOwn(record)) [this.#lastOwnOffset, this.#foreignRecords] = [offset, 0]
-      else this.#onForeignRecord()
-      const problem = this.state.replay(record.key, record.value, offset)
-      if (problem === undefined) continue
-      this.invalidRecords++
-      this.#warn('invalid record in the schemas topic', { offset, problem })
+      if (this.#held.length > 0 || (this.isLoaded && this.#truncation.isDue))
+        this.#held.push(record)
+      else this.#apply(record)
     }
     // An instance without requests must report the damage too. The read logs its own failure.
-    if (this.#truncation.isDue) this.#readSoon().catch(() => {})
+    if (this.#truncation.isDue || this.#held.length > 0) this.#readSoon().catch(() => {})
+  }
+
+  #apply(record: ConsumedRecord): void {
+    const { offset } = record
+    if (this.#isOwn(record)) [this.#lastOwnOffset, this.#foreignRecords] = [offset, 0]
+    else this.#onForeignRecord()
+    const problem = this.state.replay(record.key, record.value, offset)
+    if (problem === undefined) return
+    this.invalidRecords++
+    this.#warn('invalid record in the schemas topic', { offset, problem })
   }
 
   #isOwn({ headers }: ConsumedRecord): boolean {
@@ -236,6 +249,7 @@ export class SchemasLog {
 
   #onDamage(event: string): void {
     if (this.damage !== undefined) return
+    this.#held = []
     this.damage = `it ${event} while this instance ran. ${RECOVERY}`
     const { topic } = this.#settings
     this.#logger.log('error', 'the schemas topic has lost records', { topic, reason: this.damage })

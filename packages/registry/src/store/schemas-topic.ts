@@ -11,6 +11,7 @@ import { isLoopbackHost, type ServiceContext, SettingsError } from '@samsa/servi
 import type { StoreSettings } from './store-settings.ts'
 
 const KEY = 'kafkastore.topic'
+export const RECOVERY_GUIDE = '"Recovering the topic" in docs/registry.md'
 
 export function transactionalIdOf(topic: string): string {
   return `samsa-registry-${topic}`
@@ -18,38 +19,27 @@ export function transactionalIdOf(topic: string): string {
 
 /**
  * Creates the schemas topic if it is missing, and resolves with its ID. Rejects with `SettingsError` if it could lose
- * or reorder records.
+ * or reorder records, or if it was deleted.
  */
 export async function prepareTopic(
   context: ServiceContext,
   admin: Admin,
   settings: StoreSettings,
 ): Promise<Uuid> {
-  const { topic: name, groupId } = settings
+  const { topic: name } = settings
   const found = (await admin.describeTopics([name])).get(name)!
   let { replicationFactor } = settings
   if (!found.ok && found.failure.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
     if (!settings.isEligible)
       throw new Error(`topic ${name} does not exist, and only an eligible instance creates it.`)
-    // An empty topic would start at ID 1 again, beside instances that still serve the deleted one's schemas.
-    if (((await describeGroup(admin, groupId))?.members.length ?? 0) > 0) {
-      throw new Error(
-        `topic ${name} does not exist, although group ${groupId} has running instances. Save their schemas with GET /schemas?deleted=true before you stop them.`,
-      )
-    }
-    const transactions = await admin.listTransactions()
-    if (transactions.some(({ transactionalId }) => transactionalId === transactionalIdOf(name))) {
-      throw new Error(
-        `topic ${name} does not exist, although a registry has used it. A new one would give its IDs to other schemas, so restore it from a copy. If no record or client needs the old IDs, run "samsa topic create ${name} --partitions 1 --config cleanup.policy=compact".`,
-      )
-    }
+    await ensureNeverUsed(admin, settings)
     replicationFactor = await chooseReplicationFactor(context, admin, settings)
   } else valueOf(found)
   const partitions = await ensureCompactedTopic(admin, {
     name,
     partitions: 1,
     replicationFactor,
-    configs: replicationFactor >= 3 ? { 'min.insync.replicas': '2' } : {},
+    configs: configsOf(replicationFactor),
   }).catch((error: unknown) => {
     const isPolicy =
       error instanceof ClientError && error.code === 'CLIENT_REFUSED' && error.errorCode === 0
@@ -64,6 +54,48 @@ export async function prepareTopic(
     )
   }
   return (await admin.describeTopic(name)).topicId
+}
+
+function configsOf(replicationFactor: number): Record<string, string> {
+  return {
+    'cleanup.policy': 'compact',
+    ...(replicationFactor >= 3 && { 'min.insync.replicas': '2' }),
+  }
+}
+
+/**
+ * An empty topic would start at ID 1 again. The refusal ends the process, because a retry would load the topic as soon as
+ * someone creates it, before its schemas are restored.
+ */
+async function ensureNeverUsed(admin: Admin, settings: StoreSettings): Promise<void> {
+  const { topic, groupId, replicationFactor, isFactorSet } = settings
+  const hasInstances = ((await describeGroup(admin, groupId))?.members.length ?? 0) > 0
+  if (!hasInstances && !(await hasHadWriter(admin, topic))) return
+  // An instance that started at the same time may have just created it.
+  if ((await admin.describeTopics([topic])).get(topic)!.ok) return
+  if (hasInstances) {
+    throw new SettingsError(
+      KEY,
+      `topic ${topic} does not exist, although group ${groupId} has running instances. Save their schemas before you stop them, as ${RECOVERY_GUIDE} describes`,
+    )
+  }
+  const { brokers } = await admin.describeCluster()
+  const factor = isFactorSet ? replicationFactor : Math.min(replicationFactor, brokers.length)
+  const configs = Object.entries(configsOf(factor)).map((entry) => `--config ${entry.join('=')}`)
+  const command = `samsa topic create ${topic} --partitions 1 --replication-factor ${factor} ${configs.join(' ')}`
+  throw new SettingsError(
+    KEY,
+    `topic ${topic} does not exist, although a registry has used it, and an empty one would give its IDs to other schemas. Stop all instances, and then run "${command}". If you restore it from a copy, start them only once the copy is complete. Otherwise follow ${RECOVERY_GUIDE}`,
+  )
+}
+
+async function hasHadWriter(admin: Admin, topic: string): Promise<boolean> {
+  const transactions = await admin.listTransactions().catch((error: unknown) => {
+    // ListTransactions needs Kafka 3.0.
+    if (error instanceof ClientError && error.code === 'CLIENT_UNSUPPORTED') return []
+    throw error
+  })
+  return transactions.some(({ transactionalId }) => transactionalId === transactionalIdOf(topic))
 }
 
 async function chooseReplicationFactor(

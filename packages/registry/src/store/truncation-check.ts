@@ -23,7 +23,7 @@ export class TruncationCheck {
   /** The positions at which the consumer went on in another leader epoch. */
   readonly #unchecked = new Set<Position>()
   #last: Position = { offset: 0, lastEpoch: -1 }
-  #leader = { leaderId: -1, leaderEpoch: -1 }
+  #leaderEpoch = -1
 
   constructor(context: ServiceContext, settings: StoreSettings) {
     this.#context = context
@@ -71,14 +71,15 @@ export class TruncationCheck {
   async #diverges(topicId: Uuid, position: Position, isRetry: boolean): Promise<boolean> {
     const { topic } = this.#settings
     // A former leader lacks the records of later epochs, although they are not lost.
-    if (isRetry || this.#leader.leaderEpoch < position.lastEpoch) {
+    if (isRetry || this.#leaderEpoch < position.lastEpoch) {
       const described = valueOf((await this.#reader.describeTopics([topic])).get(topic)!)
-      this.#leader = described.partitions[0]!
+      this.#leaderEpoch = described.partitions[0]!.leaderEpoch
     }
-    const { leaderId, leaderEpoch } = this.#leader
-    if (leaderId < 0 || leaderEpoch < position.lastEpoch)
-      throw new NoResult(`it has no leader with epoch ${position.lastEpoch} or later.`)
     const target = { topic, partition: 0, topicId, ...position }
+    // The fetch has the newest epoch that the reader knows, so it must go to that epoch's leader, even after a stale response.
+    const leaderId = this.#reader.leaderOf(target)
+    if (leaderId < 0 || this.#leaderEpoch < position.lastEpoch)
+      throw new NoResult(`it has no leader with epoch ${position.lastEpoch} or later.`)
     const [result] = await this.#reader.fetch(leaderId, [target], 0)
     if (result === undefined) throw new NoResult('the broker throttles its fetches.')
     if (result.error !== undefined) throw new NoResult(result.error.message)
