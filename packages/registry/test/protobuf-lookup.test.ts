@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest'
+import { StepBudget } from '../src/formats/parsed-schema.ts'
+import { parseProtobuf } from '../src/formats/protobuf/protobuf-schema.ts'
 import { failureOf, foreign, Registry } from './support/memory-registry.ts'
 
 const schemaType = 'PROTOBUF'
@@ -16,6 +18,20 @@ test("a text in Confluent's layout finds the one with a message before a map", (
   const registry = new Registry()
   const { id } = registry.register('a', BEFORE, { schemaType })
   expect(registry.lookUp('a', { schema: AFTER, schemaType })).toBe(id)
+})
+
+const descriptorOf = (text: string): string =>
+  parseProtobuf({ format: 'PROTOBUF', text }, new StepBudget()).render('serialized')
+
+test.each([
+  ['a text with a message before a map', AFTER, BEFORE],
+  ['a text with a message after a map', BEFORE, AFTER],
+  ['a descriptor', AFTER, descriptorOf(BEFORE)],
+])('%s is not registered with the ID of other message indexes', (_, stored, schema) => {
+  const registry = new Registry()
+  registry.append(foreign('a', 1, 7, stored, { schemaType }))
+  expect(registry.register('a', schema, { schemaType })).toMatchObject({ id: 8 })
+  expect(registry.register('a', descriptorOf(stored), { schemaType })).toMatchObject({ id: 7 })
 })
 
 test('other texts match in normal form only with normalize', () => {

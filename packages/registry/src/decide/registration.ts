@@ -18,7 +18,7 @@ import {
   propose,
   type SchemaRequest,
 } from './proposal.ts'
-import { findReferenced, invalidSchema } from './sources.ts'
+import { findReferenced, invalidSchema, resolveSource } from './sources.ts'
 import { LATEST, pickVersion, requireVersions, versionNotFound } from './versions.ts'
 
 type Registration = Pick<SchemaVersion, 'content' | 'id' | 'subject' | 'version'>
@@ -40,7 +40,7 @@ export function decideRegister(view: CheckingView, request: SchemaRequest): Regi
   const space = state.spaces.get(context)
   const live = state.versionsOf(subject, false)
   const usable = live.filter((version) => ownsId(view, version))
-  const known = findRequested(view, request, usable)
+  const known = findRequested(view, request, usable, true)
   if (known !== undefined && (request.id ?? known.id) === known.id)
     return { records: [], response: describeVersion(known) }
   ensureWritable(view, subject)
@@ -74,22 +74,46 @@ export function decideRegister(view: CheckingView, request: SchemaRequest): Regi
 /**
  * Protobuf matches in normal form too if a descriptor has lost the spelling of its file, such as relative type names,
  * or if a text has a nested message before a map, which Confluent's registry and serializers move after the map.
+ * That changes the message indexes of some clients, which `keepsIndexes` rules out.
  */
 function findRequested(
   view: CheckingView,
   request: SchemaRequest,
   versions: readonly SchemaVersion[],
+  keepsIndexes: boolean,
 ): SchemaVersion | undefined {
   const proposal = propose(view, request)
   const found = findVersion(view, proposal, versions)
   if (found !== undefined || request.schemaType !== 'PROTOBUF') return found
   const hasMessageBeforeMap = (stored: string): boolean => /\}\n +map</.test(stored)
-  const candidates =
+  const similar =
     /^[\w+/]+=*$/.test(request.schema) || hasMessageBeforeMap(proposal.schema)
       ? versions
       : versions.filter(({ content }) => hasMessageBeforeMap(content.fields.schema))
+  const candidates = keepsIndexes ? keepSameIndexes(view, proposal, similar) : similar
   if (candidates.length === 0) return undefined
   return findVersion(view, propose(view, { ...request, normalizes: true }), candidates)
+}
+
+/** Returns the versions whose messages, maps and groups have the same positions as the proposal's. */
+function keepSameIndexes(
+  view: CheckingView,
+  { subject, schema }: Proposal,
+  versions: readonly SchemaVersion[],
+): readonly SchemaVersion[] {
+  const layoutOf = (text: string): string | undefined =>
+    text.match(/^ *(?:message \w+|map<|(?:\w+ )?group \w+)/gm)?.join()
+  const layout = layoutOf(schema)
+  const files = versions.filter(({ content }) => content.fields.schemaType === 'PROTOBUF')
+  // Another registry may have written a text differently.
+  const parsed = view.run(
+    files.map(({ content }) => ({
+      kind: 'parse',
+      source: resolveSource(view.state, contextOf(subject), content),
+      normalizes: false,
+    })),
+  )
+  return files.filter((_, at) => layoutOf(parsed[at]!.text ?? '') === layout)
 }
 
 /** Finds the schema among the subject's soft-deleted versions, whose texts may be written differently. */
@@ -202,7 +226,7 @@ export function lookUp(
 ): SchemaVersion {
   const versions = requireVersions(view.state, request.subject, includesDeleted)
   const isEmpty = request.schema.trim() === '' && request.metadata === undefined
-  const found = isEmpty ? undefined : findRequested(view, request, versions)
+  const found = isEmpty ? undefined : findRequested(view, request, versions, false)
   if (found === undefined) throw new RegistryError('schemaNotFound', 'Schema not found')
   if (ownsId(view, found)) return found
   throw new RegistryError('schemaNotFound', `${describeIdConflict(found)} Register it again.`)
