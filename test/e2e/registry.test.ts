@@ -3,7 +3,9 @@ import { request as requestTls } from 'node:https'
 import { silentLogger } from '@samsa/base'
 import {
   Admin,
+  ClientError,
   Consumer,
+  PartitionReader,
   Producer,
   type ProducerOptions,
   ProtocolMember,
@@ -14,7 +16,7 @@ import { parseSchema } from '@samsa/registry/formats'
 import { registry as threadedRegistry } from '@samsa/registry/node'
 import type { ServiceDefinition } from '@samsa/service'
 import { startService } from '@samsa/service/node'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { clientOptions } from '../exporter/clients.ts'
 import { eventually } from '../support/eventually.ts'
 import { type InProcessNode, startInProcessNode } from './support/in-process-node.ts'
@@ -270,18 +272,54 @@ test('after its topic is deleted or recreated, an instance serves known IDs and 
   await instance.waitForMetric('topic_damaged 1')
 })
 
-test('a topic that was deleted is created again only by hand', async () => {
+test('a deleted topic stops the start, and the documented recovery reuses no ID', async () => {
+  const refusal = () =>
+    start('gone').then(async ({ service }) => String(await service.failed), String)
   const first = await start('gone')
-  await first.register('a')
-  await first.service.stop()
+  for (const subject of ['a', 'b']) await first.register(subject)
+  for (const query of ['', '?permanent=true']) await first.call(`DELETE /subjects/b${query}`)
   await admin.deleteTopic('gone')
-  const overrides = ['schema.registry.group.id=new', 'kafkastore.timeout.ms=300']
-  const { call } = await start('gone', overrides)
+  expect(await refusal()).toContain('has running instances')
+  const saved = Object.values(await first.call('GET /schemas?deleted=true')) as Body[]
+  const { maxId } = await first.call('GET /schemas/ids/1?fetchMaxId=true&subject=a')
+  await first.service.stop()
   await expect
-    .poll(() => call('GET /subjects'))
-    .toMatchObject({ message: expect.stringContaining('samsa topic create gone') })
+    .poll(refusal)
+    .toContain('create gone --partitions 1 --replication-factor 1 --config cleanup.policy=compact"')
+  await expect(start('gone', ['kafkastore.topic.replication.factor=3'])).rejects.toThrow(
+    '--replication-factor 3 --config cleanup.policy=compact --config min.insync.replicas=2"',
+  )
   await createTopic('gone')
-  await expect.poll(() => call('GET /subjects')).toEqual([])
+  const { call, register } = await start('gone')
+  for (const entry of [...saved, { subject: 'last', schema: '"null"', id: Number(maxId) + 1 }]) {
+    const subject = String(entry.subject)
+    await call(`PUT /mode/${subject}?force=true`, { mode: 'IMPORT' })
+    await call(`POST /subjects/${subject}/versions`, entry)
+    await call(`DELETE /mode/${subject}`)
+  }
+  expect([await register('c'), await register('a')]).toMatchObject([{ id: 4 }, { id: 1 }])
+  expect(await call('GET /schemas/ids/2')).toMatchObject({ error_code: 40403 })
+})
+
+test('the topic is created on a cluster without ListTransactions', async () => {
+  using list = vi.spyOn(Admin.prototype, 'listTransactions')
+  list.mockRejectedValue(new ClientError('CLIENT_UNSUPPORTED', 'the broker is too old.'))
+  expect(await (await start('old')).register('a')).toMatchObject({ id: 1 })
+  expect(list).toHaveBeenCalled()
+})
+
+test('the truncation check does not ask the leader that a stale response names', async () => {
+  // oxlint-disable-next-line typescript/unbound-method -- it is called with its reader
+  const { describeTopics } = PartitionReader.prototype
+  using describe = vi.spyOn(PartitionReader.prototype, 'describeTopics')
+  describe.mockImplementation(async function (this: PartitionReader, names) {
+    const found = await describeTopics.call(this, names)
+    Object.assign(valueOf(found.get('stale')!).partitions[0]!, { leaderId: 99 })
+    return found
+  })
+  const { register } = await start('stale')
+  expect([await register('a'), await register('b')]).toMatchObject([{ id: 1 }, { id: 2 }])
+  expect(describe).toHaveBeenCalled()
 })
 
 test('while Kafka is down, known schemas are served and unknown ones get a 5xx', async () => {
@@ -318,6 +356,10 @@ test("with login, a subject follows its topic's ACLs", async () => {
   const ownAcl = { ...acl, ...grant, resourceName: 'mine', operation: 'alterConfigs' } as const
   for (const created of await admin.createAcls([ownAcl, { ...ownAcl, operation: 'describe' }]))
     valueOf(created)
+  // Another registry has given one ID to two schemas.
+  await createTopic('secured')
+  const rivals = [':.old:salaries', ':.old:orders-value']
+  await createProducer().sendAll(rivals.map((subject) => schemaRecord('secured', subject, 1)))
   const { key, chain } = issueNodeCertificate()
   const { call, register, service } = await start('secured', [
     `kafkastore.bootstrap.servers=127.0.0.1:${broker.node.addresses.get('SASL')!.port}`,
@@ -346,6 +388,8 @@ test("with login, a subject follows its topic's ACLs", async () => {
     [call('GET /schemas/ids/3', undefined, bob), 200],
     [call('GET /subjects/address/versions/1', undefined, bob), 200],
     [call('GET /schemas/ids/1', undefined, bob), 40301],
+    [call('GET /schemas/ids/1?subject=:.old:', undefined, bob), 40301],
+    [call('GET /schemas/ids/1?subject=:.old:', undefined, root), 200],
     [call('GET /subjects/salaries/versions/1', undefined, bob), 40301],
     [call('GET /subjects/missing/versions/1', undefined, bob), 40301],
     [call('GET /subjects/orders/versions', undefined, bob), 40301],
@@ -361,8 +405,12 @@ test("with login, a subject follows its topic's ACLs", async () => {
   expect(await Promise.all(expected.map(([response]) => codeOf(response)))).toEqual(
     expected.map(([, code]) => code),
   )
-  expect(await call('GET /subjects', undefined, bob)).toEqual(['orders-key', 'orders-value'])
-  expect(await call('GET /schemas', undefined, bob)).toHaveLength(2)
+  expect(await call('GET /subjects', undefined, bob)).toEqual([
+    rivals[1],
+    'orders-key',
+    'orders-value',
+  ])
+  expect(await call('GET /schemas', undefined, bob)).toHaveLength(3)
   const status = await new Promise((resolve, reject) => {
     const tls = { ca: [...trustedCa.chain], agent: false }
     requestTls(`${service.addresses[1]!.url}/ready`, tls, (response) =>

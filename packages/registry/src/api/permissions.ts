@@ -57,14 +57,17 @@ export class Permissions {
     this.#admin = new Admin(options.admin)
   }
 
+  async allowsEverywhere(operation: SubjectOperation): Promise<boolean> {
+    const global = await this.#operationsOnSchemasTopic()
+    return global.has('write') || (operation === 'describe' && global.has('read'))
+  }
+
   /** Returns the subjects on which the operation is allowed. */
   async filter(
     operation: SubjectOperation,
     subjects: readonly string[],
   ): Promise<ReadonlySet<string>> {
-    const global = await this.#operationsOnSchemasTopic()
-    if (global.has('write') || (operation === 'describe' && global.has('read')))
-      return new Set(subjects)
+    if (await this.allowsEverywhere(operation)) return new Set(subjects)
     const topics = subjects
       .map(topicOf)
       .filter(({ length }) => length > 0 && length <= NAME_LENGTH_MAX)

@@ -1,6 +1,7 @@
 import { BoundedCache } from '@samsa/serde'
 import type { HttpResponse } from '@samsa/service/http'
 import { resolveAlias } from '../decide/configs.ts'
+import { ownsId } from '../decide/id-conflicts.ts'
 import { describeVersion } from '../decide/registration.ts'
 import { SCHEMA_FORMATS } from '../decide/sources.ts'
 import { RegistryError } from '../registry-error.ts'
@@ -64,6 +65,21 @@ const findByGuid: Find = ({ state }, call) => {
   return [...state.spaces.values()].flatMap((space) => space.findByHash(guid))
 }
 
+/** A version that has lost its ID to another schema gives no access to that schema. */
+async function requireOwnerReadable(
+  api: RegistryApi,
+  call: Call,
+  entries: readonly IdEntry[],
+): Promise<void> {
+  // A pinned schema may have no version left.
+  if (call.permissions === undefined || (await call.permissions.allowsEverywhere('describe')))
+    return
+  const owners = await api.check(call, (view) =>
+    entries.flatMap(({ versions }) => versions).filter((version) => ownsId(view, version)),
+  )
+  await requireReadable(api, call, owners)
+}
+
 /** The routes below `/schemas`. */
 export function schemaEndpoints(api: RegistryApi): Endpoints {
   const respondWith =
@@ -74,11 +90,7 @@ export function schemaEndpoints(api: RegistryApi): Endpoints {
         const name = (call.inPath('id') || call.inPath('guid')).slice(0, 100)
         throw new RegistryError('schemaNotFound', `Schema ${name} not found`)
       }
-      await requireReadable(
-        api,
-        call,
-        entries.flatMap(({ versions }) => versions),
-      )
+      await requireOwnerReadable(api, call, entries)
       return respond(call, entries)
     }
   const fresh =
