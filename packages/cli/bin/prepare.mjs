@@ -79,11 +79,18 @@ function collectYoungGenerationEarly() {
 
 /**
  * A scrape creates a burst of garbage, to which V8 would respond by growing the young generation to 128 MB and the
- * old one to four times its live size. An exporter that keeps both small needs half the memory. Loading the
- * schemas makes a registry's heap grow in the same way.
+ * old one to four times its live size. An exporter that keeps both small needs half the memory.
  */
 function keepHeapSmall() {
   v8.setFlagsFromString('--semi-space-growth-factor=1')
+  v8.setFlagsFromString('--heap-growing-percent=50')
+}
+
+/**
+ * Starts a full collection once the old generation has grown by half. A registry leaves the young generation alone:
+ * nearly everything that it allocates while loading survives, so a small one slows its start and saves no idle memory.
+ */
+function limitOldGenerationGrowth() {
   v8.setFlagsFromString('--heap-growing-percent=50')
 }
 
@@ -94,7 +101,7 @@ function keepHeapSmall() {
  */
 function collectGarbageEarly() {
   collectYoungGenerationEarly()
-  v8.setFlagsFromString('--heap-growing-percent=50')
+  limitOldGenerationGrowth()
 }
 
 /**
@@ -123,7 +130,8 @@ export function prepare(needs = forSources) {
   keepClassFieldsFast()
   const [command, word] = process.argv.slice(2)
   const isRegistry = command === 'registry' || (command === 'container' && word === 'registry')
-  if (command === 'exporter' || isRegistry) keepHeapSmall()
+  if (command === 'exporter') keepHeapSmall()
+  if (isRegistry) limitOldGenerationGrowth()
   if (command === 'bridge') collectGarbageEarly()
   if (command === 'dev' || command === 'mirror') collectYoungGenerationEarly()
   if (command === 'connect') collectOldGenerationRarely()
