@@ -292,7 +292,7 @@ test('a deleted topic stops the start, and the documented recovery reuses no ID'
   await createTopic('gone')
   const { call, register } = await start('gone')
   for (const entry of [...saved, { subject: 'last', schema: '"null"', id: Number(maxId) + 1 }]) {
-    const subject = String(entry.subject)
+    const subject = String(entry['subject'])
     await call(`PUT /mode/${subject}?force=true`, { mode: 'IMPORT' })
     await call(`POST /subjects/${subject}/versions`, entry)
     await call(`DELETE /mode/${subject}`)
@@ -309,8 +309,7 @@ test('the topic is created on a cluster without ListTransactions', async () => {
 })
 
 test('the truncation check does not ask the leader that a stale response names', async () => {
-  // oxlint-disable-next-line typescript/unbound-method -- it is called with its reader
-  const { describeTopics } = PartitionReader.prototype
+  const describeTopics = Reflect.get(PartitionReader.prototype, 'describeTopics')
   using describe = vi.spyOn(PartitionReader.prototype, 'describeTopics')
   describe.mockImplementation(async function (this: PartitionReader, names) {
     const found = await describeTopics.call(this, names)
