@@ -18,6 +18,11 @@ import { DEAD_LETTERS, GROUP, TOPIC } from './share-world.ts'
 import { PARTITIONS, produce, transact, work, type WorkerLog } from './workloads.ts'
 
 const PROGRESS_MS_MAX = 120_000
+/**
+ * A record that crashes a worker does so at every delivery, and its partition then waits until the dead member's session
+ * has expired. This is the time for that with several such records.
+ */
+const DELIVERY_MS_MAX = 30_000
 const RUN_MS_MAX = 1_800_000
 const VIOLATIONS_SHOWN_MAX = 5
 
@@ -182,7 +187,8 @@ class ShareCampaign {
     await producer.sendAll(
       partitions.map((partition) => ({ topic: TOPIC, partition, value: 'work last' })),
     )
-    await world.eventually('the share group has no lag', PROGRESS_MS_MAX, async () => {
+    const waitMsMax = PROGRESS_MS_MAX + this.#deliveryLimit * DELIVERY_MS_MAX
+    await world.eventually('the share group has no lag', waitMsMax, async () => {
       await world.operator.sleep(400)
       const outcome = (await world.admin.listShareGroupOffsets([GROUP])).get(GROUP)!
       if (!outcome.ok) return outcome.failure.message
