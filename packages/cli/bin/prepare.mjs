@@ -79,18 +79,11 @@ function collectYoungGenerationEarly() {
 
 /**
  * A scrape creates a burst of garbage, to which V8 would respond by growing the young generation to 128 MB and the
- * old one to four times its live size. An exporter that keeps both small needs half the memory.
+ * old one to four times its live size. An exporter that keeps both small needs half the memory. Loading the
+ * schemas makes a registry's heap grow in the same way.
  */
 function keepHeapSmall() {
   v8.setFlagsFromString('--semi-space-growth-factor=1')
-  v8.setFlagsFromString('--heap-growing-percent=50')
-}
-
-/**
- * Starts a full collection once the old generation has grown by half. A registry leaves the young generation alone:
- * nearly everything that it allocates while loading survives, so a small one slows its start and saves no idle memory.
- */
-function limitOldGenerationGrowth() {
   v8.setFlagsFromString('--heap-growing-percent=50')
 }
 
@@ -101,7 +94,7 @@ function limitOldGenerationGrowth() {
  */
 function collectGarbageEarly() {
   collectYoungGenerationEarly()
-  limitOldGenerationGrowth()
+  v8.setFlagsFromString('--heap-growing-percent=50')
 }
 
 /**
@@ -130,8 +123,7 @@ export function prepare(needs = forSources) {
   keepClassFieldsFast()
   const [command, word] = process.argv.slice(2)
   const isRegistry = command === 'registry' || (command === 'container' && word === 'registry')
-  if (command === 'exporter') keepHeapSmall()
-  if (isRegistry) limitOldGenerationGrowth()
+  if (command === 'exporter' || isRegistry) keepHeapSmall()
   if (command === 'bridge') collectGarbageEarly()
   if (command === 'dev' || command === 'mirror') collectYoungGenerationEarly()
   if (command === 'connect') collectOldGenerationRarely()
