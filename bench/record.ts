@@ -27,7 +27,10 @@ export async function recordTable(
   recordRun(name, { command: describeCommand(), setup: await describeSetup(), table })
 }
 
-/** Returns the command line of this benchmark, without the paths of output files, which are specific to one machine. */
+/** Returns the command line of this benchmark, without the options for files, whose paths are specific to one machine. */
 export function describeCommand(): string {
-  return `pnpm bench ${process.argv.slice(2).join(' ')}`.replaceAll(/ --(out|markdown)[ =]\S+/g, '')
+  return `pnpm bench ${process.argv.slice(2).join(' ')}`.replaceAll(
+    / --(out|markdown|tarball|commit)[ =]\S+/g,
+    '',
+  )
 }
