@@ -2,12 +2,11 @@ import type { Socket } from 'node:net'
 import type { Address } from '@samsa/base'
 import { LoadStats } from '../saturate/load-stats.ts'
 import { cpuSecondsOf, ownCpuSeconds } from '../saturate/process-stats.ts'
-import { rawSocket } from '../saturate/raw-socket.ts'
+import { isCompleteHttpResponse, rawSocket } from '../saturate/raw-socket.ts'
 
 export const VALUE_BYTES = 100
 const RESPONSE_MS_MAX = 30_000
 const BODY = JSON.stringify({ records: [{ value: { text: 'x'.repeat(VALUE_BYTES - 11) } }] })
-const CONTENT_LENGTH = /\r\ncontent-length: *(\d+)/i
 const ACKNOWLEDGEMENT = /\r\n\r\n\{"offsets":\[\{"partition":0,"offset":(\d+)\}\]\}$/
 
 export interface PostRound {
@@ -116,7 +115,7 @@ export class PostLoad {
     const response = (connection.received += bytes.toString('latin1'))
     const offset = ACKNOWLEDGEMENT.exec(response)?.[1]
     if (offset === undefined || !response.startsWith('HTTP/1.1 200 ')) {
-      if (isComplete(response)) this.#fail(`unexpected response:\n${response}`)
+      if (isCompleteHttpResponse(response)) this.#fail(`unexpected response:\n${response}`)
       return
     }
     const nowMs = performance.now()
@@ -132,10 +131,4 @@ export class PostLoad {
     this.#failure ??= new Error(`POST to the bridge at ${host}:${port} failed: ${reason}`)
     if (this.#inFlight > 0) this.#round.reject(this.#failure)
   }
-}
-
-function isComplete(response: string): boolean {
-  const headEnd = response.indexOf('\r\n\r\n')
-  const bodyBytes = Number(CONTENT_LENGTH.exec(response)?.[1] ?? 0)
-  return headEnd >= 0 && response.length >= headEnd + 4 + bodyBytes
 }

@@ -1,10 +1,9 @@
 import type { Socket } from 'node:net'
 import { LoadStats } from '../saturate/load-stats.ts'
 import { cpuSecondsOf } from '../saturate/process-stats.ts'
-import { rawSocket } from '../saturate/raw-socket.ts'
+import { isCompleteHttpResponse, rawSocket } from '../saturate/raw-socket.ts'
 
 const RESPONSE_MS_MAX = 30_000
-const CONTENT_LENGTH = /\r\ncontent-length: *(\d+)/i
 /** A prime, so that consecutive lookups ask for distant IDs and still reach them all. */
 const STRIDE = 7919
 
@@ -57,7 +56,7 @@ export async function runLookups(
     }
     const receive = (bytes: Buffer): void => {
       response += bytes.toString('latin1')
-      if (!isComplete(response)) return
+      if (!isCompleteHttpResponse(response)) return
       if (!response.startsWith('HTTP/1.1 200 ') || !response.includes(schemas[index]!.marker))
         return fail(`unexpected response for ID ${schemas[index]!.id}:\n${response}`)
       const nowMs = performance.now()
@@ -85,10 +84,4 @@ export async function runLookups(
     latencyP99Ms: stats.quantile(0.99),
     longestWaitMs: stats.quantile(1),
   }
-}
-
-function isComplete(response: string): boolean {
-  const headEnd = response.indexOf('\r\n\r\n')
-  const bodyBytes = Number(CONTENT_LENGTH.exec(response)?.[1] ?? 0)
-  return headEnd >= 0 && response.length >= headEnd + 4 + bodyBytes
 }

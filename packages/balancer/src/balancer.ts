@@ -1,4 +1,4 @@
-import { type Address, addressText, NetError } from '@samsa/base'
+import { NetError } from '@samsa/base'
 import {
   metricsResponse,
   openMonitorPort,
@@ -7,8 +7,9 @@ import {
   textResponse,
 } from '@samsa/monitor'
 import {
+  isLoopbackHost,
   type RunningService,
-  type ServiceAddress,
+  serviceAddress,
   type ServiceContext,
   type ServiceDefinition,
   SettingsError,
@@ -30,7 +31,6 @@ import { BalancerApi, errorResultOf, httpResponseOf } from './rest/balancer-api.
 import { apiRoutes, authenticate, formatError } from './rest/routes.ts'
 
 const STOP_GRACE_MS = 5000
-const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/i
 
 const limits: HttpLimits = {
   bodyBytesMax: 256 * 1024,
@@ -68,7 +68,7 @@ async function start(context: ServiceContext): Promise<RunningService> {
   } = context
   const http = await readHttpConfig(context)
   warnOfUselessOrigins(logger, 'webserver.http.cors.origin', http.origins)
-  if (!LOOPBACK.test(http.address.host) && (http.users === undefined || http.tls === undefined)) {
+  if (!isLoopbackHost(http.address.host) && (http.users === undefined || http.tls === undefined)) {
     logger.log(
       'warn',
       http.users === undefined
@@ -173,13 +173,4 @@ function startApi(
     authenticate: users && ((request) => authenticate(users, request)),
     formatError: (error) => formatError(api, prefix, error),
   })
-}
-
-function serviceAddress(name: string, scheme: string, address: Address): ServiceAddress {
-  const isWildcard = ['', '0.0.0.0', '::'].includes(address.host)
-  return {
-    ...address,
-    name,
-    url: `${scheme}://${addressText(isWildcard ? { ...address, host: 'localhost' } : address)}`,
-  }
 }

@@ -9,6 +9,7 @@ import {
   textResponse,
 } from '@samsa/monitor'
 import {
+  isWildcardHost,
   type RunningService,
   type ServiceContext,
   type ServiceDefinition,
@@ -76,7 +77,7 @@ async function start(given: ServiceContext): Promise<RunningService> {
   })
   const checking = collector.checkConnection()
   const address = { host: at.host, port: port.address.port }
-  const host = ['', '0.0.0.0', '::'].includes(at.host) ? 'localhost' : at.host
+  const host = isWildcardHost(at.host) ? 'localhost' : at.host
   const url = `${tls === undefined ? 'http' : 'https'}://${addressText({ ...address, host })}${path}`
   return {
     addresses: [{ ...address, name: 'metrics', url }],

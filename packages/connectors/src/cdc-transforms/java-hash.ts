@@ -1,4 +1,5 @@
 /** The hashes of Debezium's PartitionRouting, so that a row stays in its partition when Samsa takes a connector over. */
+import { javaHash } from '@samsa/base'
 import { Decimal, logicalTypes, type Schema, type Value } from '@samsa/connect/api'
 import { entriesOf, isList, timeMsOf } from '@samsa/connect/formats'
 
@@ -27,11 +28,7 @@ export function hashAsJava(value: Value, schema: Schema): number | undefined {
   if (value === null) return 0
   if (typeof value === 'boolean') return value ? 1231 : 1237
   if (value instanceof Decimal) return hashDecimal(value)
-  if (typeof value === 'string') {
-    let hash = 0
-    for (let at = 0; at < value.length; at++) hash = combine(hash, value.charCodeAt(at))
-    return hash
-  }
+  if (typeof value === 'string') return javaHash(value)
   // Debezium holds bytes in a ByteBuffer, which hashes them as signed, from the last to the first.
   if (value instanceof Uint8Array)
     return value.reduceRight((hash, byte) => combine(hash, (byte << 24) >> 24), 1)
