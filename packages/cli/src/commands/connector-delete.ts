@@ -29,8 +29,8 @@ start over, run "samsa connector offsets NAME --reset" first. On a terminal the 
 
   async run({ words, options, terminal }) {
     const api = await openConnect(options)
-    if (!options['if-exists']) await api.requireConnectors(words.names)
-    const names = (await api.listNames()).filter((name) => words.names.includes(name))
+    const all = await (options['if-exists'] ? api.listNames() : api.requireConnectors(words.names))
+    const names = all.filter((name) => words.names.includes(name))
     const isDryRun = options['dry-run']
     if (!isDryRun && names.length > 0)
       await confirmOrThrow(terminal, `Delete ${names.join(', ')}?`, options.yes)

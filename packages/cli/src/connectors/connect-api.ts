@@ -117,11 +117,11 @@ export class ConnectApi {
     )
   }
 
-  /** Rejects if one of the connectors does not exist, so that a command changes all of them or none. */
-  async requireConnectors(names: readonly string[]): Promise<void> {
+  /** Lists all connectors. Rejects if one of `names` is missing, so that a command changes all of them or none. */
+  async requireConnectors(names: readonly string[]): Promise<readonly string[]> {
     const known = await this.listNames()
     const missing = names.find((name) => !known.includes(name))
-    if (missing === undefined) return
+    if (missing === undefined) return known
     const near = nearestName(missing, known)
     const advice =
       near === undefined

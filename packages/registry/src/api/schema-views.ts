@@ -84,9 +84,10 @@ export function listSubjects({ state }: RegistryApi, call: Call): readonly strin
   const prefix = isAnyContext
     ? given.slice(ANY_CONTEXT_PREFIX.length)
     : qualify(given, context ?? DEFAULT_CONTEXT)
+  const prefixContext = contextOf(prefix)
   const matches = (subject: string): boolean =>
     isAnyContext
       ? localNameOf(subject).startsWith(prefix)
-      : contextOf(subject) === contextOf(prefix) && subject.startsWith(prefix)
+      : contextOf(subject) === prefixContext && subject.startsWith(prefix)
   return [...state.subjects.keys().filter(matches)].sort()
 }

@@ -23,6 +23,7 @@ export class ProtobufSchema {
   /** The full name of the first message type in the `.proto` file, which the record name strategies use. */
   readonly recordName: string
   readonly #messages: readonly Type[]
+  readonly #hasOneMessage: boolean
 
   /**
    * Compiles a Protobuf schema. The `prepare` callback may modify each message type, including imported ones, before
@@ -33,6 +34,7 @@ export class ProtobufSchema {
       compile(source, prepare),
     )
     this.recordName = this.#messages[0]!.fullName.slice(1)
+    this.#hasOneMessage = this.#messages.length === 1 && messagesIn(this.#messages[0]!).length === 0
   }
 
   /** Finds a message type in the `.proto` file by its short or full name. Without a name, returns the first. */
@@ -64,8 +66,7 @@ export class ProtobufSchema {
     const reader = new VarintReader(payload)
     // @kafkajs/confluent-schema-registry writes no indexes. With one message, a field's tag cannot be taken for them.
     const mayLackIndexes = (payload[0] ?? FIELD_TAG_MIN) >= FIELD_TAG_MIN
-    const hasOneMessage = this.#messages.length === 1 && messagesIn(this.#messages[0]!).length === 0
-    const count = mayLackIndexes && hasOneMessage ? 0 : reader.read()
+    const count = mayLackIndexes && this.#hasOneMessage ? 0 : reader.read()
     let found = count === 0 ? this.#messages[0] : undefined
     for (let level = 0; level < count && (level === 0 || found !== undefined); level++)
       found = (found === undefined ? this.#messages : messagesIn(found))[reader.read()]
