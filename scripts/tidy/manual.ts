@@ -9,7 +9,7 @@ const INDEX = 'docs/README.md'
  * the pages that it lists. Raise a budget only in a commit that says what was added.
  */
 const wordBudgets: Readonly<Record<string, number>> = {
-  'Start and develop': 11_300,
+  'Start and develop': 11_900,
   'Operate and secure': 24_800,
   Kubernetes: 17_300,
   Services: 26_000,

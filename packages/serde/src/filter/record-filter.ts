@@ -1,0 +1,66 @@
+// The record filter of `samsa consume --filter` and of the console's search. A filter runs no code of its author, and
+// its time is linear in the size of a record.
+import { failure, type Result, success } from '@samsa/base'
+import { compileCondition, type FilteredRecord, type RecordTest } from './conditions.ts'
+import { type FilterNode, FilterSyntaxError, parseFilterSyntax } from './syntax.ts'
+
+export { FILTER_LENGTH_MAX } from './syntax.ts'
+export type { FilteredRecord }
+
+export interface RecordFilter {
+  /** Never throws, whatever the record's bytes are. Decode keys and values that have a schema to JSON first. */
+  readonly matches: RecordTest
+  /** False if the result does not depend on the key, which then need not be decoded. */
+  readonly readsKey: boolean
+  readonly readsValue: boolean
+  /** The texts that the filter searches for or compares with, except negated ones, for highlighting. */
+  readonly texts: readonly string[]
+}
+
+export interface FilterFailure {
+  /** Begins in lower case and has no final period. It may quote the filter. */
+  readonly message: string
+  /** The string indexes of the faulty part. Both are the filter's length if the filter ends too early. */
+  readonly start: number
+  readonly end: number
+}
+
+/** Compiles a filter. A blank filter matches every record. */
+export function compileFilter(text: string): Result<RecordFilter, FilterFailure> {
+  const summary = { readsKey: false, readsValue: false, texts: [] as string[] }
+  const compile = (node: FilterNode, isNegated: boolean): RecordTest => {
+    if (node.kind === 'not') {
+      const test = compile(node.operand, !isNegated)
+      return (record) => !test(record)
+    }
+    if (node.kind === 'condition') {
+      const { field, operator, literal } = node
+      summary.readsKey ||= field.name === 'key' || field.name === 'any'
+      summary.readsValue ||= field.name === 'value' || field.name === 'any'
+      const isContent = ['any', 'key', 'value', 'header'].includes(field.name)
+      const isText = operator === 'contains' || operator === '='
+      if (isContent && isText && !isNegated && literal.text !== '') summary.texts.push(literal.text)
+      return compileCondition(node)
+    }
+    const tests = node.operands.map((operand) => compile(operand, isNegated))
+    const decisive = node.kind === 'or'
+    return (record) => {
+      for (const test of tests) if (test(record) === decisive) return decisive
+      return !decisive
+    }
+  }
+  try {
+    const root = parseFilterSyntax(text)
+    const matches = root === undefined ? () => true : compile(root, false)
+    return success({ matches, ...summary })
+  } catch (error) {
+    if (!(error instanceof FilterSyntaxError)) throw error
+    return failure({ message: error.message, start: error.start, end: error.end })
+  }
+}
+
+/** Writes text as a literal of a filter, such as a key for `key = …`. */
+export function quoteFilterText(text: string): string {
+  const escaped = text.replaceAll(/["\\]/g, '\\$&')
+  return `"${escaped.replaceAll('\n', '\\n').replaceAll('\r', '\\r').replaceAll('\t', '\\t')}"`
+}
