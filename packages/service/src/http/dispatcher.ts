@@ -116,7 +116,7 @@ export class Dispatcher {
       call.message.method === 'OPTIONS' || (cors !== undefined && headers.origin !== undefined)
     const reason =
       this.#guard.checkHost(headers.host) ??
-      (isForCors ? undefined : this.#guard.checkOrigin(headers))
+      (isForCors || route?.isLinkable === true ? undefined : this.#guard.checkOrigin(headers))
     const early =
       reason === undefined
         ? cors && applyCors(cors, call.message, response)
@@ -181,9 +181,10 @@ export class Dispatcher {
 
   #respond(
     call: Call,
-    { status, contentType, body = '', headers, stream, onSent }: HttpResponse,
+    { status, contentType, bytes, body: text = '', headers, stream, onSent }: HttpResponse,
   ): void {
     const { message, response, route } = call
+    const body = bytes ?? text
     const responseBytes = Buffer.byteLength(body)
     const head: Record<string, string> = headers === undefined ? {} : { ...headers }
     if (contentType !== undefined) head['content-type'] = contentType

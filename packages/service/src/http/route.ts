@@ -14,6 +14,7 @@ export interface JsonSchema {
   readonly maximum?: number
   readonly minLength?: number
   readonly maxLength?: number
+  readonly pattern?: string
   readonly maxItems?: number
 }
 
@@ -44,6 +45,8 @@ export interface Operation {
   readonly parameters?: readonly Parameter[]
   /** Whether the HTTP route can be used without authentication. */
   readonly isPublic?: boolean
+  /** Whether pages of other origins may link to the route. It then must neither change nor reveal anything. */
+  readonly isLinkable?: boolean
   /**
    * The request body that the route accepts. If this is undefined, any body is ignored. JSON is parsed, but an HTML
    * form reaches the handler only as text. A route that accepts forms needs a CORS policy, because browsers let any web
@@ -105,6 +108,8 @@ export interface HttpResponse {
   readonly status: number
   readonly contentType?: string
   readonly body?: string
+  /** A binary HTTP response body, in place of `body`. */
+  readonly bytes?: Uint8Array
   readonly headers?: Readonly<Record<string, string>>
   /**
    * Writes the HTTP response body as a stream, in place of `body`. It is called even if the client has disconnected.
