@@ -13,6 +13,7 @@ RUN npx -y pnpm@12 install --offline --frozen-lockfile && npx -y pnpm@12 bundle
 # compressor and koffi's glibc binary for sendfile.
 RUN mkdir -p /samsa/node_modules \
   && cp packages/cli/dist/*.cjs packages/cli/dist/THIRD-PARTY-NOTICES LICENSE /samsa \
+  && cp packages/cli/dist/console-ui.json.gz /samsa \
   && cp packages/cli/dist/container.mjs packages/cli/bin/healthcheck.mjs /samsa \
   && cp -R docker/image docker/server.properties /samsa && chmod 755 /samsa/image/* \
   && grep -oE "(kafka|connect)-[a-z-]*'," packages/cli/src/tools.table.ts | tr -d "'," >/samsa/tool-names \

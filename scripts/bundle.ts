@@ -30,6 +30,7 @@ const settings = [
   'scripts/bundle/build-scripts.ts',
   'scripts/bundle/notices.ts',
   'scripts/bundle/options.ts',
+  'packages/console/src/node/build-ui.ts',
 ]
 
 const root = fileURLToPath(new URL('..', import.meta.url))

@@ -2,6 +2,8 @@ import { build, type BuildOptions, type Metafile, type OutputFile, type Plugin }
 import { commands } from '../../packages/cli/src/commands.table.ts'
 import { services } from '../../packages/cli/src/services.table.ts'
 import { tools } from '../../packages/cli/src/tools.table.ts'
+import { buildUi } from '../../packages/console/src/node/build-ui.ts'
+import { packUi, UI_ARCHIVE } from '../../packages/console/src/node/ui-archive.ts'
 import { scriptOptions } from './options.ts'
 
 const ENTRIES = 'packages/cli/src/scripts'
@@ -83,7 +85,8 @@ export async function buildScript(
     })
   if (script !== LAUNCHER) {
     const entry = (script === 'node' ? nodeEntry : undefined) ?? entryOf(script)
-    return [await buildEntries({ [script]: entry })]
+    const assets = script === 'console' ? [buildConsoleUi(root)] : []
+    return Promise.all([buildEntries({ [script]: entry }), ...assets])
   }
   return Promise.all([
     // Plug-ins may be ES modules, so this worker's `import()` must not become a `require`.
@@ -93,6 +96,13 @@ export async function buildScript(
     ),
     buildEntries({ ...launcherEntries, ...workers }),
   ])
+}
+
+/** Builds the archive of the browser's files, which the console's script reads from its own directory. */
+async function buildConsoleUi(root: string): Promise<BuiltScripts> {
+  const { ui, metafile } = await buildUi(root)
+  const archive = { path: UI_ARCHIVE, contents: packUi(ui), hash: '', text: JSON.stringify(ui) }
+  return { outputFiles: [archive], metafile }
 }
 
 function entryOf(script: string): string {

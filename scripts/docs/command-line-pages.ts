@@ -15,14 +15,18 @@ export const COMMAND_LINE_PAGE = 'docs/command-line.md'
 
 /** The pages in docs/command-line/, each with the first words of its commands. */
 const groups: readonly (readonly [page: string, title: string, firstWords: readonly string[]])[] = [
-  ['development', 'Development', ['dev', 'produce', 'consume', 'completion', 'version']],
+  ['development', 'Development', ['dev', 'produce', 'consume', 'profile', 'completion', 'version']],
   ['topics', 'Topics and configs', ['topic', 'config']],
   ['groups', 'Groups and transactions', ['group', 'transaction']],
   ['security', 'Security', ['user', 'acl', 'quota', 'token']],
   ['cluster', 'Nodes and clusters', ['status', 'cluster', 'broker', 'controller', 'container']],
   ['partitions', 'Partitions and balancing', ['partition', 'balance']],
   ['storage', 'Storage', ['storage', 'dump', 'log']],
-  ['services', 'Services', ['bridge', 'exporter', 'balancer', 'connect', 'connector', 'mirror']],
+  [
+    'services',
+    'Services',
+    ['console', 'bridge', 'exporter', 'balancer', 'connect', 'connector', 'mirror'],
+  ],
   ['schemas', 'Schemas', ['schema', 'registry']],
   ['operator', 'The Kubernetes operator', ['operator']],
 ]

@@ -5,6 +5,7 @@ import { connectKeys } from '@samsa/connect'
 import type { ConfigKey, Plugin } from '@samsa/connect/api'
 import { corePlugins } from '@samsa/connect/plugins'
 import { builtInConnectors } from '@samsa/connectors'
+import { consoleKeys } from '@samsa/console'
 import { exporter } from '@samsa/exporter'
 import { mirrorConnectors } from '@samsa/mirror'
 import { registryKeys } from '@samsa/registry'
@@ -102,6 +103,7 @@ function keyPage(name: string, subject: string, guide: string, ...blocks: readon
 
 export const keyPages: readonly Page[] = [
   keyPage('bridge', 'the HTTP Bridge', 'bridge.md', serviceKeyTable(bridge.keys)),
+  keyPage('console', 'the web console', 'console.md', serviceKeyTable(consoleKeys)),
   keyPage('exporter', 'the exporter', 'exporter.md', serviceKeyTable(exporter.keys)),
   keyPage('registry', 'the schema registry', 'registry.md', serviceKeyTable(registryKeys)),
   keyPage(

@@ -53,7 +53,8 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^scripts\/bundle(\/[^/]+)?\.ts$/,
     may: anythingButThirdPartyClients,
-    within: /^(scripts\/|packages\/cli\/src\/\w+\.table\.ts$)/,
+    within:
+      /^(scripts\/|packages\/cli\/src\/\w+\.table\.ts$|packages\/console\/src\/node\/(build-ui|ui-archive)\.ts$)/,
   },
   { files: /^(scripts|bench)\/|^[^/]+\.config\.ts$/, may: anythingButThirdPartyClients },
 
@@ -197,11 +198,21 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/console\/src\/ui\//,
-    may: nothing,
+    may: /^(preact(\/hooks)?|@preact\/signals)$/,
     within: /^packages\/console\/src\/ui\//,
     withinTypes: /^packages\/console\/src\/(ui|api)\//,
   },
-  { files: /^packages\/console\/src\//, may: only('base client') },
+  // This file imports the UI's build by a computed name, which keeps esbuild out of the bundle.
+  { files: /^packages\/console\/src\/node\/load-ui\.ts$/, may: anythingButThirdPartyClients },
+  {
+    files: /^packages\/console\/src\/node\//,
+    may: only(`${ground} service serde`, `node:.+ ${realDoors} esbuild`),
+  },
+  {
+    files: /^packages\/console\/src\//,
+    may: only(`${ground} service serde`, 'node:(buffer|crypto|zlib)'),
+    within: /^packages\/console\/src\/(?!ui\/|node\/)/,
+  },
 
   // The npm `prepare` script runs before the workspace is installed, so it cannot import workspace packages.
   { files: /^packages\/samsa\/bin\/prepare-package\.mjs$/, may: /^(node:.+|esbuild)$/ },
@@ -211,7 +222,7 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^packages\/cli\/src\//,
     may: only(
-      'base security client service serde registry bridge exporter connect connectors mirror reassignment balancer',
+      'base security client service serde registry console bridge exporter connect connectors mirror reassignment balancer',
       `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators|inspect))? @samsa/operator/(install|node|start-node)`,
     ),
   },

@@ -77,6 +77,7 @@ const scripts = {
   connect: { kibMax: 2350, marks: ['YAMLParseError', 'ignoreDuplicateSlashes', 'tasks-fencing-'] },
   balancer: { kibMax: 2450, marks: ['ignoreDuplicateSlashes', 'samsa-task-'] },
   registry: { kibMax: 2550, marks: ['ignoreDuplicateSlashes', 'samsa.highest.id'] },
+  console: { kibMax: 2250, marks: ['ignoreDuplicateSlashes', 'samsa_session'] },
   'schema-worker': { kibMax: 450, marks: [] },
   connectors: { kibMax: 3800, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 900, marks: [] },
@@ -91,7 +92,7 @@ test.each(Object.entries(scripts))(
     const marks = [...new Set(Object.values(scripts).flatMap((script) => script.marks))]
     expect(marks.filter((mark) => text.includes(mark))).toEqual(own.marks)
     expect(text.includes('function createServiceContext')).toBe(
-      ['bridge', 'exporter', 'connect', 'balancer', 'registry'].includes(name),
+      ['bridge', 'exporter', 'connect', 'balancer', 'registry', 'console'].includes(name),
     )
     expect(statSync(installed(`${name}.cjs`)).size / 1024).toBeLessThan(own.kibMax)
   },

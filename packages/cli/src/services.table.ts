@@ -5,7 +5,13 @@
 import type { CommandEntry } from './frame/command.ts'
 
 /** The services that `samsa dev --with` and `startKafka({ with })` can run. */
-export type LocalServiceName = 'bridge' | 'exporter' | 'connect' | 'registry'
+export type LocalServiceName =
+  | 'bridge'
+  | 'exporter'
+  | 'balancer'
+  | 'connect'
+  | 'registry'
+  | 'console'
 
 interface ServiceEntry {
   /** The service's commands. The first one runs the service, and takes `--ready-file`. */
@@ -88,6 +94,19 @@ export const services: Readonly<
         module: './commands/balancer.ts',
       },
     ],
+    local: {
+      module: '@samsa/balancer',
+      title: "Balancer (Cruise Control's API)",
+      about: "Cruise Control's API",
+      listeners: [
+        {
+          name: 'http',
+          usualPort: 9090,
+          portKey: 'webserver.http.port',
+          hostKey: 'webserver.http.address',
+        },
+      ],
+    },
   },
   connect: {
     commands: [
@@ -142,6 +161,23 @@ export const services: Readonly<
       title: 'Schema registry',
       about: 'schema registry',
       listeners: [{ name: 'http', usualPort: 8081, portKey: 'listeners', urlPrefix: 'http://' }],
+    },
+  },
+  console: {
+    commands: [
+      {
+        words: ['console'],
+        summary: 'run the web console, to work with a cluster in a browser',
+        elsewhere: ['kafka-ui', 'akhq', 'kafdrop'],
+        module: './commands/console.ts',
+      },
+    ],
+    loads: ['schemas'],
+    local: {
+      module: '@samsa/console/node',
+      title: 'Web console',
+      about: 'web console',
+      listeners: [{ name: 'http', usualPort: 9080, portKey: 'http.port', hostKey: 'http.host' }],
     },
   },
 }

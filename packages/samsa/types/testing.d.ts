@@ -12,8 +12,8 @@ export interface TopicOptions {
   readonly configs?: Configs | undefined
 }
 
-/** The HTTP Bridge, the Prometheus exporter, a Kafka Connect worker, or the schema registry. */
-export type ServiceName = 'bridge' | 'exporter' | 'connect' | 'registry'
+/** The HTTP Bridge, the Prometheus exporter, a Kafka Connect worker, the schema registry, or the web console. */
+export type ServiceName = 'bridge' | 'exporter' | 'balancer' | 'connect' | 'registry' | 'console'
 
 export interface KafkaOptions {
   /**

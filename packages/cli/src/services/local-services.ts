@@ -9,6 +9,7 @@ const HOST = 'localhost'
 const registryUrlKeys: Readonly<Partial<Record<LocalServiceName, string>>> = {
   bridge: 'schema.registry.url',
   connect: 'samsa.schema.registry.url',
+  console: 'schema.registry.url',
 }
 
 export interface LocalServicesOptions {
@@ -68,6 +69,8 @@ export class LocalServices {
     const [registry] = this.addressesOf('registry')
     const registryKey = registryUrlKeys[name]
     if (registry !== undefined && registryKey !== undefined) defaults[registryKey] = registry.url
+    const [connect] = this.addressesOf('connect')
+    if (connect !== undefined && name === 'console') defaults['connect.url'] = connect.url
     const fallbacks: Record<string, string> = {}
     for (const { hostKey, name: listener, portKey, urlPrefix = '', usualPort } of local.listeners) {
       const textOf = (port: number): string =>
@@ -110,7 +113,12 @@ export class LocalServices {
   }
 }
 
-/** The registry starts first, because the others need its URL and the bridge would take its usual port. */
+/**
+ * The registry starts first, because the others need its URL and the bridge would take its usual port. The console
+ * starts last, because it also needs Connect's URL.
+ */
 function groupByStartOrder(names: readonly LocalServiceName[]): (readonly LocalServiceName[])[] {
-  return [names.filter((name) => name === 'registry'), names.filter((name) => name !== 'registry')]
+  const stageOf = (name: LocalServiceName): number =>
+    name === 'registry' ? 0 : name === 'console' ? 2 : 1
+  return [0, 1, 2].map((stage) => names.filter((name) => stageOf(name) === stage))
 }

@@ -1,0 +1,271 @@
+import { addressText, LogThrottle } from '@samsa/base'
+import type { HttpRequest, HttpResponse, ResponseSink, Route } from '@samsa/service/http'
+import {
+  createLoginCache,
+  credentialsRejected,
+  isRejectedLogin,
+  type LoginCache,
+  LoginError,
+  withLogin,
+} from '@samsa/service/login'
+import { EventStream } from './event-stream.ts'
+import type {
+  AnyOperation,
+  ConsoleContext,
+  ConsoleUser,
+  OperationContext,
+  OperationTable,
+  StreamOperation,
+} from './operation.ts'
+import { describeProblem, ProblemError, problemStatuses } from './problem.ts'
+import { commonHeaders, jsonResponse } from './responses.ts'
+import { readUser, type Session, Sessions } from './sessions.ts'
+import { object, optional, type Shape, text } from './shape.ts'
+import type { LoginInput, Problem, SessionInfo } from './types.ts'
+import { UserClients } from './user-clients.ts'
+
+const STREAMS_PER_USER_MAX = 32
+const LOG_INTERVAL_MS = 10_000
+
+const serviceKeys = { registry: 'schema.registry.url', connect: 'connect.url' } as const
+const loginEnded: Problem = {
+  kind: 'unauthenticated',
+  message: 'The session has ended. Log in again.',
+}
+
+interface Caller {
+  readonly kafka: UserClients
+  /** Undefined if the console has no login. */
+  readonly session: Session | undefined
+}
+
+/** Serves each operation as `POST /api/NAME`. Every check is here, so that no operation can leave one out. */
+export class ConsoleApi {
+  readonly routes: readonly Route[]
+  readonly #context: ConsoleContext
+  readonly #bootstrap: string
+  readonly #sessions: Sessions
+  /** The clients that everyone uses if the console has no login, or else each user's own. */
+  readonly #clients: UserClients | Pick<LoginCache<UserClients>, 'authenticate' | 'close'>
+  readonly #streams = new Map<EventStream, Caller>()
+  readonly #logThrottle: LogThrottle
+
+  constructor(context: ConsoleContext, table: OperationTable) {
+    const { config, service } = context
+    this.#context = context
+    this.#bootstrap = service.kafka.admin.bootstrap.map(addressText).join(',')
+    this.#logThrottle = new LogThrottle(service.doors.clock, LOG_INTERVAL_MS)
+    this.#sessions = new Sessions(config, service.doors.clock, (ended) =>
+      this.#endStreamsOf(({ session }) => session === ended, loginEnded),
+    )
+    this.#clients =
+      config.login === undefined
+        ? new UserClients(service.kafka)
+        : createLoginCache(service, config.login, {
+            createClients: (sasl) => new UserClients(withLogin(service.kafka, sasl)),
+            streams: {
+              hasStreams: (clients) => this.#countStreams(clients) > 0,
+              fail: (clients, error) =>
+                this.#endStreamsOf(({ kafka }) => kafka === clients, this.#describe(error)),
+            },
+          })
+    const loginInput = object<LoginInput>({
+      name: optional(text()),
+      password: optional(text()),
+      token: optional(text(16_384)),
+    })
+    const sessionRoutes = [
+      createRoute('session.get', object({}), (request) =>
+        jsonResponse(200, this.#describeSession(this.#sessions.find(request)?.user)),
+      ),
+      createRoute('session.logIn', loginInput, (request) => this.#logIn(request)),
+      createRoute('session.logOut', object({}), (request) => this.#logOut(request)),
+    ]
+    this.routes = [
+      ...sessionRoutes.map((route) => ({ ...route, isPublic: true })),
+      ...Object.entries(table).map(([name, operation]) =>
+        createRoute(name, operation.input, (request) => this.#run(name, operation, request)),
+      ),
+    ]
+  }
+
+  async authenticate(request: HttpRequest): Promise<Caller> {
+    if (this.#clients instanceof UserClients) return { kafka: this.#clients, session: undefined }
+    const session = this.#sessions.find(request)
+    if (session === undefined) throw new ProblemError('unauthenticated', 'Log in to the console.')
+    try {
+      const { clients } = await this.#clients.authenticate(
+        session.user.authorization,
+        request.remoteAddress,
+      )
+      return { kafka: clients, session }
+    } catch (error) {
+      if (error instanceof LoginError && error.kind === 'unauthenticated')
+        this.#sessions.end(session)
+      throw error
+    }
+  }
+
+  formatError(error: unknown): HttpResponse {
+    const problem = this.#describe(error)
+    return jsonResponse(problemStatuses[problem.kind], problem)
+  }
+
+  endStreams(): void {
+    this.#endStreamsOf(() => true, { kind: 'unavailable', message: 'The console is stopping.' })
+  }
+
+  close(): Promise<void> {
+    return this.#clients.close(0)
+  }
+
+  async #run(name: string, operation: AnyOperation, request: HttpRequest): Promise<HttpResponse> {
+    const { config, service } = this.#context
+    const { body: input } = request
+    const caller = request.caller as Caller
+    if (operation.kind === 'write' && config.isReadOnly)
+      throw new ProblemError('readOnly', 'This console is read-only (samsa.console.read.only).')
+    // Unlike a request, connecting is not retried, so a cluster that is down is reported at once.
+    if (operation.uses === undefined) await caller.kafka.admin.connect()
+    else if (config.urls[operation.uses].length === 0)
+      throw new ProblemError(
+        'notFound',
+        `Set ${serviceKeys[operation.uses]} in the console's config.`,
+      )
+    if (operation.kind === 'stream') return this.#openStream(operation, input, caller)
+    const abort = new AbortController()
+    const forget = request.onAbort(() => abort.abort())
+    if (request.isAborted()) abort.abort()
+    try {
+      const output = await operation.run(input, this.#contextOf(caller, abort.signal))
+      if (operation.kind === 'write')
+        service.logger.log('info', 'console action', {
+          operation: name,
+          user: caller.session?.user.name,
+        })
+      return jsonResponse(200, output)
+    } catch (error) {
+      if (abort.signal.aborted) throw new ProblemError('unavailable', 'The request was canceled.')
+      throw error
+    } finally {
+      forget()
+      // A write that failed may still have taken effect.
+      if (operation.kind === 'write') caller.kafka.clearCache()
+    }
+  }
+
+  #openStream(
+    operation: StreamOperation<unknown, unknown>,
+    input: unknown,
+    caller: Caller,
+  ): HttpResponse {
+    if (this.#countStreams(caller.kafka) >= STREAMS_PER_USER_MAX)
+      throw new ProblemError(
+        'unavailable',
+        `${STREAMS_PER_USER_MAX} live views are already open. Close a tab, and retry.`,
+      )
+    const serve = async (sink: ResponseSink): Promise<void> => {
+      const checkSession = (): void => {
+        if (caller.session !== undefined && !this.#sessions.isOpen(caller.session))
+          stream.end(loginEnded)
+      }
+      const stream = new EventStream(sink, this.#context.service.doors.clock, checkSession)
+      this.#streams.set(stream, caller)
+      try {
+        checkSession()
+        if (stream.signal.aborted) return
+        await operation.run(input, this.#contextOf(caller, stream.signal), (event) =>
+          stream.emit(event),
+        )
+        stream.end()
+      } catch (error) {
+        if (!stream.signal.aborted) stream.end(this.#describe(error))
+      } finally {
+        this.#streams.delete(stream)
+      }
+    }
+    const headers = { ...commonHeaders, 'x-accel-buffering': 'no' }
+    return {
+      status: 200,
+      contentType: 'text/event-stream',
+      headers,
+      stream: (sink) => void serve(sink),
+    }
+  }
+
+  #contextOf({ kafka, session }: Caller, signal: AbortSignal): OperationContext {
+    return { ...this.#context, kafka, user: session?.user, signal }
+  }
+
+  #countStreams(clients: UserClients): number {
+    return [...this.#streams.values()].filter(({ kafka }) => kafka === clients).length
+  }
+
+  #endStreamsOf(matches: (caller: Caller) => boolean, problem: Problem): void {
+    for (const [stream, caller] of this.#streams) if (matches(caller)) stream.end(problem)
+  }
+
+  async #logIn(request: HttpRequest): Promise<HttpResponse> {
+    if (this.#clients instanceof UserClients)
+      throw new ProblemError('invalid', 'This console has no login.')
+    const user = readUser(request.body as LoginInput, this.#context.config.login!.subjectClaim)
+    await this.#clients.authenticate(user.authorization, request.remoteAddress)
+    const previous = this.#sessions.find(request)
+    if (previous !== undefined) this.#sessions.end(previous)
+    return jsonResponse(200, this.#describeSession(user), {
+      'set-cookie': this.#sessions.open(user, request),
+    })
+  }
+
+  #logOut(request: HttpRequest): HttpResponse {
+    const session = this.#sessions.find(request)
+    if (session !== undefined) this.#sessions.end(session)
+    return jsonResponse(200, this.#describeSession(undefined), {
+      'set-cookie': this.#sessions.formatCookie('', request),
+    })
+  }
+
+  #describeSession(user: ConsoleUser | undefined): SessionInfo {
+    const { clusterName, isReadOnly, login, urls } = this.#context.config
+    const access = {
+      userName: user?.name ?? null,
+      clusterName,
+      bootstrap: this.#bootstrap,
+      isReadOnly,
+      services: (['registry', 'connect'] as const).filter((name) => urls[name].length > 0),
+      version: this.#context.service.version,
+    }
+    if (login === undefined) return { login: null, access }
+    return {
+      login: {
+        acceptsPasswords: login.passwordMechanism !== undefined,
+        acceptsTokens: login.acceptsTokens,
+      },
+      access: user === undefined ? null : access,
+    }
+  }
+
+  #describe(error: unknown): Problem {
+    const { config, service } = this.#context
+    const isLoginRevoked = config.login !== undefined && isRejectedLogin(error)
+    const problem = describeProblem(isLoginRevoked ? credentialsRejected() : error, this.#bootstrap)
+    if (problem !== undefined) return problem
+    if (this.#logThrottle.take()) service.logger.log('error', 'request failed', { error })
+    return {
+      kind: 'internal',
+      message: "The console failed unexpectedly. The console's log has the details.",
+    }
+  }
+}
+
+function createRoute(name: string, { schema }: Shape<unknown>, handle: Route['handle']): Route {
+  return {
+    method: 'POST',
+    path: `/api/${name}`,
+    operationId: name,
+    summary: name,
+    body: { mediaTypes: ['application/json'], schema, isRequired: true },
+    responses: {},
+    handle,
+  }
+}

@@ -1,0 +1,60 @@
+import type { ServiceContext } from '@samsa/service'
+import type { ConsoleConfig } from '../../config.ts'
+import type { ConsolePlatform } from '../../platform.ts'
+import type { Shape } from './shape.ts'
+import type { OtherService, Read, Stream, Write } from './types.ts'
+import type { UserClients } from './user-clients.ts'
+
+export interface ConsoleContext {
+  readonly service: ServiceContext
+  readonly config: ConsoleConfig
+  readonly platform: ConsolePlatform
+}
+
+export interface ConsoleUser {
+  readonly name: string
+  /** The user's credentials, as an Authorization header. */
+  readonly authorization: string
+}
+
+export interface OperationContext extends ConsoleContext {
+  /** The only way to Kafka. It has the user's login, so the broker's ACLs apply. */
+  readonly kafka: UserClients
+  /** Undefined if the console has no login. */
+  readonly user: ConsoleUser | undefined
+  /** Aborted when the browser leaves. A stream's signal is also aborted at logout and shutdown. */
+  readonly signal: AbortSignal
+}
+
+interface OperationBase<Input> {
+  readonly input: Shape<Input>
+  /** The service that the operation calls, if that is not Kafka. It is rejected if the service is not configured. */
+  readonly uses?: OtherService
+}
+
+export interface CallOperation<Kind, Input, Output> extends OperationBase<Input> {
+  readonly kind: Kind
+  run(input: Input, context: OperationContext): Promise<Output>
+}
+
+export interface StreamOperation<Input, Event> extends OperationBase<Input> {
+  readonly kind: 'stream'
+  /** `emit` resolves once the connection has taken the event or has closed. Awaiting it bounds the memory. */
+  run(input: Input, context: OperationContext, emit: (event: Event) => Promise<void>): Promise<void>
+}
+
+/** The implementation of one entry of a contract. */
+export type Operation<Entry> =
+  Entry extends Stream<infer Input, infer Event>
+    ? StreamOperation<Input, Event>
+    : Entry extends Read<infer Input, infer Output> | Write<infer Input, infer Output>
+      ? CallOperation<Entry['kind'], Input, Output>
+      : never
+
+export type Operations<Entries> = { readonly [Name in keyof Entries]: Operation<Entries[Name]> }
+
+export type AnyOperation =
+  | CallOperation<'read' | 'write', unknown, unknown>
+  | StreamOperation<unknown, unknown>
+
+export type OperationTable = Readonly<Record<string, AnyOperation>>

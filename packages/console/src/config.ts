@@ -1,0 +1,102 @@
+import { type Address, addressText } from '@samsa/base'
+import {
+  isLoopbackHost,
+  readFileOf,
+  type ServiceContext,
+  type ServiceSettings,
+  SettingsError,
+} from '@samsa/service'
+import type { HttpTls } from '@samsa/service/http'
+import { type LoginSettings, readLoginSettings } from '@samsa/service/login'
+import { consoleKeys } from './keys.table.ts'
+
+export interface ConsoleConfig {
+  readonly address: Address
+  readonly allowedHosts: readonly string[]
+  readonly tls: HttpTls | undefined
+  /** Empty, or a path such as `/kafka`. */
+  readonly basePath: string
+  readonly clusterName: string
+  readonly isReadOnly: boolean
+  readonly login: LoginSettings | undefined
+  readonly sessionMs: number
+  /** The URLs of the other services, without a final slash; none if a service is not configured. */
+  readonly urls: { readonly registry: readonly string[]; readonly connect: readonly string[] }
+}
+
+const OWN_PREFIX = 'samsa.console.'
+
+/** Reads the console's settings and TLS files. Rejects with `SettingsError` if one is invalid. */
+export async function readConsoleConfig(context: ServiceContext): Promise<ConsoleConfig> {
+  const { kafka, settings } = context
+  const login = readLoginSettings({ name: 'console', keys: consoleKeys }, settings)
+  rejectUnknownKeys(settings)
+  const host = settings.text('http.host') || 'localhost'
+  if (
+    login === undefined &&
+    !isLoopbackHost(host) &&
+    !settings.boolean('samsa.console.allow.anonymous')
+  ) {
+    throw new SettingsError(
+      'http.host',
+      `without a login, everyone who reaches ${host} could use the cluster as the console's principal. Set samsa.console.login.mechanisms, or accept that with samsa.console.allow.anonymous=true`,
+    )
+  }
+  return {
+    address: { host, port: settings.number('http.port') },
+    allowedHosts: settings.list('samsa.http.allowed.hosts'),
+    tls: settings.boolean('http.ssl.enable') ? await readTls(context) : undefined,
+    basePath: readBasePath(settings),
+    clusterName:
+      settings.text('samsa.console.cluster.name') || addressText(kafka.admin.bootstrap[0]!),
+    isReadOnly: settings.boolean('samsa.console.read.only'),
+    login,
+    sessionMs: settings.number('samsa.console.login.session.ms'),
+    urls: {
+      registry: readUrls(settings, 'schema.registry.url'),
+      connect: readUrls(settings, 'connect.url'),
+    },
+  }
+}
+
+/** With only a warning, a misspelled read-only key would leave the console writable. */
+function rejectUnknownKeys(settings: ServiceSettings): void {
+  for (const rest of settings.withPrefix(OWN_PREFIX).keys()) {
+    if (!consoleKeys.some(({ name }) => name === OWN_PREFIX + rest))
+      throw new SettingsError(
+        OWN_PREFIX + rest,
+        'unknown key. docs/configuration/console.md lists the keys',
+      )
+  }
+}
+
+function readBasePath(settings: ServiceSettings): string {
+  const key = 'samsa.console.base.path'
+  const path = (settings.text(key) ?? '').replace(/\/$/, '')
+  if (/^(\/[\w~-][\w.~-]*)*$/.test(path)) return path
+  throw new SettingsError(key, `expected a path such as /kafka, got ${JSON.stringify(path)}`)
+}
+
+function readUrls(settings: ServiceSettings, key: string): readonly string[] {
+  return settings.list(key).map((url) => {
+    if (/^https?:\/\/[^@?#]+$/i.test(url) && URL.canParse(url)) return url.replace(/\/$/, '')
+    throw new SettingsError(
+      key,
+      'expected URLs such as http://host:8081, without a login or a query',
+    )
+  })
+}
+
+async function readTls(context: ServiceContext): Promise<HttpTls> {
+  const readPem = async (key: string): Promise<string> => {
+    const pem = await readFileOf(context, key)
+    if (pem === undefined) throw new SettingsError(key, 'http.ssl.enable=true needs this key')
+    return pem
+  }
+  return {
+    certificate: await readPem('http.ssl.certificate.location'),
+    key: await readPem('http.ssl.key.location'),
+    versions: ['TLSv1.2', 'TLSv1.3'],
+    cipherSuites: [],
+  }
+}

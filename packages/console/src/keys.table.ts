@@ -1,0 +1,89 @@
+import { allowedHostsKey, type ServiceKey } from '@samsa/service'
+
+type Options = Pick<ServiceKey, 'constraint' | 'replacesKafkaLogin'>
+
+const key = (
+  name: string,
+  type: ServiceKey['type'],
+  defaultText: string | null,
+  about: string,
+  options: Options = {},
+): ServiceKey => ({ name, type, defaultText, about, ...options })
+
+const range = (min: number, max: number | null = null): Options => ({
+  constraint: { kind: 'range', min, max, also: null },
+})
+
+export const consoleKeys: readonly ServiceKey[] = [
+  key(
+    'http.host',
+    'string',
+    'localhost',
+    'The interface to listen on. Any other than loopback needs a login, or `samsa.console.allow.anonymous`.',
+  ),
+  key('http.port', 'int', '9080', 'The port. 0 picks a free port.', range(0, 65_535)),
+  allowedHostsKey,
+  key('http.ssl.enable', 'boolean', 'false', 'Serves the console over TLS.'),
+  key('http.ssl.certificate.location', 'string', null, 'The PEM file with the certificate chain.'),
+  key('http.ssl.key.location', 'string', null, 'The PEM file with the unencrypted private key.'),
+  key('schema.registry.url', 'list', null, 'The URLs of a schema registry.'),
+  key('connect.url', 'list', null, 'The URLs of the workers of one Kafka Connect cluster.'),
+  key(
+    'samsa.console.cluster.name',
+    'string',
+    null,
+    'The name that the pages show for the cluster. Defaults to the first bootstrap server.',
+  ),
+  key(
+    'samsa.console.base.path',
+    'string',
+    null,
+    'The path under which a reverse proxy serves the console, such as `/kafka`.',
+  ),
+  key(
+    'samsa.console.read.only',
+    'boolean',
+    'false',
+    'Rejects every action that changes something.',
+  ),
+  key(
+    'samsa.console.allow.anonymous',
+    'boolean',
+    'false',
+    "Allows listening beyond loopback without a login. Everyone who reaches the port then acts as the console's principal.",
+  ),
+  key(
+    'samsa.console.login.mechanisms',
+    'list',
+    null,
+    'Requires a login, and passes it on to Kafka with these SASL mechanisms: one of `PLAIN`, `SCRAM-SHA-256` and `SCRAM-SHA-512` for passwords, and `OAUTHBEARER` for tokens.',
+    { replacesKafkaLogin: true },
+  ),
+  key(
+    'samsa.console.login.recheck.ms',
+    'int',
+    '60000',
+    'How long credentials are used before Kafka must accept them again.',
+    range(1),
+  ),
+  key(
+    'samsa.console.login.session.ms',
+    'int',
+    '43200000',
+    'How long a session lasts after the login.',
+    range(1),
+  ),
+  key(
+    'samsa.console.login.sub.claim.name',
+    'string',
+    'sub',
+    "The claim that names a token's user. It must equal the brokers' `sasl.oauthbearer.sub.claim.name`.",
+  ),
+  key(
+    'samsa.console.max.logins',
+    'int',
+    '1000',
+    'The most credentials that have Kafka clients at one time.',
+    range(1),
+  ),
+]

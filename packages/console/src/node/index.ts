@@ -1,0 +1,7 @@
+import type { ServiceDefinition } from '@samsa/service'
+import { createConsole } from '../console.ts'
+import { loadUi } from './load-ui.ts'
+
+const webConsole: ServiceDefinition = createConsole({ loadUi })
+
+export { webConsole as console }

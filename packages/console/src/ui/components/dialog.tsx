@@ -1,0 +1,114 @@
+import type { ComponentChildren } from 'preact'
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useAction } from '../frame/query.ts'
+import { Button, IconButton } from './button.tsx'
+import { Command } from './command.tsx'
+import { TextField } from './fields.tsx'
+import { Notice } from './states.tsx'
+
+/** Opens a `<dialog>` while its component is shown. The browser traps and restores the focus. */
+export function useModal() {
+  const ref = useRef<HTMLDialogElement>(null)
+  useLayoutEffect(() => {
+    const dialog = ref.current!
+    dialog.showModal()
+    dialog.querySelector<HTMLElement>('input, textarea, select')?.focus()
+    return () => dialog.close()
+  }, [])
+  return ref
+}
+
+interface DialogProps {
+  title: string
+  /** A `drawer` fills the right side, for details beside a list. */
+  size?: 'normal' | 'wide' | 'drawer'
+  onClose: () => void
+  children: ComponentChildren
+}
+
+export function Dialog({ title, size = 'normal', onClose, children }: DialogProps) {
+  const id = useId()
+  return (
+    <dialog ref={useModal()} class={`dialog ${size}`} aria-labelledby={id} onClose={onClose}>
+      <div class="dialog-head">
+        <h2 id={id}>{title}</h2>
+        <IconButton icon="close" label="Close" onClick={onClose} />
+      </div>
+      {children}
+    </dialog>
+  )
+}
+
+interface FormDialogProps extends DialogProps {
+  /** The button's label, such as "Create topic". */
+  action: string
+  /** The `samsa` command that does the same. */
+  command: string | undefined
+  isDestructive?: boolean
+  isReady?: boolean
+  /** The dialog closes if this resolves, and shows the problem if it rejects. */
+  onSubmit: () => Promise<unknown>
+}
+
+export function FormDialog({
+  action,
+  command,
+  isDestructive,
+  isReady = true,
+  onSubmit,
+  children,
+  ...dialog
+}: FormDialogProps) {
+  const { isBusy, problem, run } = useAction()
+  const submit = (event: Event): void => {
+    event.preventDefault()
+    if (isReady) run(() => onSubmit().then(dialog.onClose))
+  }
+  return (
+    <Dialog {...dialog}>
+      <form class="stack" onSubmit={submit}>
+        {children}
+        {command !== undefined && <Command text={command} />}
+        {problem && <Notice tone="danger">{problem.message}</Notice>}
+        <div class="dialog-actions">
+          <Button onClick={dialog.onClose}>Cancel</Button>
+          <Button
+            type="submit"
+            variant={isDestructive ? 'danger' : 'primary'}
+            isBusy={isBusy}
+            disabled={!isReady}
+          >
+            {action}
+          </Button>
+        </div>
+      </form>
+    </Dialog>
+  )
+}
+
+interface ConfirmDialogProps extends Omit<FormDialogProps, 'children' | 'isDestructive'> {
+  /** What is lost for good, with its figures. */
+  destroys: ComponentChildren
+  /** A name that the user must type first. */
+  typedName?: string
+  children?: ComponentChildren
+}
+
+export function ConfirmDialog({
+  destroys,
+  typedName,
+  isReady = true,
+  children,
+  ...form
+}: ConfirmDialogProps) {
+  const [typed, setTyped] = useState('')
+  return (
+    <FormDialog {...form} isDestructive isReady={isReady && typed === (typedName ?? '')}>
+      <Notice tone="danger">{destroys}</Notice>
+      {children}
+      {typedName !== undefined && (
+        <TextField label={`Type ${typedName} to confirm`} value={typed} onChange={setTyped} />
+      )}
+    </FormDialog>
+  )
+}

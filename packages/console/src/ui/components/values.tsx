@@ -1,0 +1,54 @@
+/** Figures for tables and summaries. Null is shown as unknown, never as zero, and a rounded figure has the exact one as its title. */
+import {
+  formatAge,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatPlural,
+  formatTime,
+  type Integer,
+} from './format.ts'
+
+export function Unknown({
+  reason = 'Unknown: not permitted, or not reported by the broker',
+}: {
+  reason?: string
+}) {
+  return (
+    <span class="muted" role="img" aria-label={reason} title={reason}>
+      –
+    </span>
+  )
+}
+
+export function Count({ value }: { value: Integer | null }) {
+  if (value === null) return <Unknown />
+  return <span class={String(value) === '0' ? 'number muted' : 'number'}>{formatCount(value)}</span>
+}
+
+export function Bytes({ value }: { value: number | null }) {
+  if (value === null) return <Unknown />
+  return (
+    <span class={value === 0 ? 'number muted' : 'number'} title={formatPlural(value, 'byte')}>
+      {formatBytes(value)}
+    </span>
+  )
+}
+
+export function Duration({ ms }: { ms: Integer | null }) {
+  if (ms === null) return <Unknown />
+  return (
+    <span class="number" title={`${formatCount(ms)} ms`}>
+      {formatDuration(Number(ms))}
+    </span>
+  )
+}
+
+export function Time({ ms, isRelative = false }: { ms: number | null; isRelative?: boolean }) {
+  if (ms === null) return <Unknown />
+  return (
+    <span class="number" title={`${isRelative ? formatTime(ms) : formatAge(ms)} (${ms})`}>
+      {isRelative ? formatAge(ms) : formatTime(ms)}
+    </span>
+  )
+}

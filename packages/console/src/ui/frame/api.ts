@@ -1,0 +1,110 @@
+import { signal } from '@preact/signals'
+import type { Contract } from '../../api/contract.ts'
+import type { Access, Problem, SessionInfo } from '../../api/frame/types.ts'
+import { basePath } from './router.ts'
+
+export type NameOf<Kind> = {
+  [Name in keyof Contract]: Contract[Name]['kind'] extends Kind ? Name : never
+}[keyof Contract]
+export type InputOf<Name extends keyof Contract> = Contract[Name]['input']
+export type OutputOf<Name extends keyof Contract> = Contract[Name]['output']
+
+export class ApiError extends Error {
+  readonly problem: Problem
+
+  constructor(problem: Problem) {
+    super(problem.message)
+    this.problem = problem
+  }
+}
+
+export function problemOf(error: unknown): Problem {
+  if (error instanceof ApiError) return error.problem
+  return { kind: 'internal', message: error instanceof Error ? error.message : String(error) }
+}
+
+export const session = signal<SessionInfo | undefined>(undefined)
+
+/** The user and the console's settings. Screens are shown only while there are some. */
+export const access = signal<Access>(undefined!)
+
+export function setSession(info: SessionInfo): void {
+  if (info.access !== null) access.value = info.access
+  session.value = info
+}
+
+function rejectWith(problem: Problem): never {
+  const info = session.peek()
+  if (problem.kind === 'unauthenticated' && info?.access) setSession({ ...info, access: null })
+  throw new ApiError(problem)
+}
+
+function rejectAsUnreachable(): never {
+  rejectWith({
+    kind: 'unavailable',
+    message: `The console at ${location.host} does not respond. Check that it is still running.`,
+  })
+}
+
+async function post(
+  name: string,
+  input: unknown,
+  abort: AbortSignal | undefined,
+): Promise<Response> {
+  const response = await fetch(`${basePath}/api/${name}`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(input),
+    signal: abort ?? null,
+  }).catch(rejectAsUnreachable)
+  if (response.ok) return response
+  // A proxy sends errors in a format of its own.
+  const problem = (await response.json().catch(() => null)) as Problem | null
+  return problem?.kind === undefined ? rejectAsUnreachable() : rejectWith(problem)
+}
+
+/** Runs an operation once. Rejects with `ApiError`. Screens use `useQuery` to read and `write` to change. */
+export async function call<Name extends NameOf<'read' | 'write'>>(
+  name: Name,
+  input: InputOf<Name>,
+  abort?: AbortSignal,
+): Promise<OutputOf<Name>> {
+  return (await (
+    await post(name, input, abort)
+  )
+    .json()
+    .catch(rejectAsUnreachable)) as OutputOf<Name>
+}
+
+/** Passes a stream's events to `onEvent`. Resolves when the stream ends or is aborted, and rejects with `ApiError`. */
+export async function stream<Name extends NameOf<'stream'>>(
+  name: Name,
+  input: InputOf<Name>,
+  onEvent: (event: OutputOf<Name>) => void,
+  abort: AbortSignal,
+): Promise<void> {
+  try {
+    const reader = (await post(name, input, abort))
+      .body!.pipeThrough(new TextDecoderStream())
+      .getReader()
+    let [partial, eventName] = ['', '']
+    for (;;) {
+      const { done, value } = await reader.read().catch(rejectAsUnreachable)
+      if (abort.aborted) return
+      if (done) rejectAsUnreachable()
+      const lines = value.split('\n')
+      lines[0] = partial + lines[0]!
+      partial = lines.pop()!
+      for (const line of lines) {
+        if (line.startsWith('event: ')) eventName = line.slice('event: '.length)
+        if (!line.startsWith('data: ')) continue
+        if (eventName === 'end' || abort.aborted) return
+        const data: unknown = JSON.parse(line.slice('data: '.length))
+        if (eventName === 'problem') rejectWith(data as Problem)
+        onEvent(data as OutputOf<Name>)
+      }
+    }
+  } catch (error) {
+    if (!abort.aborted) throw error
+  }
+}

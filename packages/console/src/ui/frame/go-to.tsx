@@ -1,0 +1,110 @@
+import { useEffect, useState } from 'preact/hooks'
+import { useModal } from '../components/dialog.tsx'
+import { Icon } from '../components/icon.tsx'
+import { searchSources } from '../screens.table.ts'
+import { hasScreen, navigate } from './router.ts'
+import type { Destination, NavigationEntry } from './screen.ts'
+
+const TYPING_PAUSE_MS = 100
+
+function useDestinations(
+  text: string,
+  entries: readonly NavigationEntry[],
+): readonly Destination[] {
+  const [found, setFound] = useState<readonly Destination[]>([])
+  useEffect(() => {
+    const abort = new AbortController()
+    const search = async (): Promise<void> => {
+      // A source that fails, such as a service that is down, must not hide the results of the others.
+      const results = await Promise.allSettled(
+        searchSources.map(async (load) => (await load()).search(text, abort.signal)),
+      )
+      if (!abort.signal.aborted)
+        setFound(results.flatMap((result) => (result.status === 'fulfilled' ? result.value : [])))
+    }
+    const timer = setTimeout(() => void search(), TYPING_PAUSE_MS)
+    return () => {
+      clearTimeout(timer)
+      abort.abort()
+    }
+  }, [text])
+  const words = text.toLowerCase().split(/\s+/)
+  return [...entries.map(({ label, path }) => ({ label, path, kind: 'Page' })), ...found].filter(
+    ({ label, path }) =>
+      hasScreen(path) && words.every((word) => label.toLowerCase().includes(word)),
+  )
+}
+
+/** Finds pages, topics and whatever else has a `SearchSource` by name. */
+export function GoTo({
+  entries,
+  onClose,
+}: {
+  entries: readonly NavigationEntry[]
+  onClose: () => void
+}) {
+  const modal = useModal()
+  const [text, setText] = useState('')
+  const [wanted, setWanted] = useState(0)
+  const destinations = useDestinations(text, entries)
+  const selected = Math.max(0, Math.min(wanted, destinations.length - 1))
+  useEffect(
+    () => void document.getElementById(`go-to-${selected}`)?.scrollIntoView({ block: 'nearest' }),
+    [selected],
+  )
+  const open = ({ path }: Destination): void => {
+    onClose()
+    navigate(path)
+  }
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key === 'ArrowDown') setWanted(selected + 1)
+    else if (event.key === 'ArrowUp') setWanted(selected - 1)
+    else if (event.key === 'Enter' && destinations.length > 0) open(destinations[selected]!)
+    else return
+    event.preventDefault()
+  }
+  return (
+    <dialog
+      ref={modal}
+      class="go-to"
+      aria-label="Go to"
+      onClose={onClose}
+      onClick={({ target }) => target === modal.current && onClose()}
+    >
+      <label>
+        <Icon name="search" />
+        <input
+          role="combobox"
+          aria-label="Name"
+          aria-expanded
+          aria-controls="go-to-list"
+          aria-activedescendant={destinations.length > 0 ? `go-to-${selected}` : undefined}
+          placeholder="Type a name"
+          value={text}
+          onInput={({ currentTarget }) => {
+            setText(currentTarget.value)
+            setWanted(0)
+          }}
+          onKeyDown={onKeyDown}
+        />
+      </label>
+      <div id="go-to-list" role="listbox" aria-label="Results">
+        {destinations.map((each, index) => (
+          <div
+            key={each.path}
+            id={`go-to-${index}`}
+            role="option"
+            aria-selected={index === selected}
+            onClick={() => open(each)}
+          >
+            <span class="truncate">{each.label}</span> <small>{each.kind}</small>
+          </div>
+        ))}
+      </div>
+      {destinations.length === 0 && <p class="muted">Nothing has this name.</p>}
+      <footer>
+        On a page: <kbd>/</kbd> search <kbd>j</kbd> <kbd>k</kbd> next and previous row
+      </footer>
+    </dialog>
+  )
+}

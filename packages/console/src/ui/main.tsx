@@ -1,0 +1,12 @@
+import './styles/base.css'
+import './styles/layout.css'
+import './styles/controls.css'
+import './styles/content.css'
+import { render } from 'preact'
+import { App } from './frame/app.tsx'
+import { listenForKeys } from './frame/keyboard.ts'
+import { listenForNavigation } from './frame/router.ts'
+
+listenForNavigation()
+listenForKeys()
+render(<App />, document.body.appendChild(document.createElement('div')))

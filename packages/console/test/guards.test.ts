@@ -1,0 +1,120 @@
+import { once } from 'node:events'
+import { get, type IncomingMessage } from 'node:http'
+import { silentLogger } from '@samsa/base'
+import { startService } from '@samsa/service/node'
+import { expect, onTestFinished, test } from 'vitest'
+import type { OperationTable } from '../src/api/frame/operation.ts'
+import { integer, object, optional } from '../src/api/frame/shape.ts'
+import { operations } from '../src/api/operations.table.ts'
+import { createConsole } from '../src/index.ts'
+
+const ui = { files: { 'a.js': '1' }, script: 'a.js', preloads: [], stylesheet: '', icon: '' }
+
+async function start(configs: Record<string, string> = {}) {
+  const streamEnded = Promise.withResolvers<void>()
+  // Operations that use another service need no broker.
+  const common = {
+    input: object<{ count?: number }>({ count: optional(integer()) }),
+    uses: 'connect',
+  } as const
+  const table: OperationTable = {
+    ...operations,
+    read: { ...common, kind: 'read', run: async () => 2n ** 63n - 1n },
+    write: { ...common, kind: 'write', run: async () => 'written' },
+    stream: {
+      ...common,
+      kind: 'stream',
+      async run(_, { signal }, emit) {
+        signal.addEventListener('abort', () => streamEnded.resolve())
+        await emit('first')
+        await streamEnded.promise
+      },
+    },
+  }
+  const defaults = {
+    'http.port': '0',
+    'http.host': '127.0.0.1',
+    'connect.url': 'http://unused.invalid',
+    'kafka.bootstrap.servers': 'unused.invalid:9092',
+    ...configs,
+  }
+  const definition = createConsole({ loadUi: async () => ui }, table)
+  const service = await startService(definition, {
+    sources: { defaults },
+    logger: silentLogger,
+    version: '',
+  })
+  onTestFinished(() => service.stop())
+  const { url } = service.addresses[0]!
+  const post = (name: string, body = '{}', headers = {}) =>
+    fetch(`${url}/api/${name}`, {
+      method: 'POST',
+      body,
+      headers: { 'content-type': 'application/json', ...headers },
+    })
+  return { url, post, table, streamEnded: streamEnded.promise }
+}
+
+test('read-only mode rejects every operation that writes', async () => {
+  expect(await (await (await start()).post('write')).json()).toBe('written')
+  const { post } = await start({ 'samsa.console.read.only': 'true' })
+  expect(await (await post('write')).json()).toMatchObject({ kind: 'readOnly' })
+  expect((await post('read')).status).toBe(200)
+})
+
+test('with a login, every operation needs a session', async () => {
+  const { post, table } = await start({ 'samsa.console.login.mechanisms': 'PLAIN' })
+  for (const name of Object.keys(table)) expect((await post(name)).status, name).toBe(401)
+  expect(await (await post('session.get')).json()).toMatchObject({ access: null })
+})
+
+test('64-bit numbers keep their digits or are rejected, as are unknown fields', async () => {
+  const { post } = await start()
+  expect(await (await post('read')).json()).toBe('9223372036854775807')
+  expect(await (await post('read', '{"count":9007199254740993}')).json()).toMatchObject({
+    kind: 'invalid',
+    field: 'count',
+  })
+  expect((await post('read', '{"other":1}')).status).toBe(400)
+})
+
+test('another origin may link to a page but not call an operation, and another host gets nothing', async () => {
+  const { post, url } = await start()
+  expect((await post('write', '{}', { origin: 'https://other.example' })).status).toBe(403)
+  expect((await post('write', '{}', { 'content-type': 'text/plain' })).status).toBe(400)
+  const page = await fetch(`${url}/topics/a.b`, { headers: { 'sec-fetch-site': 'cross-site' } })
+  expect(page.status).toBe(200)
+  expect(page.headers.get('content-security-policy')).toContain("default-src 'none'")
+  const [response] = (await once(get(url, { headers: { host: 'other.example' } }), 'response')) as [
+    IncomingMessage,
+  ]
+  expect(response.resume().statusCode).toBe(403)
+})
+
+test('files are served compressed, with or without the base path', async () => {
+  const { url } = await start({ 'samsa.console.base.path': '/kafka/' })
+  expect(await (await fetch(url)).text()).toContain('src="/kafka/assets/a.js"')
+  for (const path of ['/kafka/assets/a.js', '/assets/a.js']) {
+    const response = await fetch(new URL(path, url))
+    expect([response.headers.get('content-encoding'), await response.text()]).toEqual(['gzip', '1'])
+  }
+  expect((await fetch(`${url}/assets/constructor`)).status).toBe(404)
+})
+
+test('a stream stops when the browser leaves', async () => {
+  const { post, streamEnded } = await start()
+  let text = ''
+  for await (const chunk of (await post('stream')).body!.pipeThrough(new TextDecoderStream())) {
+    text += chunk
+    if (text.includes('data: "first"\n\n')) break
+  }
+  await expect(streamEnded).resolves.toBeUndefined()
+})
+
+test.each([
+  ['http.host', '0.0.0.0', 'samsa.console.allow.anonymous'],
+  ['samsa.console.readonly', 'true', 'unknown key'],
+  ['samsa.console.base.path', '/a"b', 'expected a path'],
+])('the console does not start with %s=%s', async (key, value, message) => {
+  await expect(start({ [key]: value })).rejects.toThrow(message)
+})

@@ -1,0 +1,54 @@
+import type { Browser } from 'playwright-core'
+import { startKafka } from 'samsa/testing'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { launchBrowser, Tab } from './support/browser.ts'
+import { startConsole } from './support/start-console.ts'
+
+let browser: Browser
+beforeAll(async () => void (browser = await launchBrowser()))
+afterAll(() => browser.close())
+
+test('below a base path, each user sees only what the ACLs allow, and logout ends the session', async () => {
+  const users = { admin: 'admin-secret', guest: 'guest-secret' }
+  await using kafka = await startKafka({
+    storage: 'memory',
+    topics: { salaries: 1 },
+    users,
+    acls: true,
+  })
+  await using service = await startConsole(kafka.brokers, {
+    'samsa.console.login.mechanisms': 'SCRAM-SHA-512',
+    'samsa.console.base.path': '/tools/kafka',
+  })
+  await using tab = await Tab.open(browser, service.url)
+  const { page } = tab
+  const logIn = async (name: string, password: string): Promise<void> => {
+    await page.getByLabel('User name').fill(name)
+    await page.getByLabel('Password').fill(password)
+    await page.keyboard.press('Enter')
+  }
+
+  tab.allowErrors(/401/)
+  await logIn('admin', 'wrong')
+  await page.getByText('Kafka has rejected the credentials').waitFor()
+  await tab.check('login')
+  await logIn('admin', users.admin)
+  await page.getByText('salaries').waitFor()
+  expect(page.url()).toBe(`${service.url}/topics`)
+  const [cookie] = await page.context().cookies()
+  expect(cookie).toMatchObject({ httpOnly: true, sameSite: 'Strict', path: '/tools/kafka' })
+  const listWithCookie = () =>
+    fetch(`${service.url}/api/topics.list`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', cookie: `${cookie!.name}=${cookie!.value}` },
+      body: '{}',
+    })
+  expect((await listWithCookie()).status).toBe(200)
+
+  await page.getByRole('button', { name: 'Log out' }).click()
+  await logIn('guest', users.guest)
+  await page.getByText('Only topics that guest may describe').waitFor()
+  expect(await page.content()).not.toContain('salaries')
+  expect((await listWithCookie()).status).toBe(401)
+  await tab.check('no-topics')
+})

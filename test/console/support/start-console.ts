@@ -1,0 +1,22 @@
+import { entryLogger, SAMSA_VERSION } from '@samsa/base'
+import { console as webConsole } from '@samsa/console/node'
+import { startService } from '@samsa/service/node'
+
+export interface TestConsole extends AsyncDisposable {
+  readonly url: string
+}
+
+/** Starts a console from the sources, in this thread and on a free port. */
+export async function startConsole(
+  brokers: readonly string[],
+  configs: Readonly<Record<string, string>> = {},
+): Promise<TestConsole> {
+  const defaults = { 'kafka.bootstrap.servers': brokers.join(','), 'http.port': '0', ...configs }
+  const logger = entryLogger('warn', ({ message, fields }) => console.error(message, fields))
+  const service = await startService(webConsole, {
+    sources: { defaults },
+    logger,
+    version: SAMSA_VERSION,
+  })
+  return { url: service.addresses[0]!.url, [Symbol.asyncDispose]: () => service.stop() }
+}
