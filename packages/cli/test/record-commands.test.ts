@@ -301,3 +301,16 @@ test.each(['text', 'json'])('config alter hides secrets in its %s output', async
   expect(stdout).toContain('77000')
   expect(stdout.match(/\[hidden\]/g)).toHaveLength(3)
 })
+
+test('consume --filter counts matching records, and a group resumes after the last one printed', async () => {
+  await printed('produce filtered', [1, 2, 3, 4].map((id) => `{"id":${id}}\n`).join(''))
+  const line = 'consume filtered -e -g filtering'
+  expect(await printed(`${line} -c 1 --filter value.id>1`)).toBe('{"id":2}\n')
+  expect(await printed(`${line} --filter not␣value.id=4`)).toBe('{"id":3}\n')
+  expect(await printed(line)).toBe('')
+  expect(await samsa('consume filtered --filter a␣and␣id=1')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('--filter, at character 7 (id=1): "id" is not a field'),
+  })
+  expect(await samsa('consume filtered --filter=')).toMatchObject({ code: 2 })
+})

@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer'
 import { AsyncCache, type Awaitable, whenReady } from './async-cache.ts'
 import { BoundedCache } from './bounded-cache.ts'
+import type { compileFilter } from './filter/record-filter.ts'
 import { type Json, JsonNumber, parseJson, stringifyJson } from './json.ts'
 import { CACHED_SCHEMAS_MAX, RegistryClient } from './registry/client.ts'
 import { readRegistrySettings } from './registry/settings.ts'
@@ -19,6 +20,11 @@ export { findImports } from './imports/find-imports.ts'
 export { findSchemaHeader } from './wire.ts'
 export type { SubjectError } from './serde-error.ts'
 export type { SchemaFormat, SchemaImport, SerdeError }
+
+/** Gives the CLI the record filter from this script, which has re2js already, so that its own script stays small. */
+export async function loadFilterCompiler(): Promise<typeof compileFilter> {
+  return (await import('./filter/record-filter.ts')).compileFilter
+}
 
 export interface EncoderRequest {
   readonly topic: string

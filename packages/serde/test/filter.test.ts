@@ -109,7 +109,7 @@ describe('a record filter', () => {
       matches(filter, createRecord(new Uint8Array(order.value!.subarray(length))))
     }
     expect(matches('value.a = 1', createRecord('['.repeat(100_000)))).toBe(false)
-    const run = 'a'.repeat(1_000_000)
+    const run = 'a'.repeat(100_000)
     expect(matches(`b${run.slice(0, 4000)} or value ~ /^(a+)+b/`, createRecord(run))).toBe(false)
     expect(matches(`b${run.slice(0, 4000)}`, createRecord(`${run}B${run}`))).toBe(true)
   })

@@ -16,6 +16,7 @@ import { ensureAllRead, type LedPartitions, findLedPartitions } from '../records
 import { outputChoice } from '../records/output-choice.ts'
 import { partitionList } from '../records/partition-list.ts'
 import { positionOption, POSITIONS_HELP } from '../records/read-position.ts'
+import { loadFilter } from '../records/record-filter.ts'
 import { RecordPrinter } from '../records/record-printer.ts'
 import { type ReadBounds, EndOffsets, seekTo } from '../records/read-bounds.ts'
 import { createDecoder, type SchemaArgs, schemaOptions } from '../records/schemas.ts'
@@ -63,6 +64,13 @@ const readingOptions = {
     },
     1,
   ),
+  filter: text({
+    value: 'FILTER',
+    about:
+      'print only records that contain this text or meet a condition, such as "value.user.id = 42"; see docs/record-filters.md',
+    section: readingSection,
+    elsewhere: ['grep', 'search', 'where'],
+  }),
   partition: partitionList({
     short: 'p',
     value: 'N',
@@ -145,6 +153,7 @@ export const consumeCommand: Command = command({
       line: 'samsa consume orders --value-format auto',
       about: "decode values with the cluster's schema registry",
     },
+    { line: "samsa consume orders -e --filter 'key = order-1 or value.total > 100'" },
     { line: "samsa consume orders -f '%t-%p %o %k: %v\\n'" },
     { line: 'samsa consume orders -o json -e | samsa produce copies -f json' },
   ],
@@ -219,6 +228,7 @@ async function consume(
     import('@samsa/broker/accelerators'),
   ])
   const reportStall = createStallReporter((line) => terminal.printMessage(`samsa consume: ${line}`))
+  const matches = given.filter === undefined ? undefined : await loadFilter(given.filter)
   const decode = await createDecoder(given)
   const isEndless = !given.exit && bounds.until === undefined
   let timedOutOn: Stall | undefined
@@ -244,14 +254,14 @@ async function consume(
     if (found === undefined) return
     const ends = new EndOffsets(consumer, bounds)
     const isGroup = given.group !== undefined
-    const countMax = given.count ?? Number.POSITIVE_INFINITY
     let readerCheck: ReturnType<typeof loadReaderCheck>
     const printing = new RecordPrinter({
       consumer,
       ends,
       decode,
+      matches,
       write,
-      countMax,
+      countMax: given.count ?? Number.POSITIVE_INFINITY,
       terminal,
       stop,
       isGroup,

@@ -22,6 +22,8 @@ export interface RecordPrinterOptions {
   readonly consumer: Consumer
   readonly ends: EndOffsets
   readonly decode?: RecordDecoder | undefined
+  /** Selects the decoded records to print. The others count as read, so a group commits past them. */
+  readonly matches?: ((record: ConsumedRecord) => boolean) | undefined
   readonly write: RecordWriter
   readonly countMax: number
   readonly terminal: Terminal
@@ -65,7 +67,9 @@ export class RecordPrinter {
       // Do not poll again if the command was stopped during this poll. The abandoned poll may still advance the
       // consumer's positions.
       if (records === undefined) break
-      if (records.length === 0 && this.#options.isUnread()) stop.request('unread')
+      // A closed pipe is otherwise noticed only by a write, and a filter may let nothing through for a long time.
+      const mayPrintNothing = records.length === 0 || this.#options.matches !== undefined
+      if (mayPrintNothing && this.#options.isUnread()) stop.request('unread')
       if (!isSettled() && ++unsettledPolls === UNSETTLED_POLLS) {
         terminal.printMessage(
           'samsa consume: no partitions assigned yet: the group is waiting for members to join or rejoin.',
@@ -117,13 +121,15 @@ export class RecordPrinter {
   }
 
   async #print(records: readonly ConsumedRecord[]): Promise<void> {
-    const { ends, decode, write, countMax, terminal } = this.#options
+    const { ends, decode, matches, write, countMax, terminal } = this.#options
     const output = this.#output
     try {
       for (const record of records) {
         if (this.#printed === countMax || ends.isPastEnd(record)) this.#markUnprinted(record)
         else {
-          write(decode === undefined ? record : await decode(record), output)
+          const decoded = decode === undefined ? record : await decode(record)
+          if (matches?.(decoded) === false) continue
+          write(decoded, output)
           this.#printed++
           if (output.sizeBytes >= FLUSH_BYTES) await terminal.print(output.take())
         }

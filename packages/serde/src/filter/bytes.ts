@@ -115,7 +115,7 @@ export function createNumberOrder(
   return (bytes, start, end) => {
     if (end === start || end - start > NUMBER_LENGTH_MAX) return Number.NaN
     const short = readShortDecimal(bytes, start, end)
-    if (short < double || short > double || (short === double && isShort)) return short - double
+    if (!Number.isNaN(short) && (isShort || short !== double)) return short - double
     const found = decodeRange(bytes, start, end)
     return isDecimal(found) ? compareDecimals(found, text) : Number.NaN
   }
@@ -143,8 +143,7 @@ function readShortDecimal(bytes: Uint8Array, start: number, end: number): number
 
 export function compareDecimals(left: string, right: string): number {
   // Rounding keeps the order, so the digits matter only if both numbers round to the same double.
-  const difference = Number(left) - Number(right)
-  if (difference > 0 || difference < 0) return difference
+  if (Number(left) !== Number(right)) return Number(left) - Number(right)
   const [a, b] = [splitDecimal(left), splitDecimal(right)]
   if (a.sign !== b.sign || a.sign === 0) return a.sign - b.sign
   if (a.exponent !== b.exponent) return a.sign * (a.exponent - b.exponent)
