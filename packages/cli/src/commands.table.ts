@@ -552,6 +552,28 @@ export const commands: readonly CommandEntry[] = [
     module: './commands/log-repair.ts',
   },
   {
+    words: ['profile', 'save'],
+    summary: 'save the address and login of a cluster under a name',
+    elsewhere: ['profile create', 'profile add', 'profile set'],
+    module: './commands/profile.ts',
+  },
+  {
+    words: ['profile', 'list'],
+    summary: 'list the saved connection profiles',
+    module: './commands/profile.ts',
+  },
+  {
+    words: ['profile', 'describe'],
+    summary: 'show a connection profile without its secrets',
+    elsewhere: ['profile show', 'profile print'],
+    module: './commands/profile.ts',
+  },
+  {
+    words: ['profile', 'delete'],
+    summary: 'delete a connection profile',
+    module: './commands/profile.ts',
+  },
+  {
     words: ['completion'],
     summary: 'print a shell completion script',
     module: './commands/completion.ts',

@@ -50,7 +50,11 @@ function parseConnectionArgs(
   words: readonly string[],
   environment: Terminal['environment'],
 ): ConnectionArgs {
-  const typed = [/^(-b|--bootstrap-server)(=|$)/, /^--command-config(=|$)/].flatMap((option) => {
+  const typed = [
+    /^(-b|--bootstrap-server)(=|$)/,
+    /^--command-config(=|$)/,
+    /^--profile(=|$)/,
+  ].flatMap((option) => {
     const at = words.findLastIndex((word) => option.test(word))
     return at < 0 ? [] : words.slice(at, words[at]?.includes('=') === true ? at + 1 : at + 2)
   })

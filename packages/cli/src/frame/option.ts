@@ -1,3 +1,4 @@
+import type { Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
 /** The source of shell completions for an option or argument: paths, names fetched from a broker, or a fixed list. */
@@ -34,6 +35,14 @@ export interface Option<Value> extends OptionSpec {
   readonly isNegatable?: boolean
   /** The valid values, if they are a fixed list. */
   readonly choices?: readonly string[]
+  /**
+   * For an option that stands for others: runs before any option is read, may add to the typed options, and returns
+   * the environment from which the rest take their defaults.
+   */
+  expand?(
+    given: Map<string, string[]>,
+    environment: Terminal['environment'],
+  ): Terminal['environment']
   /** Parses the option's values from the command line. The label names the option in error messages. */
   read(texts: readonly string[], label: string): Value
 }

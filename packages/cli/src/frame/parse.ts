@@ -38,9 +38,13 @@ export function parseCommandLine(
       given.set(name, [...(given.get(name) ?? []), value])
     } else if (token.kind === 'positional') words.push(token.value)
   }
+  const defaults = Object.values(command.options).reduce(
+    (before, option) => option.expand?.(given, before) ?? before,
+    environment,
+  )
   return {
     words: readWords(command.words, words, given, mayContainSecret(argv)),
-    options: readOptions(command.options, given, environment),
+    options: readOptions(command.options, given, defaults),
   }
 }
 

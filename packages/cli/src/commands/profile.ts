@@ -1,0 +1,176 @@
+import { randomUUID } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { dirname, resolve } from 'node:path'
+import { addressText } from '@samsa/base'
+import { parseAddresses } from '../connection/broker-options.ts'
+import { readCommandProperties } from '../connection/command-config.ts'
+import { findProfile, listProfiles, profilePathOf } from '../connection/profiles.ts'
+import { CommandError } from '../frame/command-error.ts'
+import { command, ExitCode, type Command } from '../frame/command.ts'
+import { flag, text, texts, valued, word } from '../frame/option.ts'
+import { outputOption, show } from '../frame/output.ts'
+import { list, object, string } from '../frame/shape.ts'
+import { systemError } from '../frame/system-error.ts'
+import { formatPairs, table } from '../frame/table.ts'
+import { UsageError } from '../frame/usage-error.ts'
+import { propertiesText } from '../local/credentials.ts'
+
+const SERVERS = 'bootstrap.servers'
+const HIDDEN = '[hidden]'
+/** The keys whose values are printed. Any other key could hold a secret. */
+const PUBLIC_KEY =
+  /^(bootstrap\.servers|client\.id|security\.protocol|sasl\.mechanism|(schema\.registry|connect)\.url|(schema\.registry\.|connect\.)?ssl\.(key|trust)store\.(location|type))$/
+
+const nameWord = { name: word('NAME', "the profile's name") }
+
+export const profileSaveCommand: Command = command({
+  words: nameWord,
+  options: {
+    'bootstrap-server': valued(
+      {
+        short: 'b',
+        value: 'HOST:PORT',
+        about: "the cluster's brokers, comma-separated",
+        without: 'bootstrap.servers of the file',
+      },
+      parseAddresses,
+    ),
+    'command-config': text({
+      value: 'FILE',
+      about: 'copy the client properties of this file, such as ssl.* and sasl.*',
+      completes: 'file',
+    }),
+    set: texts({ value: 'KEY=VALUE', about: 'set a property, such as schema.registry.url' }),
+    force: flag({ about: 'replace the profile if it exists' }),
+  },
+  notes: `A profile is a file in ~/.config/samsa/profiles that only you can read. Put passwords into the --command-config file,
+because other users can see a command line. Certificate files are not copied.`,
+  examples: [
+    { line: 'samsa profile save staging -b kafka.staging:9093 --command-config client.properties' },
+  ],
+
+  async run({ words: { name }, options, terminal }) {
+    const path = profilePathOf(name, terminal.environment)
+    const { 'bootstrap-server': brokers, 'command-config': source } = options
+    const properties = new Map(source === undefined ? [] : await readCommandProperties(source))
+    for (const pair of options.set) {
+      const [, key, value = ''] = /^([\w.-]+)=(.*)$/s.exec(pair) ?? []
+      // The message does not repeat the text, which may be a password.
+      if (key === undefined) throw new UsageError('--set expects KEY=VALUE.')
+      properties.set(key, value)
+    }
+    if (brokers !== undefined) properties.set(SERVERS, brokers.map(addressText).join(','))
+    if (!properties.get(SERVERS)?.trim())
+      throw new UsageError(`the profile has no ${SERVERS}: specify -b HOST:PORT.`)
+    for (const [key, value] of properties) {
+      // The profile is used from other directories. A placeholder is resolved only then.
+      if (key.endsWith('.location') && value.trim() !== '' && !value.includes('${'))
+        properties.set(key, resolve(value.trim()))
+    }
+    if (existsSync(path) && !options.force)
+      throw new CommandError(`profile ${name} already exists. To replace it, add --force.`)
+    await writePrivateFile(path, propertiesText(Object.fromEntries(properties)))
+    await terminal.print(
+      `Saved profile ${name} in ${path}.\nUse it with --profile ${name}, or set SAMSA_PROFILE=${name}.\n`,
+    )
+    return ExitCode.done
+  },
+})
+
+/** Writes a new file and renames it, so that the content never has the wider permissions of an older file. */
+async function writePrivateFile(path: string, content: string): Promise<void> {
+  const temporary = `${path}.${randomUUID()}.tmp`
+  try {
+    await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+    await writeFile(temporary, content, { mode: 0o600, flag: 'wx', flush: true })
+    await rename(temporary, path)
+  } catch (error) {
+    await rm(temporary, { force: true }).catch(() => undefined)
+    throw systemError(error, `cannot write ${path}`, 'Set XDG_CONFIG_HOME to another directory.')
+  }
+}
+
+async function readPublicProperties(path: string): Promise<ReadonlyMap<string, string>> {
+  const shown = [...(await readCommandProperties(path))].map(([key, value]): [string, string] => [
+    // A line that is part of a secret, such as a private key that lacks its line continuations, is read as a key.
+    /^[a-z\d_-]+(\.[a-z\d_-]+)+$/.test(key) ? key : HIDDEN,
+    // A URL can have a login before its host, or a token in its query.
+    PUBLIC_KEY.test(key) && !/[@?]/.test(value) ? value : HIDDEN,
+  ])
+  return new Map(shown)
+}
+
+const listJson = list(
+  'the profiles, sorted by name',
+  object('', {
+    name: string('', 'staging'),
+    bootstrapServers: string('', 'kafka.staging:9093'),
+    securityProtocol: string('', 'SASL_SSL'),
+  }),
+)
+
+export const profileListCommand: Command = command({
+  options: outputOption,
+  json: listJson,
+
+  async run({ options, terminal }) {
+    const profiles = await Promise.all(
+      listProfiles(terminal.environment).map(async (name) => {
+        const properties = await readPublicProperties(profilePathOf(name, terminal.environment))
+        return {
+          name,
+          bootstrapServers: properties.get(SERVERS) ?? '',
+          securityProtocol: properties.get('security.protocol') ?? 'PLAINTEXT',
+        }
+      }),
+    )
+    if (profiles.length === 0)
+      terminal.printMessage('No profiles found. Create one with "samsa profile save".')
+    const rows = profiles.map((it) => [it.name, it.bootstrapServers, it.securityProtocol])
+    await show(terminal, options.output, listJson, profiles, () =>
+      rows.length === 0 ? '' : table(['PROFILE', 'BROKERS', 'PROTOCOL'], rows),
+    )
+    return ExitCode.done
+  },
+})
+
+const describeJson = object('', {
+  path: string("the profile's file", '/home/ada/.config/samsa/profiles/staging.properties'),
+  properties: list(
+    '',
+    object('', {
+      key: string('', SERVERS),
+      value: string(`${HIDDEN} if it could be a secret`, 'kafka.staging:9093'),
+    }),
+  ),
+})
+
+export const profileDescribeCommand: Command = command({
+  words: nameWord,
+  options: outputOption,
+  json: describeJson,
+
+  async run({ words: { name }, options, terminal }) {
+    const path = findProfile(name, terminal.environment)
+    const pairs = [...(await readPublicProperties(path))]
+    const properties = pairs.map(([key, value]) => ({ key, value }))
+    await show(terminal, options.output, describeJson, { path, properties }, () =>
+      formatPairs([['File', path], ...pairs]),
+    )
+    return ExitCode.done
+  },
+})
+
+export const profileDeleteCommand: Command = command({
+  words: nameWord,
+
+  async run({ words: { name }, terminal }) {
+    const path = findProfile(name, terminal.environment)
+    await rm(path).catch((error: unknown) => {
+      throw systemError(error, `cannot delete ${path}`, 'Check the permissions of its directory.')
+    })
+    await terminal.print(`Deleted profile ${name}.\n`)
+    return ExitCode.done
+  },
+})
