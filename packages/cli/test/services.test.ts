@@ -24,7 +24,7 @@ test.each([
 test.each([
   [
     'dev --with brigde',
-    '--with expects bridge or exporter or connect or registry, got "brigde". Did you mean bridge?',
+    '--with expects bridge or exporter or balancer or connect or registry or console, got "brigde". Did you mean bridge?',
   ],
   ['dev -o bridge:http.port=1', '-o bridge:… needs --with bridge.'],
   ['exporter --topic.fitler=a', 'Did you mean --topic.filter?'],

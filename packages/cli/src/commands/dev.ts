@@ -8,15 +8,19 @@ import {
   WAIT_FOR_AUTO_CREATED_TOPICS,
 } from '@samsa/broker'
 import { detectInvocation } from '../frame/invocation.ts'
-import { bootstrapText } from '../node/client-listener.ts'
+import { bootstrapText, dialAddress } from '../node/client-listener.ts'
 import { loadConfigAndWarn } from '../node/load-config.ts'
 import { checkClusterDirectory, DevCluster } from '../node/dev-cluster.ts'
 import { createLogger } from '../frame/create-logger.ts'
 import { areFormatted, formatNewDirectories, createDataDirectory } from '../node/data-directory.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { command, type Command } from '../frame/command.ts'
 import { flag, integer, port, text, texts } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
+import { DEFAULT_DIRECTORY, DevDirectory } from '../local/dev-directory.ts'
 import type { DevSecurity, SecurityArgs } from '../local/dev-security.ts'
+import type { DevTopic } from '../local/dev-topics.ts'
+import { DockerListener } from '../local/docker-listener.ts'
 import { logLevelOption, nodeOptions } from '../node/node-options.ts'
 import { ReadyFile } from '../node/ready-file.ts'
 import { runNode } from '../node/run-node.ts'
@@ -42,8 +46,30 @@ export const devCommand: Command = command({
       short: 'd',
       value: 'DIR',
       about: 'data directory; created and formatted if it does not exist',
-      fallback: '.samsa',
+      without: DEFAULT_DIRECTORY,
       completes: 'folder',
+    }),
+    ephemeral: flag({
+      about: 'start empty, in a temporary directory that is deleted on exit',
+      elsewhere: ['empty', 'fresh', 'clean', 'reset', 'temp', 'in-memory'],
+    }),
+    topic: {
+      ...texts({
+        short: 't',
+        value: 'NAME[:PARTITIONS]',
+        about: 'create these topics, comma-separated, unless they exist',
+        elsewhere: ['topics', 'create-topics'],
+      }),
+      read: parseTopics,
+    },
+    docker: flag({
+      about: 'also accept clients in containers, at host.docker.internal on --port plus 20000',
+      elsewhere: ['host', 'advertise', 'advertised-host'],
+    }),
+    'docker-bind': text({
+      value: 'ADDRESS',
+      about: 'the IP address on which to listen for containers; implies --docker',
+      without: 'that of docker0 if it exists, else localhost',
     }),
     brokers: integer(
       {
@@ -79,61 +105,54 @@ export const devCommand: Command = command({
       about: 'enable ACLs, and make the first user a super user',
     }),
   },
-  notes: `With --with, the HTTP Bridge listens on localhost:8080, the schema registry on 8081, Connect on 8083 and the exporter
-on 9308, or on free ports if those are in use or --port is 0. To configure a service, put its name before the key:
--o bridge:http.port=8000. The services connect as the first user, and the bridge and Connect use the registry.
+  notes: `With --with, the console listens on localhost:9080, the HTTP Bridge on 8080, the schema registry on 8081, Connect
+on 8083, the balancer on 9090 and the exporter on 9308, or on free ports if those are in use or --port is 0. To configure
+a service, put its name before the key: -o bridge:http.port=8000. The services connect as the first user, and the bridge
+and Connect use the registry.
 
 With any security option, client settings are written to the data directory: client.properties for
 --command-config and client.conf for kcat -F. The CA (ca.pem) and SCRAM users persist across restarts.
 This is for testing clients and does not protect data: the nodes connect to each other on other localhost ports,
 without TLS or authentication.`,
 
+  examples: [{ line: 'samsa dev --ephemeral --topic orders:3,payments --docker' }],
+
   async run({ options: given }) {
     const { nodeOverrides, serviceOverrides } = splitOverrides(given.override, given.with)
     const options = { ...given, override: nodeOverrides }
-    // Reject an empty `--data`, as from an unset shell variable: it would fill the current directory with data
-    // files.
-    if (options.data === '') throw new UsageError('--data is empty: specify a directory.')
+    const docker = DockerListener.from(options)
+    const directory = new DevDirectory(options.data, options.ephemeral)
     const logger = createLogger(options['log-level'])
-    const logDir = resolve(options.data)
-    const { brokers, port: clientPort } = options
-    checkClusterDirectory(logDir, brokers)
+    checkClusterDirectory(directory.path, options.brokers)
     // With `--port 0` many nodes may run side by side, so let the OS pick a free HTTP port too.
-    const httpPort = clientPort === 0 ? 0 : HTTP_PORT
-    const security = await prepareSecurity(options, logDir)
+    const httpPort = options.port === 0 ? 0 : HTTP_PORT
+    const security = await prepareSecurity(options, directory.path)
     const services =
       serviceOverrides.size === 0
         ? undefined
         : new DevServices({
             overrides: serviceOverrides,
-            usesFreePorts: clientPort === 0,
+            usesFreePorts: options.port === 0,
             security,
             logger,
           })
-    if (brokers > 1)
-      return runCluster({ ...options, directory: logDir, httpPort, logger, services }, security)
-    const config = loadLoneConfig({ ...options, directory: logDir, httpPort, logger }, security)
-    const readyFile = await ReadyFile.prepare(options['ready-file'])
-    const optionOf = (path: string): string => (path === logDir ? '--data' : 'log.dirs')
-    if (areFormatted(config)) {
-      await createDataDirectory(config.metadataLogDir, optionOf(config.metadataLogDir))
-    } else await formatNewDirectories({ config, portOption: options.port, optionOf })
-    return runNode({
-      config,
-      logger,
-      readyFile,
-      portOption: clientPort,
-      mayLackHttp: true,
-      raisesLevels: true,
-      prepare: (node) => security?.finish([node]),
-      services,
-      onReady: (node, startupMs) =>
-        process.stdout.write(greeting(node, config, startupMs, security, services)),
-      onStopped: () =>
-        process.stdout.write(`Samsa has stopped; the data is kept in ${formatLogDirs(config)}\n`),
-    })
+    const setup = { ...options, directory, docker, httpPort, logger, security, services }
+    return options.brokers > 1 ? runCluster(setup) : runLoneNode(setup)
   },
 })
+
+function parseTopics(lists: readonly string[], label: string): readonly DevTopic[] {
+  const topics = lists
+    .flatMap((list) => list.split(','))
+    .map((item): DevTopic => {
+      const [, name, count] = /^([\w.-]{1,249})(?::([1-9]\d{0,4}))?$/.exec(item.trim()) ?? []
+      if (name === undefined)
+        throw new UsageError(`${label} expects a topic such as orders or orders:3, got "${item}".`)
+      return count === undefined ? { name } : { name, partitions: Number(count) }
+    })
+  if (new Set(topics.map(({ name }) => name)).size === topics.length) return topics
+  throw new UsageError(`${label} lists the same topic twice.`)
+}
 
 /** Loads the security code only if a security option is given. */
 async function prepareSecurity(
@@ -145,61 +164,110 @@ async function prepareSecurity(
   return (await import('../local/dev-security.ts')).DevSecurity.prepare(given, directory)
 }
 
-interface ClusterOptions {
+interface DevSetup {
   readonly brokers: number
-  readonly directory: string
+  readonly directory: DevDirectory
+  readonly docker: DockerListener | undefined
   readonly httpPort: number
   readonly logger: Logger
   readonly override: readonly string[]
   readonly port: number
   readonly 'ready-file': string | undefined
-  readonly services?: DevServices | undefined
+  readonly security: DevSecurity | undefined
+  readonly services: DevServices | undefined
+  readonly topic: readonly DevTopic[]
 }
 
-function loadLoneConfig(options: ClusterOptions, security?: DevSecurity): StaticConfig {
-  const { directory, httpPort, logger, override: overrides } = options
-  const place = { logDir: directory, host: 'localhost', port: options.port }
+async function runLoneNode(setup: DevSetup): Promise<number> {
+  const { directory, logger, port: portOption, services } = setup
+  const config = loadLoneConfig(setup)
+  const readyFile = await ReadyFile.prepare(setup['ready-file'])
+  const optionOf = (path: string): string => (path === directory.path ? '--data' : 'log.dirs')
+  if (areFormatted(config)) {
+    await createDataDirectory(config.metadataLogDir, optionOf(config.metadataLogDir))
+  } else await formatNewDirectories({ config, portOption, optionOf })
+  await directory.writeGitIgnore()
+  return runNode({
+    config,
+    logger,
+    readyFile,
+    portOption,
+    mayLackHttp: true,
+    raisesLevels: true,
+    prepare: (node) => prepareNodes(setup, [node], [config]),
+    services,
+    onReady: (node, startupMs) => process.stdout.write(greeting(node, config, startupMs, setup)),
+    onStopped: () => printStopped(directory, formatLogDirs(config)),
+  })
+}
+
+function loadLoneConfig(setup: DevSetup): StaticConfig {
+  const { directory, docker, httpPort, logger, override: overrides, security } = setup
+  const place = { logDir: directory.path, host: 'localhost', port: setup.port }
   const secured = security?.local.nodeProperties({ ...place, plainPort: 0, controllerPort: 0 })
-  const propertiesText = [
+  const properties = [
     loneNodeProperties(place),
     WAIT_FOR_AUTO_CREATED_TOPICS,
     fastRebalanceProperties(overrides),
     `${secured ?? ''}${HTTP}=localhost:${httpPort}`,
   ].join('\n')
+  const propertiesText = docker?.addTo(properties) ?? properties
   return loadConfigAndWarn({ propertiesText, overrides }, undefined, logger)
 }
 
-async function runCluster(options: ClusterOptions, security?: DevSecurity): Promise<number> {
-  const { directory, logger, override: overrides, services } = options
-  const readyFile = await ReadyFile.prepare(options['ready-file'])
+async function runCluster(setup: DevSetup): Promise<number> {
+  const { directory, logger, override: overrides, security, services } = setup
+  const readyFile = await ReadyFile.prepare(setup['ready-file'])
+  const options = { ...setup, directory: directory.path, overrides, security: security?.local }
   return runUntilStopped<DevCluster>({
     logger,
-    start: (signal) =>
-      DevCluster.start({ ...options, overrides, security: security?.local }, signal),
+    start: (signal) => DevCluster.start(options, signal),
     async onReady(cluster) {
-      await security?.finish(cluster.nodes)
+      await directory.writeGitIgnore()
+      await prepareNodes(setup, cluster.nodes, cluster.configs)
       await services?.start(cluster.bootstrap)
       const startupMs = Math.round(performance.now())
       await readyFile?.write(cluster.nodes[0]!, cluster.configs[0]!, startupMs, {
         cluster,
         services: services?.urls,
       })
-      process.stdout.write(clusterGreeting(cluster, directory, startupMs, security, services))
+      process.stdout.write(clusterGreeting(cluster, startupMs, setup))
     },
     beforeStop: () => services?.stop(),
     onEnded: () => readyFile?.remove(),
-    onStopped: () =>
-      process.stdout.write(`Samsa has stopped; the data is kept in ${join(directory, '/')}\n`),
+    onStopped: () => printStopped(directory, join(directory.path, '/')),
   })
 }
 
-function clusterGreeting(
-  cluster: DevCluster,
-  directory: string,
-  startupMs: number,
-  security?: DevSecurity,
-  services?: DevServices,
-): string {
+/** Creates the users and the topics, before the nodes are reported as ready. */
+async function prepareNodes(
+  { logger, security, topic: topics }: DevSetup,
+  nodes: readonly RunningNode[],
+  configs: readonly StaticConfig[],
+): Promise<void> {
+  await security?.finish(nodes)
+  if (topics.length === 0) return
+  const addresses = nodes.flatMap(
+    (node, at) =>
+      (security === undefined
+        ? dialAddress(node, configs[at]!)
+        : node.addresses.get('PLAINTEXT')) ?? [],
+  )
+  if (addresses.length === 0) throw new CommandError('--topic needs a listener without TLS.')
+  const { createDevTopics } = await import('../local/dev-topics.ts')
+  await createDevTopics(topics, addresses, logger)
+}
+
+function printStopped({ isEphemeral }: DevDirectory, where: string): void {
+  process.stdout.write(`Samsa has stopped${isEphemeral ? '' : `; the data is kept in ${where}`}\n`)
+}
+
+function describeData({ isEphemeral }: DevDirectory): string {
+  return isEphemeral ? 'The data is then deleted.' : 'The data is kept.'
+}
+
+function clusterGreeting(cluster: DevCluster, startupMs: number, setup: DevSetup): string {
+  const { directory, docker, security, services } = setup
   const { bootstrap, nodes } = cluster
   const samsa = detectInvocation()
   const lines = nodes.map(({ addresses, httpAddress, nodeId }) => {
@@ -208,7 +276,7 @@ function clusterGreeting(
     return `  node ${nodeId}  ${clients}${metrics ?? ''}`
   })
   return [
-    `Samsa is ready: ${nodes.length} nodes (${startupMs} ms), data in ${join(directory, '/')}`,
+    `Samsa is ready: ${nodes.length} nodes (${startupMs} ms), data in ${join(directory.path, '/')}`,
     ...lines,
     ...(security?.describe() ?? []),
     '',
@@ -216,9 +284,10 @@ function clusterGreeting(
     `  echo hello | ${samsa} produce greetings ${connectionOption(bootstrap, security)}`,
     `  ${samsa} status ${connectionOption(bootstrap, security)}`,
     'or connect any Kafka client to the same addresses.',
+    ...(docker?.describe(nodes) ?? []),
     ...(services?.describe() ?? []),
     '',
-    'Press Ctrl-C to stop all nodes. The data is kept.',
+    `Press Ctrl-C to stop all nodes. ${describeData(directory)}`,
     '',
   ].join('\n')
 }
@@ -251,8 +320,7 @@ function greeting(
   node: RunningNode,
   config: StaticConfig,
   startupMs: number,
-  security?: DevSecurity,
-  services?: DevServices,
+  { directory, docker, security, services }: DevSetup,
 ): string {
   const address = bootstrapText(node, config)
   const where = address === undefined ? 'ready, without a client listener' : `ready on ${address}`
@@ -273,10 +341,11 @@ function greeting(
     `Samsa is ${where} (${startupMs} ms), data in ${formatLogDirs(config)}`,
     ...(security?.describe() ?? []),
     ...(address === undefined ? [] : suggestions),
+    ...(docker?.describe([node]) ?? []),
     ...metricsLines,
     ...(services?.describe() ?? []),
     '',
-    'Press Ctrl-C to stop. The data is kept.',
+    `Press Ctrl-C to stop. ${describeData(directory)}`,
     '',
   ].join('\n')
 }

@@ -8,9 +8,10 @@ import {
   propertiesText,
   storeProperties,
 } from './credentials.ts'
+import { DOCKER_HOST } from './docker-listener.ts'
 
 const MECHANISMS: readonly PasswordMechanism[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN']
-const HOSTS = ['localhost', '127.0.0.1', '::1']
+const HOSTS = ['localhost', '127.0.0.1', '::1', DOCKER_HOST]
 
 export interface LocalSecurityOptions {
   readonly tls: boolean | 'mutual'

@@ -22,6 +22,7 @@ import { bootstrapText } from './client-listener.ts'
 import { CommandError } from '../frame/command-error.ts'
 import { loadConfigOrThrow, loadConfigAndWarn } from './load-config.ts'
 import { areFormatted, formatNewDirectories } from './data-directory.ts'
+import type { DockerListener } from '../local/docker-listener.ts'
 import type { LocalSecurity } from '../local/local-security.ts'
 import type { RunningService } from '../frame/run-until-stopped.ts'
 import { explainStartFailure } from './start-failure.ts'
@@ -43,6 +44,7 @@ export interface DevClusterOptions {
   readonly overrides: readonly string[]
   readonly logger: Logger
   readonly security: LocalSecurity | undefined
+  readonly docker?: DockerListener | undefined
 }
 
 /**
@@ -155,7 +157,10 @@ async function buildNodeConfigs(options: DevClusterOptions): Promise<readonly St
     const properties = `${clusterNodeProperties(node, nodes)}\n${WAIT_FOR_AUTO_CREATED_TOPICS}\n${fastRebalanceProperties(overrides)}`
     const secured = options.security?.nodeProperties({ ...node, plainPort: 0 }) ?? ''
     const propertiesText = `${properties}\n${secured}${BALANCE_SOON}\nsamsa.http.address=${HOST}:${http}`
-    const sources = { propertiesText, overrides }
+    const sources = {
+      propertiesText: options.docker?.addTo(propertiesText) ?? propertiesText,
+      overrides,
+    }
     // Log config warnings only for the first node, because they are the same for all.
     return index === 0
       ? loadConfigAndWarn(sources, undefined, logger)
