@@ -20,6 +20,7 @@ export const tools: readonly ToolEntry[] = [
   { name: 'kafka-consumer-groups', module: './kafka-tools/tools/consumer-groups.ts' },
   { name: 'kafka-consumer-perf-test', module: './kafka-tools/tools/consumer-perf-test.ts' },
   { name: 'kafka-delete-records', module: './kafka-tools/tools/delete-records.ts' },
+  { name: 'kafka-dump-log', script: 'node', module: './kafka-tools/tools/dump-log.ts' },
   { name: 'kafka-features', module: './kafka-tools/tools/features.ts' },
   { name: 'kafka-get-offsets', module: './kafka-tools/tools/get-offsets.ts' },
   { name: 'kafka-groups', module: './kafka-tools/tools/groups.ts' },

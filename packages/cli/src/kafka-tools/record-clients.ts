@@ -28,6 +28,20 @@ export const BATCH_BYTES_DEFAULT = 16_384
 const SEPARATE_KEY =
   /^(ssl\.|sasl\.|(security\.protocol|bootstrap\.servers|transactional\.id|group\.instance\.id|(key|value)\.(de)?serializer)$)/
 
+const PARTITIONER = 'partitioner.class'
+const partitionersByClass = new Map<string | undefined, 'roundRobin' | 'sticky'>([
+  ['org.apache.kafka.clients.producer.RoundRobinPartitioner', 'roundRobin'],
+  ['org.apache.kafka.clients.producer.UniformStickyPartitioner', 'sticky'],
+])
+const ASSIGNORS = 'partition.assignment.strategy'
+const OTHER_ASSIGNOR =
+  /^org\.apache\.kafka\.clients\.consumer\.(RoundRobin|Sticky|CooperativeSticky)Assignor$/
+
+/** Returns the partitioner that `createToolProducer` must apply; undefined for the default one and unknown ones. */
+export function partitionerOf(properties: Properties): 'roundRobin' | 'sticky' | undefined {
+  return partitionersByClass.get(properties.get(PARTITIONER)?.trim())
+}
+
 /** Reads a properties file, if there is one, and then the `key=value` arguments that override it. */
 export async function mergeProperties(
   path: string | undefined,
@@ -124,6 +138,15 @@ async function buildOptions<Kind extends 'producer' | 'consumer'>(
   )
   const none = new Map<string, string>()
   const others = new Map([...properties].filter(([key]) => !SEPARATE_KEY.test(key)))
+  if (partitionerOf(properties) !== undefined) others.delete(PARTITIONER)
+  // The assignor decides only which member reads a partition, and a tool is usually alone in its group.
+  const assignors = others.get(ASSIGNORS)?.split(',')
+  if (kind === 'consumer' && assignors?.every((name) => OTHER_ASSIGNOR.test(name.trim()))) {
+    others.delete(ASSIGNORS)
+    context.warn(
+      `WARN ${ASSIGNORS}: using RangeAssignor instead, which any other member of the group must offer too.`,
+    )
+  }
   const tools = createBatchTools(loadNodeAccelerators())
   const byKind = await readClientOptions(
     { admin: none, producer: none, consumer: none, [kind]: others },

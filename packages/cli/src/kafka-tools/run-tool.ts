@@ -5,6 +5,7 @@ import { columns, lineColumns } from '../frame/help.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { describeException } from './java-exception.ts'
+import { KAFKA_3_VARIABLE, parseKafka3Args } from './kafka-3.ts'
 import { parseArgparse } from './parse-argparse.ts'
 import { parseJopt } from './parse-jopt.ts'
 import { type ParsedArgs, ToolArgs, withDashes } from './tool-args.ts'
@@ -27,7 +28,9 @@ export async function runTool(
   }
   if (argv.length === 1 && argv[0] === '--version') return printVersion()
   try {
-    const parsed = isJopt ? parseJopt(tool, argv) : parseArgparse(tool, argv)
+    const parse = isJopt ? parseJopt : parseArgparse
+    const acceptsOld = terminal.environment[KAFKA_3_VARIABLE] === 'true'
+    const parsed = acceptsOld ? parseKafka3Args(name, tool, argv, parse) : parse(tool, argv)
     const args = new ToolArgs(parsed)
     // Apache Kafka's jopt-simple tools treat a request for help as a usage error.
     if (isJopt && (args.isEmpty || args.has('help'))) {

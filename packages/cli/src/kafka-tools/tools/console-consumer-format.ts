@@ -4,6 +4,7 @@ import type { OutputBuffer } from '../../records/output-buffer.ts'
 import { JavaException } from '../java-exception.ts'
 import { formatDouble } from '../java-text.ts'
 import { isTrue, type Properties } from '../record-clients.ts'
+import { formatCommittedOffset, OLD_OFFSETS_FORMATTER } from './console-consumer-offsets.ts'
 
 /** A consumer's record, or a share consumer's, which has a delivery count. */
 export type PrintedRecord = Omit<ConsumedRecord, 'highWatermark'> & {
@@ -37,6 +38,8 @@ const deserializers = new Map<string, Deserializer>([
 /** Creates the equivalent of one of Apache Kafka's message formatters. */
 export function createFormatter(className: string, properties: Properties): Formatter {
   if (className === NO_OP_FORMATTER) return () => {}
+  if (className === OLD_OFFSETS_FORMATTER)
+    return ({ key, value }, output) => output.text(formatCommittedOffset(key, value))
   if (className !== DEFAULT_FORMATTER) throw unsupportedClass(`--formatter ${className}`)
   const keySeparator = Buffer.from(properties.get('key.separator') ?? '\t')
   const lineSeparator = Buffer.from(properties.get('line.separator') ?? '\n')

@@ -1,4 +1,4 @@
-import { type FailedRecord, Producer, type ProducerRecord } from '@samsa/client'
+import type { FailedRecord, Producer, ProducerRecord } from '@samsa/client'
 import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import type { StopSignal } from '../../records/stop-signal.ts'
@@ -13,6 +13,7 @@ import {
 } from '../record-clients.ts'
 import { SendWindow } from '../send-window.ts'
 import type { ToolArgs, ToolOptions } from '../tool-args.ts'
+import { createToolProducer } from '../tool-producer.ts'
 import { runUntilSignal } from '../tool-stop.ts'
 import type { Tool, ToolContext } from '../tool.ts'
 import { LineParser, readLines } from './console-producer-lines.ts'
@@ -99,7 +100,11 @@ export const consoleProducerTool: Tool = {
     const properties = await readProducerProperties(args)
     const settings = await buildProducerOptions(context, properties, 'console-producer')
     // A record that is sent alone cannot share a batch, so lingering would only delay it.
-    const producer = new Producer(args.has('sync') ? { ...settings, lingerMs: 0 } : settings)
+    const producer = await createToolProducer(
+      args.has('sync') ? { ...settings, lingerMs: 0 } : settings,
+      properties,
+      args.text('topic')!,
+    )
     return runUntilSignal(terminal, async (stop) => {
       const window = new SendWindow(producer, WINDOW_BYTES)
       try {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import {
   type FailedRecord,
-  Producer,
+  type Producer,
   type ProducerOptions,
   type ProducerRecord,
 } from '@samsa/client'
@@ -19,6 +19,7 @@ import {
 } from '../record-clients.ts'
 import { SendWindow } from '../send-window.ts'
 import type { ToolArgs, ToolOptions } from '../tool-args.ts'
+import { createToolProducer } from '../tool-producer.ts'
 import type { Tool, ToolContext } from '../tool.ts'
 import {
   addKeys,
@@ -122,7 +123,7 @@ export const producerPerfTestTool: Tool = {
     const properties = await readProducerProperties(context)
     const settings = await buildProducerOptions(context, properties, 'perf-producer-client')
     const source = addKeys(fromFile ?? createSource(args, settings, random), args, random)
-    const producer = new Producer(settings)
+    const producer = await createToolProducer(settings, properties, args.text('topic')!)
     try {
       if (settings.transactionalId !== undefined) await producer.initTransactions()
       await new ProducerTest(context, producer, settings, source).run()
