@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer'
 import { type Address, addressText } from '@samsa/base'
 import {
   isLoopbackHost,
@@ -8,7 +9,7 @@ import {
 } from '@samsa/service'
 import type { HttpTls } from '@samsa/service/http'
 import { type LoginSettings, readLoginSettings } from '@samsa/service/login'
-import { consoleKeys } from './keys.table.ts'
+import { consoleKeys, servicePrefixes } from './keys.table.ts'
 
 export interface ConsoleConfig {
   readonly address: Address
@@ -22,6 +23,15 @@ export interface ConsoleConfig {
   readonly sessionMs: number
   /** The URLs of the other services, without a final slash; none if a service is not configured. */
   readonly urls: { readonly registry: readonly string[]; readonly connect: readonly string[] }
+  readonly services: { readonly registry: ServiceLogin; readonly connect: ServiceLogin }
+  readonly schemasTopic: string
+}
+
+/** The console's own credentials at another service. */
+interface ServiceLogin {
+  readonly authorization: string | undefined
+  /** The service's keys with their prefix. The registry's are those that a `TextSerde` takes. */
+  readonly properties: ReadonlyMap<string, string>
 }
 
 const OWN_PREFIX = 'samsa.console.'
@@ -56,6 +66,11 @@ export async function readConsoleConfig(context: ServiceContext): Promise<Consol
       registry: readUrls(settings, 'schema.registry.url'),
       connect: readUrls(settings, 'connect.url'),
     },
+    services: {
+      registry: readServiceLogin(settings, servicePrefixes.registry),
+      connect: readServiceLogin(settings, servicePrefixes.connect),
+    },
+    schemasTopic: settings.text('samsa.console.schemas.topic') || '_schemas',
   }
 }
 
@@ -85,6 +100,20 @@ function readUrls(settings: ServiceSettings, key: string): readonly string[] {
       'expected URLs such as http://host:8081, without a login or a query',
     )
   })
+}
+
+function readServiceLogin(settings: ServiceSettings, prefix: string): ServiceLogin {
+  const given = [...settings.withPrefix(prefix)].map(
+    ([key, value]) => [prefix + key, value] as const,
+  )
+  const properties = new Map(given)
+  const login = settings.text(`${prefix}basic.auth.user.info`)?.trim()
+  const tokenKey = `${prefix}bearer.auth.token`
+  const token = settings.text(tokenKey)?.trim()
+  if (login && token) throw new SettingsError(tokenKey, 'set either a token or a user and password')
+  if (token && /[^ -~]/.test(token)) throw new SettingsError(tokenKey, 'expected printable ASCII')
+  if (login) return { authorization: `Basic ${Buffer.from(login).toString('base64')}`, properties }
+  return { authorization: token ? `Bearer ${token}` : undefined, properties }
 }
 
 async function readTls(context: ServiceContext): Promise<HttpTls> {

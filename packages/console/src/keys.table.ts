@@ -14,6 +14,32 @@ const range = (min: number, max: number | null = null): Options => ({
   constraint: { kind: 'range', min, max, also: null },
 })
 
+export const servicePrefixes = { registry: 'schema.registry.', connect: 'connect.' } as const
+
+const tlsKeys = [
+  ['truststore.type', 'string'],
+  ['truststore.location', 'string'],
+  ['truststore.password', 'password'],
+  ['truststore.certificates', 'password'],
+  ['keystore.type', 'string'],
+  ['keystore.location', 'string'],
+  ['keystore.password', 'password'],
+  ['key.password', 'password'],
+] as const
+
+const connectionKeys = (prefix: string, title: string): readonly ServiceKey[] => [
+  key(
+    `${prefix}basic.auth.user.info`,
+    'password',
+    null,
+    `The console's login at ${title}, as USER:PASSWORD.`,
+  ),
+  key(`${prefix}bearer.auth.token`, 'password', null, `The console's bearer token for ${title}.`),
+  ...tlsKeys.map(([name, type]) =>
+    key(`${prefix}ssl.${name}`, type, null, `Kafka's \`ssl.${name}\`, for ${title}.`),
+  ),
+]
+
 export const consoleKeys: readonly ServiceKey[] = [
   key(
     'http.host',
@@ -27,7 +53,15 @@ export const consoleKeys: readonly ServiceKey[] = [
   key('http.ssl.certificate.location', 'string', null, 'The PEM file with the certificate chain.'),
   key('http.ssl.key.location', 'string', null, 'The PEM file with the unencrypted private key.'),
   key('schema.registry.url', 'list', null, 'The URLs of a schema registry.'),
+  ...connectionKeys(servicePrefixes.registry, 'the registry'),
   key('connect.url', 'list', null, 'The URLs of the workers of one Kafka Connect cluster.'),
+  ...connectionKeys(servicePrefixes.connect, 'Connect'),
+  key(
+    'samsa.console.schemas.topic',
+    'string',
+    '_schemas',
+    "The registry's topic. A user with Read on it sees every subject.",
+  ),
   key(
     'samsa.console.cluster.name',
     'string',

@@ -1,3 +1,5 @@
+import type { TlsSettings } from '@samsa/base'
+
 /** The browser's files. Each name contains a hash of the file's text. */
 export interface UiBuild {
   readonly files: Readonly<Record<string, string>>
@@ -11,4 +13,14 @@ export interface UiBuild {
 /** The real I/O that the console needs besides the doors. `node/` implements it. */
 export interface ConsolePlatform {
   loadUi(): Promise<UiBuild>
+  /** Sends one request to the registry or Connect, and follows no redirect. */
+  sendHttp(request: {
+    readonly method: string | undefined
+    readonly url: string
+    readonly headers: Readonly<Record<string, string>>
+    readonly body: string | undefined
+    readonly tls: TlsSettings | undefined
+    readonly timeMsMax: number
+    readonly responseBytesMax: number
+  }): Promise<{ readonly status: number; readonly text: string }>
 }

@@ -147,7 +147,7 @@ import {
   type TransactionFilter,
   type TransactionListing,
 } from './transactions.ts'
-import { describeTopicOperations } from './authorized-operations.ts'
+import { describeClusterOperations, describeTopicOperations } from './authorized-operations.ts'
 import { addRaftVoter, type NewVoter, removeRaftVoter, type VoterKey } from './voters.ts'
 
 /**
@@ -185,6 +185,11 @@ export class Admin {
   /** Returns what the ACLs allow this client to do with each topic, whether or not it exists. */
   describeTopicOperations(names: readonly string[]): ReturnType<typeof describeTopicOperations> {
     return describeTopicOperations(this.#cluster, names)
+  }
+
+  /** Returns what the ACLs allow this client to do with the cluster. */
+  describeClusterOperations(): ReturnType<typeof describeClusterOperations> {
+    return describeClusterOperations(this.#cluster)
   }
 
   /** Like `describeTopics`, but with the eligible leader replicas if the broker reports them. */

@@ -1,6 +1,13 @@
-import { aclOperations, metadataApi, metadataRequest, metadataRequestTopic } from '@samsa/protocol'
+import {
+  aclOperations,
+  describeClusterApi,
+  describeClusterRequest,
+  metadataApi,
+  metadataRequest,
+  metadataRequestTopic,
+} from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { withRetries } from '../cluster/retry.ts'
+import { ensureNoError, withRetries } from '../cluster/retry.ts'
 
 export type AclOperation = keyof typeof aclOperations
 
@@ -22,9 +29,23 @@ export function describeTopicOperations(
     })
     const { topics } = await connection.send(metadataApi, version, request)
     const bits = new Map(topics.map((topic) => [topic.name, topic.topicAuthorizedOperations]))
-    const all = Object.keys(aclOperations) as AclOperation[]
-    const operationsOf = (name: string): AclOperation[] =>
-      all.filter((operation) => ((bits.get(name) ?? 0) & (1 << aclOperations[operation])) !== 0)
-    return new Map(names.map((name) => [name, new Set(operationsOf(name))]))
+    return new Map(names.map((name) => [name, readOperations(bits.get(name) ?? 0)]))
   })
+}
+
+/** Returns the operations that this client may perform on the cluster. The set is empty without Describe on it. */
+export function describeClusterOperations(cluster: Cluster): Promise<ReadonlySet<AclOperation>> {
+  return withRetries('DescribeCluster', cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const version = connection.versionOf(describeClusterApi, 1)
+    const request = describeClusterRequest({ includeClusterAuthorizedOperations: true })
+    const response = await connection.send(describeClusterApi, version, request)
+    ensureNoError('DescribeCluster', response.errorCode)
+    return readOperations(response.clusterAuthorizedOperations)
+  })
+}
+
+function readOperations(bits: number): ReadonlySet<AclOperation> {
+  const all = Object.keys(aclOperations) as AclOperation[]
+  return new Set(all.filter((operation) => (bits & (1 << aclOperations[operation])) !== 0))
 }

@@ -1,0 +1,101 @@
+/**
+ * The only way to the schema registry. The console calls it with its own credentials, so with a login it first applies
+ * the rule of Samsa's registry to the user: a subject needs Describe on its topic, or Read on the schemas topic.
+ */
+import type { OperationContext } from '../frame/operation.ts'
+import { ProblemError } from '../frame/problem.ts'
+import { encodeName, ignoreStatuses, sendToService } from './service-http.ts'
+
+/** A revoked ACL applies after at most this long. */
+export const PERMISSION_MS_MAX = 2000
+const TOPICS_PER_REQUEST_MAX = 1000
+const TOPIC_LENGTH_MAX = 4096
+
+/** `T-key` and `T-value` belong to the topic `T` in every context, and any other subject to a topic of its own name. */
+export function topicOfSubject(subject: string): string {
+  return subject.replace(/^:\.[^:]*:/, '').replace(/(?<=.)-(key|value)$/s, '')
+}
+
+/** Returns the subjects that the user may see. */
+export async function listSubjects(context: OperationContext): Promise<readonly string[]> {
+  const subjects = await sendToService(context, 'registry', { path: '/subjects' })
+  return filterSubjects(context, subjects as string[])
+}
+
+/** Calls a route of one subject, at `/ROOT/SUBJECT` and then `rest`. A body is only checked, never stored. */
+export type SubjectRequest = (
+  root: 'subjects' | 'config' | 'compatibility/subjects',
+  rest: string,
+  body?: object,
+) => Promise<unknown>
+
+/** Rejects unless the user may see the subject, whether or not it exists. */
+export async function openSubject(
+  context: OperationContext,
+  subject: string,
+): Promise<SubjectRequest> {
+  if ((await filterSubjects(context, [subject])).length === 0)
+    throw new ProblemError(
+      'forbidden',
+      `Not authorized to see subject ${subject}. That needs Describe on topic ${topicOfSubject(subject)}.`,
+    )
+  return (root, rest, body) =>
+    sendToService(context, 'registry', {
+      path: `/${root}/${encodeName(subject)}${rest}`,
+      ...(body && root === 'compatibility/subjects' && { method: 'POST', body }),
+    })
+}
+
+/**
+ * Rejects unless the user may see a subject of the schema with this ID or GUID. Call it before a record is decoded:
+ * a user can write any ID into a record, and would otherwise learn the field names of every schema.
+ */
+export function requireSchemaAccess(context: OperationContext, id: number | string): Promise<void> {
+  return context.kafka.cached(`schema access ${id}`, PERMISSION_MS_MAX, async () => {
+    if (await seesAllSubjects(context)) return
+    if ((await filterSubjects(context, await listSubjectsOf(context, id))).length > 0) return
+    throw new ProblemError(
+      'forbidden',
+      `Schema ${id} does not exist, or you may not describe the topic of any of its subjects.`,
+    )
+  })
+}
+
+async function listSubjectsOf(context: OperationContext, id: number | string): Promise<string[]> {
+  const get = async <Item>(path: string): Promise<Item[]> =>
+    ((await sendToService(context, 'registry', { path }).catch(ignoreStatuses(404))) ??
+      []) as Item[]
+  if (typeof id === 'number') return get(`/schemas/ids/${id}/subjects?deleted=true`)
+  const owners = await get<{ id: number; context: string }>(`/schemas/guids/${encodeName(id)}/ids`)
+  const lists = owners.map((owner) => {
+    const scope = encodeURIComponent(`:${owner.context}:`)
+    return get<string>(`/schemas/ids/${owner.id}/subjects?deleted=true&subject=${scope}`)
+  })
+  return (await Promise.all(lists)).flat()
+}
+
+async function seesAllSubjects({ config, kafka, user }: OperationContext): Promise<boolean> {
+  if (user === undefined) return true
+  const topic = config.schemasTopic
+  const operations = await kafka.cached('schemas topic operations', PERMISSION_MS_MAX, () =>
+    kafka.admin.describeTopicOperations([topic]),
+  )
+  return operations.get(topic)!.has('read')
+}
+
+async function filterSubjects(
+  context: OperationContext,
+  subjects: readonly string[],
+): Promise<readonly string[]> {
+  if (await seesAllSubjects(context)) return subjects
+  const topics = [...new Set(subjects.map(topicOfSubject))].filter(
+    ({ length }) => length > 0 && length <= TOPIC_LENGTH_MAX,
+  )
+  const allowed = new Set<string>()
+  for (let at = 0; at < topics.length; at += TOPICS_PER_REQUEST_MAX) {
+    const part = topics.slice(at, at + TOPICS_PER_REQUEST_MAX)
+    for (const [topic, operations] of await context.kafka.admin.describeTopicOperations(part))
+      if (operations.has('describe')) allowed.add(topic)
+  }
+  return subjects.filter((subject) => allowed.has(topicOfSubject(subject)))
+}
