@@ -1,16 +1,20 @@
 import { once } from 'node:events'
 import { get, type IncomingMessage } from 'node:http'
-import { silentLogger } from '@samsa/base'
+import { entryLogger } from '@samsa/base'
+import { sendHttp } from '@samsa/base/node'
+import { ClientError } from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
 import { startService } from '@samsa/service/node'
 import { expect, onTestFinished, test } from 'vitest'
 import type { OperationTable } from '../src/api/frame/operation.ts'
-import { integer, object, optional } from '../src/api/frame/shape.ts'
+import { dictionary, integer, object, optional, text } from '../src/api/frame/shape.ts'
 import { operations } from '../src/api/operations.table.ts'
 import { createConsole } from '../src/index.ts'
 
 const ui = { files: { 'a.js': '1' }, script: 'a.js', preloads: [], stylesheet: '', icon: '' }
 
 async function start(configs: Record<string, string> = {}) {
+  const logged: unknown[] = []
   const streamEnded = Promise.withResolvers<void>()
   // Operations that use another service need no broker.
   const common = {
@@ -21,6 +25,17 @@ async function start(configs: Record<string, string> = {}) {
     ...operations,
     read: { ...common, kind: 'read', run: async () => 2n ** 63n - 1n },
     write: { ...common, kind: 'write', run: async () => 'written' },
+    failingWrite: {
+      ...common,
+      kind: 'write',
+      input: dictionary(text()),
+      run: () =>
+        Promise.reject(
+          new ClientError('CLIENT_REFUSED', 'timed out', {
+            errorCode: ErrorCode.REQUEST_TIMED_OUT,
+          }),
+        ),
+    },
     stream: {
       ...common,
       kind: 'stream',
@@ -38,10 +53,10 @@ async function start(configs: Record<string, string> = {}) {
     'kafka.bootstrap.servers': 'unused.invalid:9092',
     ...configs,
   }
-  const definition = createConsole({ loadUi: async () => ui }, table)
+  const definition = createConsole({ loadUi: async () => ui, sendHttp }, table)
   const service = await startService(definition, {
     sources: { defaults },
-    logger: silentLogger,
+    logger: entryLogger('info', ({ fields }) => void logged.push(fields)),
     version: '',
   })
   onTestFinished(() => service.stop())
@@ -52,7 +67,7 @@ async function start(configs: Record<string, string> = {}) {
       body,
       headers: { 'content-type': 'application/json', ...headers },
     })
-  return { url, post, table, streamEnded: streamEnded.promise }
+  return { url, logged, post, table, streamEnded: streamEnded.promise }
 }
 
 test('read-only mode rejects every operation that writes', async () => {
@@ -66,6 +81,19 @@ test('with a login, every operation needs a session', async () => {
   const { post, table } = await start({ 'samsa.console.login.mechanisms': 'PLAIN' })
   for (const name of Object.keys(table)) expect((await post(name)).status, name).toBe(401)
   expect(await (await post('session.get')).json()).toMatchObject({ access: null })
+})
+
+test('a write that times out is unavailable, and is logged with its target but not its contents', async () => {
+  const { logged, post } = await start()
+  expect((await post('failingWrite', '{"topic":"orders","value":"secret"}')).status).toBe(503)
+  expect(logged).toContainEqual({ operation: 'failingWrite', topic: 'orders', outcome: 'failed' })
+})
+
+test('a request without a session cannot have a large body', async () => {
+  const { post } = await start({ 'samsa.console.login.mechanisms': 'PLAIN' })
+  expect(await (await post('session.get', `{${' '.repeat(40_000)}}`)).text()).toContain(
+    'larger than',
+  )
 })
 
 test('64-bit numbers keep their digits or are rejected, as are unknown fields', async () => {
@@ -103,10 +131,10 @@ test('files are served compressed, with or without the base path', async () => {
 
 test('a stream stops when the browser leaves', async () => {
   const { post, streamEnded } = await start()
-  let text = ''
+  let received = ''
   for await (const chunk of (await post('stream')).body!.pipeThrough(new TextDecoderStream())) {
-    text += chunk
-    if (text.includes('data: "first"\n\n')) break
+    received += chunk
+    if (received.includes('data: "first"\n\n')) break
   }
   await expect(streamEnded).resolves.toBeUndefined()
 })

@@ -20,9 +20,13 @@ export class BodyReader {
    * Reads a request body and calls `done` once. After an error the rest of the body is discarded as it arrives, because
    * closing the connection would reset it before many clients have read the error response.
    */
-  read(message: IncomingMessage, done: (result: Buffer | HttpError) => void): void {
-    if (Number(message.headers['content-length']) > this.#bodyBytesMax) {
-      return done(this.#tooLarge())
+  read(
+    message: IncomingMessage,
+    done: (result: Buffer | HttpError) => void,
+    bytesMax: number = this.#bodyBytesMax,
+  ): void {
+    if (Number(message.headers['content-length']) > bytesMax) {
+      return done(this.#tooLarge(bytesMax))
     }
     if (message.destroyed) return done(new HttpError('badBody', 'the body is incomplete.'))
     let chunks: Buffer[] | undefined = []
@@ -39,7 +43,7 @@ export class BodyReader {
       chunks.push(chunk)
       sizeBytes += chunk.length
       this.#heldBytes += chunk.length + CHUNK_OVERHEAD_BYTES
-      if (sizeBytes > this.#bodyBytesMax) finish(this.#tooLarge())
+      if (sizeBytes > bytesMax) finish(this.#tooLarge(bytesMax))
       else if (this.#heldBytes > this.#heldBytesMax) {
         finish(new HttpError('overloaded', 'Too many request bodies are arriving. Retry later.'))
       }
@@ -48,8 +52,8 @@ export class BodyReader {
     message.on('error', () => finish(new HttpError('badBody', 'the body is incomplete.')))
   }
 
-  #tooLarge(): HttpError {
-    const limit = `The request body is larger than ${this.#bodyBytesMax} bytes.`
+  #tooLarge(bytesMax: number): HttpError {
+    const limit = `The request body is larger than ${bytesMax} bytes.`
     return new HttpError('tooLarge', `${limit} Split it into several requests.`)
   }
 }

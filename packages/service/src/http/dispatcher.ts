@@ -114,9 +114,10 @@ export class Dispatcher {
     // OPTIONS skips the Origin check, so that with CORS off a preflight gets status 405, as from Strimzi's bridge.
     const isForCors =
       call.message.method === 'OPTIONS' || (cors !== undefined && headers.origin !== undefined)
+    const isLink = route?.isLinkable === true && route.isPublic === true && route.method === 'GET'
     const reason =
       this.#guard.checkHost(headers.host) ??
-      (isForCors || route?.isLinkable === true ? undefined : this.#guard.checkOrigin(headers))
+      (isForCors || isLink ? undefined : this.#guard.checkOrigin(headers))
     const early =
       reason === undefined
         ? cors && applyCors(cors, call.message, response)
@@ -128,10 +129,9 @@ export class Dispatcher {
 
   #receive(call: Call, route: Route): void {
     if (route.body === undefined) return this.#handle(call, route, undefined)
-    this.#reader.read(call.message, (result) => {
-      if (result instanceof HttpError) this.#fail(call, result)
-      else this.#handle(call, route, result)
-    })
+    const done = (result: Buffer | HttpError): void =>
+      result instanceof HttpError ? this.#fail(call, result) : this.#handle(call, route, result)
+    this.#reader.read(call.message, done, route.body.bytesMax)
   }
 
   #handle(call: Call, route: Route, bytes: Buffer | undefined): void {

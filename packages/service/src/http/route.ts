@@ -45,7 +45,7 @@ export interface Operation {
   readonly parameters?: readonly Parameter[]
   /** Whether the HTTP route can be used without authentication. */
   readonly isPublic?: boolean
-  /** Whether pages of other origins may link to the route. It then must neither change nor reveal anything. */
+  /** Whether pages of other origins may link to a public GET route. It then must neither change nor reveal anything. */
   readonly isLinkable?: boolean
   /**
    * The request body that the route accepts. If this is undefined, any body is ignored. JSON is parsed, but an HTML

@@ -11,6 +11,7 @@ import {
 import { EventStream } from './event-stream.ts'
 import type {
   AnyOperation,
+  CallOperation,
   ConsoleContext,
   ConsoleUser,
   OperationContext,
@@ -25,7 +26,10 @@ import type { LoginInput, Problem, SessionInfo } from './types.ts'
 import { UserClients } from './user-clients.ts'
 
 const STREAMS_PER_USER_MAX = 32
+/** Without a login, a caller must not be able to use up the memory that all request bodies share. */
+const PUBLIC_BODY_BYTES_MAX = 32 * 1024
 const LOG_INTERVAL_MS = 10_000
+const TARGET_FIELD = /^(topic|toTopic|group|groupId|connector|name)$/
 
 const serviceKeys = { registry: 'schema.registry.url', connect: 'connect.url' } as const
 const loginEnded: Problem = {
@@ -82,7 +86,11 @@ export class ConsoleApi {
       createRoute('session.logOut', object({}), (request) => this.#logOut(request)),
     ]
     this.routes = [
-      ...sessionRoutes.map((route) => ({ ...route, isPublic: true })),
+      ...sessionRoutes.map((route) => ({
+        ...route,
+        isPublic: true,
+        body: { ...route.body!, bytesMax: PUBLIC_BODY_BYTES_MAX },
+      })),
       ...Object.entries(table).map(([name, operation]) =>
         createRoute(name, operation.input, (request) => this.#run(name, operation, request)),
       ),
@@ -120,7 +128,7 @@ export class ConsoleApi {
   }
 
   async #run(name: string, operation: AnyOperation, request: HttpRequest): Promise<HttpResponse> {
-    const { config, service } = this.#context
+    const { config } = this.#context
     const { body: input } = request
     const caller = request.caller as Caller
     if (operation.kind === 'write' && config.isReadOnly)
@@ -133,24 +141,44 @@ export class ConsoleApi {
         `Set ${serviceKeys[operation.uses]} in the console's config.`,
       )
     if (operation.kind === 'stream') return this.#openStream(operation, input, caller)
+    if (operation.kind === 'write') return this.#write(name, operation, input, caller)
     const abort = new AbortController()
     const forget = request.onAbort(() => abort.abort())
     if (request.isAborted()) abort.abort()
     try {
-      const output = await operation.run(input, this.#contextOf(caller, abort.signal))
-      if (operation.kind === 'write')
-        service.logger.log('info', 'console action', {
-          operation: name,
-          user: caller.session?.user.name,
-        })
-      return jsonResponse(200, output)
+      return jsonResponse(200, await operation.run(input, this.#contextOf(caller, abort.signal)))
     } catch (error) {
       if (abort.signal.aborted) throw new ProblemError('unavailable', 'The request was canceled.')
       throw error
     } finally {
       forget()
+    }
+  }
+
+  /** A write continues when the browser leaves, because one that has several steps must not stop between them. */
+  async #write(
+    name: string,
+    operation: CallOperation<unknown, unknown, unknown>,
+    input: unknown,
+    caller: Caller,
+  ): Promise<HttpResponse> {
+    let outcome = 'failed'
+    try {
+      const output = await operation.run(
+        input,
+        this.#contextOf(caller, new AbortController().signal),
+      )
+      outcome = 'done'
+      return jsonResponse(200, output)
+    } finally {
       // A write that failed may still have taken effect.
-      if (operation.kind === 'write') caller.kafka.clearCache()
+      caller.kafka.clearCache()
+      this.#context.service.logger.log('info', 'console action', {
+        operation: name,
+        ...pickTargets(input),
+        user: caller.session?.user.name,
+        outcome,
+      })
     }
   }
 
@@ -256,6 +284,15 @@ export class ConsoleApi {
       message: "The console failed unexpectedly. The console's log has the details.",
     }
   }
+}
+
+/** Returns the names that an input refers to. The other fields may hold records or secrets, and are never logged. */
+function pickTargets(input: unknown): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(input as object).filter(
+      ([key, value]) => typeof value === 'string' && TARGET_FIELD.test(key),
+    ),
+  )
 }
 
 function createRoute(name: string, { schema }: Shape<unknown>, handle: Route['handle']): Route {

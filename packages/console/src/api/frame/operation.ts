@@ -22,7 +22,7 @@ export interface OperationContext extends ConsoleContext {
   readonly kafka: UserClients
   /** Undefined if the console has no login. */
   readonly user: ConsoleUser | undefined
-  /** Aborted when the browser leaves. A stream's signal is also aborted at logout and shutdown. */
+  /** Aborted when the browser leaves, except in a write. A stream's signal is also aborted at logout and shutdown. */
   readonly signal: AbortSignal
 }
 

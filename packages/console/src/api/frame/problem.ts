@@ -1,5 +1,5 @@
 import { NetError } from '@samsa/base'
-import { ClientError } from '@samsa/client'
+import { ClientError, isRetriable } from '@samsa/client'
 import { errorName } from '@samsa/protocol'
 import { fieldOf, HttpError } from '@samsa/service/http'
 import { LoginError } from '@samsa/service/login'
@@ -46,13 +46,15 @@ export function describeProblem(error: unknown, bootstrap: string): Problem | un
   }
 }
 
-function classifyClientError({ code, errorCode }: ClientError): ProblemKind {
+function classifyClientError(error: ClientError): ProblemKind {
+  const { code, errorCode } = error
   if (code === 'CLIENT_AUTHENTICATION_FAILED') return 'forbidden'
   if (code === 'CLIENT_UNSUPPORTED') return 'invalid'
   if (code !== 'CLIENT_REFUSED') return 'unavailable'
   const name = errorName(errorCode)
   if (name.endsWith('AUTHORIZATION_FAILED')) return 'forbidden'
   if (/^UNKNOWN_TOPIC|NOT_FOUND$/.test(name)) return 'notFound'
+  if (isRetriable(error)) return 'unavailable'
   return /ALREADY_EXISTS$|^NON_EMPTY/.test(name) ? 'conflict' : 'invalid'
 }
 
