@@ -30,11 +30,7 @@ async function start(configs: Record<string, string> = {}) {
       kind: 'write',
       input: dictionary(text()),
       run: () =>
-        Promise.reject(
-          new ClientError('CLIENT_REFUSED', 'timed out', {
-            errorCode: ErrorCode.REQUEST_TIMED_OUT,
-          }),
-        ),
+        Promise.reject(new ClientError('CLIENT_REFUSED', 'timed out', ErrorCode.REQUEST_TIMED_OUT)),
     },
     stream: {
       ...common,

@@ -52,7 +52,11 @@ export interface Operation {
    * form reaches the handler only as text. A route that accepts forms needs a CORS policy, because browsers let any web
    * page post a form.
    */
-  readonly body?: Content & { readonly isRequired: boolean }
+  readonly body?: Content & {
+    readonly isRequired: boolean
+    /** Replaces the server's limit for one body. */
+    readonly bytesMax?: number
+  }
   /** The route's possible responses by HTTP status code, for the OpenAPI document. */
   readonly responses: Readonly<
     Record<
