@@ -1,4 +1,3 @@
-export { findEmbeddedSecrets, isSecretKey } from './common/index.ts'
 export { createDedicatedService } from './dedicated/service.ts'
 export type { CreateHost } from './herder/herder.ts'
 export type { PluginHost, TaskCounts } from './host/plugin-host.ts'

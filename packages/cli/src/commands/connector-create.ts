@@ -121,7 +121,7 @@ async function explainRejection(
       `${file}: the worker has no connector ${config['connector.class']}. It has: ${[...new Set(classes)].join(', ')}.`,
     )
   }
-  const { createSecretHider } = await import('../connectors/hide-secrets.ts')
+  const { createSecretHider } = await import('@samsa/base/config-secrets')
   const lines = createSecretHider(config)(problem)
     .split('\n')
     .filter((line) => !BOILERPLATE.test(line))

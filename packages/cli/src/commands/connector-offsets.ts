@@ -128,7 +128,7 @@ async function readOffsets(api: ConnectApi, name: string): Promise<Offsets> {
   const { text: body } = await api.sendFor(name, 'read the offsets of', 'GET', '/offsets')
   // A source may name its partition by a URL with a token. Secrets of the config are not searched for, because a
   // password may equal the name of a database.
-  const { createSecretHider } = await import('../connectors/hide-secrets.ts')
+  const { createSecretHider } = await import('@samsa/base/config-secrets')
   const offsets = parseOffsets(body, createSecretHider({}))
   if (offsets !== undefined) return offsets
   throw new CommandError(`cannot read the offsets of ${name}: the response has another format.`)
@@ -137,7 +137,7 @@ async function readOffsets(api: ConnectApi, name: string): Promise<Offsets> {
 async function readOffsetsFile(path: string): Promise<Offsets> {
   const [{ text: body }, { HIDDEN }] = await Promise.all([
     readPropertiesFile(path),
-    import('../connectors/hide-secrets.ts'),
+    import('@samsa/base/config-secrets'),
   ])
   if (body.includes(HIDDEN))
     throw new UsageError(`${path} has ${HIDDEN} in place of a secret. Write the secret there.`)

@@ -6,7 +6,7 @@ import { outputOption, show } from '../frame/output.ts'
 import { boolean, object, string } from '../frame/shape.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { conflictsShape, formatConflicts } from '../schemas/conflicts.ts'
-import { diffLines } from '../schemas/diff-lines.ts'
+import { diffLines } from '@samsa/serde/diff-lines'
 import type { LoadedSchema } from '../schemas/load-schema.ts'
 import {
   type FileArgs,
@@ -103,7 +103,7 @@ async function loadBoth(
 
 async function diffSchemas(old: LoadedSchema, proposed: LoadedSchema): Promise<string> {
   const [{ formatSchema }, { listStoredTexts }] = await Promise.all([
-    import('../schemas/format-schema.ts'),
+    import('@samsa/serde/format-schema'),
     import('../schemas/load-schema.ts'),
   ])
   const [before, after] = [listStoredTexts(old), listStoredTexts(proposed)]

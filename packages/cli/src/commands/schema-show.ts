@@ -54,7 +54,7 @@ export const schemaShowCommand: Command = command({
       throw new UsageError('Specify either SUBJECT or --id.')
     const wanted = options.id ?? parseSubjectVersion(words.subject!)
     const shown = await withRegistry(options, (registry) => readShown(registry, wanted))
-    const { formatSchema } = await import('../schemas/format-schema.ts')
+    const { formatSchema } = await import('@samsa/serde/format-schema')
     await show(terminal, options.output, json, shown, ({ schema }) =>
       options.raw
         ? schema.replace(/\n?$/, '\n')

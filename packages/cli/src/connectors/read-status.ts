@@ -23,7 +23,7 @@ async function parseHidden(api: ConnectApi, name: string, json: unknown): Promis
   )
   if (!hasTexts) return status
   const [{ createSecretHider }, config] = await Promise.all([
-    import('./hide-secrets.ts'),
+    import('@samsa/base/config-secrets'),
     api.readConfig(name),
   ])
   return parseStatus(name, json, createSecretHider(config))

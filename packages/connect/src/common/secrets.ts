@@ -1,51 +1,14 @@
-/** What counts as a secret in a config. The REST API and traces must agree on it. */
+import { hasSecretName } from '@samsa/base/config-secrets'
 import type { ConfigKeys } from '../api/index.ts'
 
-/** Matches config keys that hold secrets even if no plug-in declares them as passwords, such as client overrides. */
-const SECRET_KEY =
-  /(password|passwd|passphrase|secret|token|credentials|jaas\.config|keystore\.key|(secret|api|private|account|license|subscription)[._-]?(access[._-])?key|cookie|[._-](pwd|pass)|user\.info|authorization)$/i
+export { findEmbeddedSecrets } from '@samsa/base/config-secrets'
 
-/** Patterns for secrets inside a config value. In each match, the one capturing group that matched is the secret. */
-const embeddedSecrets: readonly RegExp[] = [
-  // Matches the password in `scheme://user:password@host`, even with an unescaped `@` or `/`. Digits after the colon,
-  // as in `://host:8080/a@b`, are taken as a port and do not match.
-  /:\/\/[^/\s:[]{0,200}:(?!\d{1,5}[/,;?])([^\s/]{1,500}|[^\s:]{1,500}?)@/g,
-  // Matches an access token in place of a URL's user and password, as in `https://TOKEN@host`.
-  /https?:\/\/([^/\s:@]{1,500})@/g,
-  // Matches the path of a webhook URL, such as Slack's, because the path itself is the secret.
-  /(?:hooks\.slack\.com|\/api\/webhooks|webhook\.office\.com)\/(\S+)/g,
-  // Matches a secret in a URL parameter or a JAAS option, such as `password=…`.
-  /(?:password|passwd|pwd|secret|token|signature|(?:api|access|account)[._-]?key|[?&](?:key|sig|code|auth))\d?(?: ?= ?"([^"]+)"|='([^']+)'|=\{([^{}]+)\}|=([^\s&;"']+))/gi,
-  /authorization\s?:\s?(?:(?:basic|bearer) )?([^\n,|]+)/gi,
-]
-
-/** Matches HTTP headers in a config value. Any may carry credentials, so only known harmless ones are unmasked. */
-const HEADER = /(?<![\w-])([\w-]{1,100})["']?\s?:\s?["']?([^\n,|"']+)/g
-const PUBLIC_HEADER = /^(accept(-\w+)?|content-\w+|user-agent|cache-control)$/i
-
+/** Whether a key holds a secret, by its name or because a plug-in declares it as a password. */
 export function isSecretKey(name: string, keys: ConfigKeys): boolean {
   return (
-    SECRET_KEY.test(name) ||
+    hasSecretName(name) ||
     Object.entries(keys).some(
       ([own, key]) => key.type === 'password' && (own === name || key.aliases?.includes(name)),
     )
-  )
-}
-
-/** Returns the secrets that are only a part of a value, such as the password in a URL. */
-export function findEmbeddedSecrets(name: string, value: string): readonly string[] {
-  const patterns = name.endsWith('user.info') ? [/:(.+)/g] : embeddedSecrets
-  const secrets = patterns.flatMap((pattern) =>
-    Array.from(value.matchAll(pattern), (match) => match.slice(1).join('')),
-  )
-  const hasHeaders = /(^|\.)headers(\.additional)?$/.test(name) && !name.startsWith('transforms.')
-  return hasHeaders ? [...secrets, ...findHeaderSecrets(value)] : secrets
-}
-
-function findHeaderSecrets(headers: string): readonly string[] {
-  // HTTP headers that are joined by a custom `header.separator` match as one, as in `Accept: a; X-Key: b`. So even in a
-  // harmless header's value, any text after a colon counts as a secret.
-  return [...headers.matchAll(HEADER)].flatMap(([, name, text]) =>
-    PUBLIC_HEADER.test(name!) ? text!.split(':').slice(1) : [text!],
   )
 }

@@ -31,7 +31,7 @@ const isSame = (one: string | undefined, other: string | undefined): boolean =>
   one === other || one === `${other},` || other === `${one},`
 
 /** Returns all lines, each after `-`, `+` or a blank. */
-function markLines(before: readonly string[], after: readonly string[]): readonly string[] {
+export function markLines(before: readonly string[], after: readonly string[]): readonly string[] {
   const shortest = Math.min(before.length, after.length)
   let [head, tail] = [0, 0]
   while (head < shortest && isSame(before[head], after[head])) head++

@@ -5,7 +5,7 @@ import {
   JsonNumber,
   parseJson,
   stringifyJson,
-} from '@samsa/serde'
+} from './json.ts'
 
 const INLINE_COLUMNS_MAX = 100
 
