@@ -1,2 +1,3 @@
+export { operations } from './api/operations.table.ts'
 export { createConsole } from './console.ts'
 export { consoleKeys } from './keys.table.ts'

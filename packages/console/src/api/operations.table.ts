@@ -1,9 +1,76 @@
+import {
+  alterConnectorConfig,
+  changeState,
+  restartConnector,
+} from './connectors/change-connectors.ts'
+import { getConnector, listConnectors } from './connectors/read-connectors.ts'
 import type { Contract } from './contract.ts'
 import type { Operations } from './frame/operation.ts'
 import type { SessionContract } from './frame/types.ts'
+import { listLoad } from './load/list-load.ts'
+import { checkSchema, getSchema, listSchemas } from './schemas/subjects.ts'
+import { listAcls, listQuotas, listUsers } from './security/list-security.ts'
+import { listTransactions } from './transactions/list-transactions.ts'
+import { countRecords } from './records/count-records.ts'
+import { exportRecords } from './records/export-records.ts'
+import { draftRecord, getRecord } from './records/get-record.ts'
+import { produceRecord, resendRecord, routeRecord } from './records/produce-record.ts'
+import { readRecords } from './records/read-records.ts'
+import { getConnection, getQuorum, getStatus, getTraffic, listBrokers } from './cluster/cluster.ts'
+import { alterConfig, getConfigs } from './configs/configs.ts'
+import { deleteGroup, previewReset, resetOffsets } from './groups/change-group.ts'
+import { listDeadLetters, previewRedrive, redriveDeadLetters } from './groups/dead-letters.ts'
+import { getGroup } from './groups/get-group.ts'
+import { listGroups, listLags } from './groups/list-groups.ts'
+import { addPartitions, createTopic, deleteTopic, emptyTopic } from './topics/change-topic.ts'
+import { getTopic, getWriteHistory } from './topics/read-topic.ts'
 import { listTopics } from './topics/list-topics.ts'
 
 /** Everything that a user can do. `ConsoleApi` applies the login, read-only mode and validation to each entry. */
 export const operations: Operations<Omit<Contract, keyof SessionContract>> = {
+  'records.read': readRecords,
+  'records.count': countRecords,
+  'records.export': exportRecords,
+  'records.get': getRecord,
+  'records.draft': draftRecord,
+  'records.route': routeRecord,
+  'records.produce': produceRecord,
+  'records.resend': resendRecord,
   'topics.list': listTopics,
+  'topics.get': getTopic,
+  'topics.history': getWriteHistory,
+  'topics.create': createTopic,
+  'topics.addPartitions': addPartitions,
+  'topics.empty': emptyTopic,
+  'topics.delete': deleteTopic,
+  'configs.get': getConfigs,
+  'configs.alter': alterConfig,
+  'groups.list': listGroups,
+  'groups.lags': listLags,
+  'groups.get': getGroup,
+  'groups.previewReset': previewReset,
+  'groups.reset': resetOffsets,
+  'groups.delete': deleteGroup,
+  'deadLetters.list': listDeadLetters,
+  'deadLetters.preview': previewRedrive,
+  'deadLetters.redrive': redriveDeadLetters,
+  'cluster.status': getStatus,
+  'cluster.traffic': getTraffic,
+  'cluster.brokers': listBrokers,
+  'cluster.quorum': getQuorum,
+  'cluster.connection': getConnection,
+  'schemas.list': listSchemas,
+  'schemas.get': getSchema,
+  'schemas.check': checkSchema,
+  'connectors.list': listConnectors,
+  'connectors.get': getConnector,
+  'connectors.restart': restartConnector,
+  'connectors.pause': changeState('pause'),
+  'connectors.resume': changeState('resume'),
+  'connectors.alterConfig': alterConnectorConfig,
+  'acls.list': listAcls,
+  'users.list': listUsers,
+  'quotas.list': listQuotas,
+  'transactions.list': listTransactions,
+  'load.list': listLoad,
 }

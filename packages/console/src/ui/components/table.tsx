@@ -11,6 +11,8 @@ export interface Column<Row, Sort extends string = never> {
   readonly cell: (row: Row) => ComponentChildren
   /** The server's name for the order of this column. */
   readonly sort?: Sort
+  /** Makes this the default order, in place of the first sortable column. */
+  readonly isDefaultSort?: boolean
   /** Aligns right, and sorts the largest first. */
   readonly isNumeric?: boolean
   /** Leaves the column out on a phone. */
@@ -23,7 +25,10 @@ export function readPageQuery<Row, Sort extends string>(
   columns: readonly Column<Row, Sort>[],
 ): PageQuery<Sort> {
   const sortable = columns.filter(({ sort }) => sort !== undefined)
-  const column = sortable.find(({ sort }) => sort === queryParam('sort')) ?? sortable[0]
+  const column =
+    sortable.find(({ sort }) => sort === queryParam('sort')) ??
+    sortable.find(({ isDefaultSort }) => isDefaultSort) ??
+    sortable[0]
   const order = queryParam('order') ?? (column?.isNumeric ? 'desc' : 'asc')
   const page = Number(queryParam('page'))
   return {

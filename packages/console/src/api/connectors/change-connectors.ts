@@ -1,0 +1,100 @@
+import type { Operation, OperationContext } from '../frame/operation.ts'
+import { ProblemError } from '../frame/problem.ts'
+import { boolean, dictionary, integer, nullable, object, optional, text } from '../frame/shape.ts'
+import { sendToConnect } from '../services/connect-access.ts'
+import { encodeName, ServiceError } from '../services/service-http.ts'
+import { findSecrets, isMask, type Properties } from './connector-secrets.ts'
+import { connectorShape } from './read-connectors.ts'
+import type { ConfigChanges, ConnectorContract, ConnectorInput, RestartInput } from './types.ts'
+
+const VALUE_LENGTH_MAX = 1024 * 1024
+
+export const restartConnector: Operation<ConnectorContract['connectors.restart']> = {
+  kind: 'write',
+  uses: 'connect',
+  input: object<RestartInput>({
+    connector: connectorShape,
+    task: optional(integer(0, 999_999_999)),
+    isOnlyFailed: optional(boolean()),
+  }),
+  async run({ connector, task, isOnlyFailed = false }, context) {
+    const rest =
+      task === undefined
+        ? `restart?includeTasks=true&onlyFailed=${isOnlyFailed}`
+        : `tasks/${task}/restart`
+    await sendToConnect(context, {
+      method: 'POST',
+      path: `/connectors/${encodeName(connector)}/${rest}`,
+    })
+    return {}
+  },
+}
+
+export function changeState(
+  action: 'pause' | 'resume',
+): Operation<ConnectorContract['connectors.pause']> {
+  return {
+    kind: 'write',
+    uses: 'connect',
+    input: object<ConnectorInput>({ connector: connectorShape }),
+    async run({ connector }, context) {
+      await sendToConnect(context, {
+        method: 'PUT',
+        path: `/connectors/${encodeName(connector)}/${action}`,
+      })
+      return {}
+    },
+  }
+}
+
+export const alterConnectorConfig: Operation<ConnectorContract['connectors.alterConfig']> = {
+  kind: 'write',
+  uses: 'connect',
+  input: object<ConfigChanges>({
+    connector: connectorShape,
+    changes: dictionary(nullable(text(VALUE_LENGTH_MAX))),
+  }),
+  async run({ connector, changes }, context) {
+    const [masked] = Object.entries(changes).find(([, value]) => isMask(value)) ?? []
+    if (masked !== undefined)
+      throw new ProblemError(
+        'invalid',
+        `The value of ${masked} is the mask of a secret. Leave the key unchanged to keep its secret.`,
+        masked,
+      )
+    const path = `/connectors/${encodeName(connector)}/config`
+    const stored = (await sendToConnect(context, { path })) as Properties
+    const { hide } = await findSecrets(context, stored)
+    try {
+      await sendChanges(context, path, stored, changes)
+    } catch (error) {
+      if (!(error instanceof ServiceError)) throw error
+      // A validation error can quote a stored value, such as a URL with its password.
+      const message = hide(error.message).replace(/\nYou can also find the above list.*/s, '')
+      throw new ProblemError(error.problem.kind, message)
+    }
+    return {}
+  },
+}
+
+/** PATCH keeps the other keys even if someone else has just changed them, but needs Kafka 3.8. */
+async function sendChanges(
+  context: OperationContext,
+  path: string,
+  stored: Properties,
+  changes: Properties,
+): Promise<void> {
+  try {
+    await sendToConnect(context, { method: 'PATCH', path, body: changes })
+  } catch (error) {
+    if (!(error instanceof ServiceError) || error.status !== 405) throw error
+    const entries = Object.entries({ ...stored, ...changes }).filter(([, value]) => value !== null)
+    const masked = entries.filter(([, value]) => isMask(value)).map(([key]) => key)
+    if (masked.length > 0)
+      throw new ProblemError(
+        'invalid',
+        `This worker masks secrets and accepts only a whole config. Enter ${masked.join(', ')} again.`,
+      )
+    await sendToConnect(context, { method: 'PUT', path, body: Object.fromEntries(entries) })
+  }
+}

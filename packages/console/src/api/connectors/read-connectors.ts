@@ -1,0 +1,166 @@
+import type { Operation, OperationContext } from '../frame/operation.ts'
+import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
+import { object, type Shape, text } from '../frame/shape.ts'
+import type { PageQuery } from '../frame/types.ts'
+import { readConnectRights, sendToConnect } from '../services/connect-access.ts'
+import { encodeName, ignoreStatuses } from '../services/service-http.ts'
+import { findSecrets, type Properties } from './connector-secrets.ts'
+import type {
+  ConnectorColumn,
+  ConnectorContract,
+  ConnectorInput,
+  ConnectorRow,
+  Job,
+} from './types.ts'
+
+const CAUSE_LENGTH_MAX = 2000
+
+export const connectorShape: Shape<string> = text(1024, 1)
+
+interface JobStatus {
+  readonly id?: number
+  readonly state: string
+  readonly worker_id: string
+  readonly trace?: string
+  readonly progress?: { readonly activity: string; readonly done?: number; readonly total?: number }
+  readonly warnings?: readonly string[]
+}
+
+interface Status {
+  readonly name: string
+  readonly type?: string
+  readonly connector: JobStatus
+  readonly tasks: readonly JobStatus[]
+}
+
+interface Expanded {
+  readonly status: Status
+  readonly info?: { readonly config: Properties }
+}
+
+const healthOrder = ['failed', 'retrying', 'normal']
+
+export const listConnectors: Operation<ConnectorContract['connectors.list']> = {
+  kind: 'read',
+  uses: 'connect',
+  input: object<PageQuery<ConnectorColumn>>(pageFields('state', 'name')),
+  async run(input, context) {
+    const listed = await sendToConnect(context, { path: '/connectors?expand=status&expand=info' })
+    const all = Object.values(listed as Record<string, Partial<Expanded>>)
+      .filter((each): each is Expanded => each.status !== undefined)
+      .map((each) => ({ ...each, row: summarize(each.status, each.info?.config ?? {}) }))
+    const matches = createMatcher(input.search)
+    const found = all.filter(({ row }) => matches(`${row.name} ${row.className ?? ''}`))
+    const page = takePage(found, input, ({ row }) =>
+      input.sort === 'name'
+        ? row.name.toLowerCase()
+        : `${healthOrder.indexOf(row.health)} ${row.name.toLowerCase()}`,
+    )
+    const rows = page.rows.map(async ({ info, row, status }) =>
+      row.health === 'normal' || info === undefined
+        ? row
+        : { ...row, cause: findCause((await describeJobs(context, status, info.config)).jobs) },
+    )
+    const sum = (count: (row: ConnectorRow) => number): number =>
+      all.reduce((total, { row }) => total + count(row), 0)
+    return {
+      ...page,
+      rows: await Promise.all(rows),
+      summary: {
+        connectors: all.length,
+        failed: sum(({ health }) => Number(health === 'failed')),
+        tasks: sum(({ taskCount }) => taskCount),
+        runningTasks: sum(({ runningTasks }) => runningTasks),
+      },
+    }
+  },
+}
+
+export const getConnector: Operation<ConnectorContract['connectors.get']> = {
+  kind: 'read',
+  uses: 'connect',
+  input: object<ConnectorInput>({ connector: connectorShape }),
+  async run({ connector }, context) {
+    const get = (part: string): Promise<unknown> =>
+      sendToConnect(context, { path: `/connectors/${encodeName(connector)}/${part}` })
+    const config = (await get('config')) as Properties
+    const unassigned = {
+      name: connector,
+      connector: { state: 'UNASSIGNED', worker_id: '' },
+      tasks: [],
+    }
+    const [found, used] = await Promise.all([
+      // A new connector has no status until a worker has started it.
+      get('status').catch(ignoreStatuses(404)),
+      get('topics').catch(ignoreStatuses(403, 404)),
+    ])
+    const status = (found ?? unassigned) as Status
+    const { jobs, maskedConfig } = await describeJobs(context, status, config)
+    const [tracked] = Object.values((used ?? {}) as Record<string, { topics: string[] }>)
+    return {
+      ...summarize(status, config),
+      cause: findCause(jobs),
+      jobs,
+      config: maskedConfig,
+      topics: tracked?.topics.toSorted() ?? null,
+      canChange: (await readConnectRights(context)).canChange,
+    }
+  },
+}
+
+function summarize({ name, type, connector, tasks }: Status, config: Properties): ConnectorRow {
+  const count = (wanted: string): number => tasks.filter(({ state }) => state === wanted).length
+  const isFailed = connector.state === 'FAILED' || count('FAILED') > 0
+  const isRetrying = tasks.some(({ state, trace }) => state === 'RUNNING' && Boolean(trace))
+  return {
+    name,
+    type: type ?? 'unknown',
+    className: config['connector.class'] ?? null,
+    state: connector.state,
+    health: isFailed ? 'failed' : isRetrying ? 'retrying' : 'normal',
+    taskCount: tasks.length,
+    runningTasks: count('RUNNING'),
+    failedTasks: count('FAILED'),
+    cause: null,
+  }
+}
+
+async function describeJobs(context: OperationContext, status: Status, config: Properties) {
+  const { hide, maskedConfig } = await findSecrets(context, config)
+  const jobs = [status.connector, ...status.tasks].map((job): Job => {
+    const trace = job.trace ? hide(job.trace) : null
+    const { activity, done, total } = job.progress ?? {}
+    const amount = done === undefined ? '' : `: ${done}${total === undefined ? '' : ` of ${total}`}`
+    return {
+      task: job.id ?? null,
+      state: job.state,
+      worker: job.worker_id,
+      causes: trace === null ? [] : listCauses(trace),
+      trace,
+      activity: activity === undefined ? null : hide(activity) + amount,
+      warnings: (job.warnings ?? []).map(hide),
+    }
+  })
+  const rankOf = ({ state, trace }: Job): number =>
+    state === 'FAILED' ? 0 : trace === null ? 2 : 1
+  return { jobs: jobs.sort((one, other) => rankOf(one) - rankOf(other)), maskedConfig }
+}
+
+/** Returns the messages of a Java or JavaScript stack trace, without its frames and the packages of its classes. */
+function listCauses(trace: string): readonly string[] {
+  const messages = trace.split(/^Caused by: /m).map((part) =>
+    part
+      .split(/\n[ \t]+(?:at |\.\.\. \d+ )/, 1)[0]!
+      .slice(0, CAUSE_LENGTH_MAX)
+      .replace(/^(?:[a-z]\w*\.)+(?=[A-Z][\w$]*(?::|$))|^Error: /, '')
+      .trim(),
+  )
+  // A wrapper often quotes its cause, and then the cause adds nothing.
+  return messages.filter(
+    (message, index) => message !== '' && !messages[index - 1]?.includes(message),
+  )
+}
+
+function findCause(jobs: readonly Job[]): string | null {
+  return jobs[0]?.causes.at(-1) ?? null
+}

@@ -1,0 +1,142 @@
+import { forEachLimited } from '@samsa/base'
+import { markLines } from '@samsa/serde/diff-lines'
+import { formatSchema } from '@samsa/serde/format-schema'
+import type { Operation } from '../frame/operation.ts'
+import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
+import { integer, object, optional, text } from '../frame/shape.ts'
+import type { PageQuery } from '../frame/types.ts'
+import {
+  listSubjects,
+  openSubject,
+  type SubjectRequest,
+  topicOfSubject,
+} from '../services/registry-access.ts'
+import { ignoreStatuses } from '../services/service-http.ts'
+import type {
+  CheckInput,
+  SchemaContract,
+  SchemaReference,
+  SubjectInput,
+  SubjectRow,
+} from './types.ts'
+
+const REQUESTS_AT_ONCE_MAX = 8
+const SCHEMA_LENGTH_MAX = 4 * 1024 * 1024
+
+interface StoredVersion {
+  readonly version: number
+  readonly id: number
+  readonly schema: string
+  /** Absent for Avro. */
+  readonly schemaType?: string
+  readonly references?: readonly SchemaReference[]
+}
+
+interface Incompatibility {
+  readonly description: string
+  readonly fix: string
+}
+
+const subjectShape = text(4096, 1)
+const versionShape = optional(integer(1, 2 ** 31 - 1))
+
+export const listSchemas: Operation<SchemaContract['schemas.list']> = {
+  kind: 'read',
+  uses: 'registry',
+  input: object<PageQuery<'subject'>>(pageFields('subject')),
+  async run(input, context) {
+    const found = (await listSubjects(context)).filter(createMatcher(input.search))
+    const page = takePage(found, input, (subject) => subject.toLowerCase())
+    const rows = new Map<string, SubjectRow>()
+    await forEachLimited(page.rows, REQUESTS_AT_ONCE_MAX, async (subject) => {
+      context.signal.throwIfAborted()
+      const send = await openSubject(context, subject)
+      // One subject that cannot be read, or that no URL can address, must not hide the list.
+      const [latest, compatibility] = await Promise.all([
+        readVersion(send, 'latest').catch(() => undefined),
+        readCompatibility(send).catch(() => null),
+      ])
+      rows.set(subject, {
+        subject,
+        format: latest === undefined ? null : formatOf(latest),
+        version: latest?.version ?? null,
+        id: latest?.id ?? null,
+        compatibility,
+      })
+    })
+    return { ...page, rows: page.rows.map((subject) => rows.get(subject)!) }
+  },
+}
+
+export const getSchema: Operation<SchemaContract['schemas.get']> = {
+  kind: 'read',
+  uses: 'registry',
+  input: object<SubjectInput>({
+    subject: subjectShape,
+    version: versionShape,
+    compare: versionShape,
+  }),
+  async run({ subject, version, compare }, context) {
+    const send = await openSubject(context, subject)
+    const [versions, compatibility, shown, other] = await Promise.all([
+      send('subjects', '/versions') as Promise<number[]>,
+      readCompatibility(send),
+      readVersion(send, version ?? 'latest'),
+      compare === undefined ? undefined : readVersion(send, compare),
+    ])
+    return {
+      topic: /.-(key|value)$/s.test(subject) ? topicOfSubject(subject) : null,
+      versions: versions.toSorted((one, next) => one - next),
+      compatibility,
+      version: shown.version,
+      id: shown.id,
+      format: formatOf(shown),
+      text: formatSchema(formatOf(shown), shown.schema),
+      references: shown.references ?? [],
+      diff: other === undefined ? null : markLines(listLines(other), listLines(shown)),
+    }
+  },
+}
+
+export const checkSchema: Operation<SchemaContract['schemas.check']> = {
+  kind: 'read',
+  uses: 'registry',
+  input: object<CheckInput>({ subject: subjectShape, schema: text(SCHEMA_LENGTH_MAX, 1) }),
+  async run({ subject, schema }, context) {
+    const send = await openSubject(context, subject)
+    // The caller chooses no references, because the reasons would quote subjects that it may not see.
+    const { schemaType, references } = await readVersion(send, 'latest')
+    // Without a version, the registry checks those that a registration would, which a transitive level needs.
+    const result = (await send('compatibility/subjects', '/versions?verbose=true&explain=true', {
+      schema,
+      schemaType,
+      references,
+    })) as { is_compatible: boolean; messages?: string[]; incompatibilities?: Incompatibility[] }
+    // Only Samsa's registry explains. Confluent's messages end with the whole old schema and the settings.
+    const reasons = result.incompatibilities?.length
+      ? result.incompatibilities.map(({ description, fix }) => `${description} ${fix}`)
+      : (result.messages ?? []).filter((message) => !/^\{(oldSchema|validateFields):/.test(message))
+    return { isCompatible: result.is_compatible, reasons }
+  },
+}
+
+function readVersion(send: SubjectRequest, version: number | 'latest'): Promise<StoredVersion> {
+  return send('subjects', `/versions/${version}`) as Promise<StoredVersion>
+}
+
+async function readCompatibility(send: SubjectRequest): Promise<string | null> {
+  const config = await send('config', '?defaultToGlobal=true').catch(ignoreStatuses(404))
+  return (config as { compatibilityLevel?: string } | undefined)?.compatibilityLevel ?? null
+}
+
+function formatOf({ schemaType }: StoredVersion): string {
+  return schemaType ?? 'AVRO'
+}
+
+/** Two versions can have the same text and differ only in a reference. */
+function listLines(stored: StoredVersion): readonly string[] {
+  const references = (stored.references ?? []).map(
+    ({ name, subject, version }) => `// reference ${name}: subject ${subject}, version ${version}`,
+  )
+  return [...references, ...formatSchema(formatOf(stored), stored.schema).trimEnd().split('\n')]
+}

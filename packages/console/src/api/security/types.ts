@@ -1,0 +1,39 @@
+import type { Page, PageQuery, Read } from '../frame/types.ts'
+
+export interface SecurityContract {
+  'acls.list': Read<PageQuery<'principal' | 'resource'>, AclList>
+  'users.list': Read<PageQuery<'name'>, Page<UserRow>>
+  'quotas.list': Read<PageQuery<'entity'>, Page<QuotaRow>>
+}
+
+/** The ACLs that differ only in their operation. */
+export interface AclRow {
+  readonly principal: string
+  readonly permission: 'allow' | 'deny'
+  readonly resourceType: string
+  readonly resourceName: string
+  readonly patternType: 'literal' | 'prefixed'
+  readonly host: string
+  readonly operations: readonly string[]
+}
+
+export interface AclList extends Page<AclRow> {
+  /** False if the cluster has no authorizer, and so allows everything. */
+  readonly isEnabled: boolean
+}
+
+/** A user that has a SCRAM password, an ACL or a quota. Kafka has no list of other users. */
+export interface UserRow {
+  readonly name: string
+  readonly mechanisms: readonly string[]
+  /** Null if ACLs are off, or the viewer may not see them. */
+  readonly aclCount: number | null
+  readonly hasQuota: boolean | null
+}
+
+export interface QuotaRow {
+  /** Each part's type is `user`, `client-id` or `ip`. A null name is the default for that type. */
+  readonly entity: readonly { readonly type: string; readonly name: string | null }[]
+  /** The values are doubles in Kafka's protocol. */
+  readonly quotas: Readonly<Record<string, number>>
+}

@@ -1,0 +1,91 @@
+import type { ConnectorColumn, ConnectorRow } from '../../../api/connectors/types.ts'
+import { Command, samsaCommand } from '../../components/command.tsx'
+import { formatCount } from '../../components/format.ts'
+import { Link } from '../../components/link.tsx'
+import { ListCard } from '../../components/list-card.tsx'
+import { Page, Stat, Stats } from '../../components/page.tsx'
+import { EmptyState, Loaded } from '../../components/states.tsx'
+import { type Column, readPageQuery } from '../../components/table.tsx'
+import { useQuery } from '../../frame/query.ts'
+import { pathTo } from '../../frame/router.ts'
+import { ConnectorBadge } from './state-badge.tsx'
+import './connectors.css'
+
+const columns: readonly Column<ConnectorRow, ConnectorColumn>[] = [
+  { label: 'State', sort: 'state', cell: (row) => <ConnectorBadge connector={row} /> },
+  {
+    label: 'Name',
+    sort: 'name',
+    cell: ({ name, cause }) => (
+      <>
+        <Link class="row-link" to={pathTo('connectors', name)}>
+          {name}
+        </Link>
+        {cause !== null && <small class="connector-cause">{cause}</small>}
+      </>
+    ),
+  },
+  {
+    label: 'Type',
+    isSecondary: true,
+    cell: ({ type }) => <span class="connector-type">{type}</span>,
+  },
+  {
+    label: 'Class',
+    isSecondary: true,
+    cell: ({ className }) => (
+      <span class="muted" title={className ?? ''}>
+        {className?.split('.').at(-1)}
+      </span>
+    ),
+  },
+  {
+    label: 'Tasks running',
+    isNumeric: true,
+    isSecondary: true,
+    cell: (row) => (
+      <span class="number">
+        {row.runningTasks} of {row.taskCount}
+      </span>
+    ),
+  },
+]
+
+export function Screen() {
+  const query = useQuery('connectors.list', readPageQuery(columns), { keepsPrevious: true })
+  const empty = (
+    <EmptyState icon="connectors" title="No connectors yet">
+      <p>A connector copies records between Kafka and a database, S3 or another system.</p>
+      <Command text={samsaCommand('connector', 'create', 'orders.json')} />
+    </EmptyState>
+  )
+  return (
+    <Page title="Connectors">
+      <Loaded query={query}>
+        {({ summary, ...page }) => (
+          <>
+            {summary.connectors > 0 && (
+              <Stats>
+                <Stat label="Connectors">{formatCount(summary.connectors)}</Stat>
+                <Stat label="With failures" tone={summary.failed > 0 ? 'danger' : 'good'}>
+                  {summary.failed > 0 ? formatCount(summary.failed) : 'None'}
+                </Stat>
+                <Stat label="Tasks running">
+                  {formatCount(summary.runningTasks)} of {formatCount(summary.tasks)}
+                </Stat>
+              </Stats>
+            )}
+            <ListCard
+              label="Connectors"
+              plural="connectors"
+              columns={columns}
+              page={page}
+              keyOf={({ name }) => name}
+              empty={empty}
+            />
+          </>
+        )}
+      </Loaded>
+    </Page>
+  )
+}

@@ -1,0 +1,100 @@
+import type { AclRow } from '../../../api/security/types.ts'
+import { Badge } from '../../components/badge.tsx'
+import { Command, samsaCommand } from '../../components/command.tsx'
+import { Link } from '../../components/link.tsx'
+import { ListCard } from '../../components/list-card.tsx'
+import { Card, Page } from '../../components/page.tsx'
+import { EmptyState, Loaded } from '../../components/states.tsx'
+import { type Column, readPageQuery } from '../../components/table.tsx'
+import { useQuery } from '../../frame/query.ts'
+import { pathTo } from '../../frame/router.ts'
+
+const typeNames: Readonly<Record<string, string>> = {
+  transactionalId: 'transactional ID',
+  delegationToken: 'delegation token',
+}
+const capitalize = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1)
+
+const columns: readonly Column<AclRow, 'principal' | 'resource'>[] = [
+  { label: 'Principal', sort: 'principal', cell: ({ principal }) => <strong>{principal}</strong> },
+  {
+    label: 'Permission',
+    cell: ({ permission }) => (
+      <Badge tone={permission === 'deny' ? 'danger' : 'good'}>{capitalize(permission)}</Badge>
+    ),
+  },
+  { label: 'Operations', cell: ({ operations }) => operations.map(capitalize).join(', ') },
+  { label: 'Resource', sort: 'resource', cell: (row) => <Resource row={row} /> },
+  {
+    label: 'Host',
+    cell: ({ host }) =>
+      host === '*' ? <span class="muted">any</span> : <span class="mono">{host}</span>,
+  },
+]
+
+export function Screen() {
+  const query = useQuery('acls.list', readPageQuery(columns), { keepsPrevious: true })
+  const empty = (
+    <EmptyState icon="shield" title="No ACLs yet">
+      <p>Only super users have access, unless allow.everyone.if.no.acl.found is set.</p>
+      <Command text={samsaCommand('acl', 'create', 'alice', 'write', '--topic', 'orders')} />
+    </EmptyState>
+  )
+  return (
+    <Page
+      title="ACLs"
+      description={
+        <>
+          Who may do what. Change them with <code>samsa acl</code>.
+        </>
+      }
+    >
+      <Loaded query={query}>
+        {(list) =>
+          list.isEnabled ? (
+            <ListCard
+              label="ACLs"
+              plural="ACLs"
+              columns={columns}
+              page={list}
+              keyOf={(row) => JSON.stringify(row)}
+              empty={empty}
+              note="Deny overrides Allow. Super users need no ACLs."
+            />
+          ) : (
+            <Card>
+              <EmptyState icon="shield" title="This cluster does not use ACLs">
+                <p>
+                  Every client may do everything. To restrict that, set{' '}
+                  <code>authorizer.class.name</code> on the nodes.
+                </p>
+              </EmptyState>
+            </Card>
+          )
+        }
+      </Loaded>
+    </Page>
+  )
+}
+
+function Resource({ row: { patternType, resourceName: name, resourceType } }: { row: AclRow }) {
+  const type = typeNames[resourceType] ?? resourceType
+  if (resourceType === 'cluster') return <>The cluster</>
+  if (patternType === 'prefixed')
+    return (
+      <>
+        <span class="muted">{capitalize(type)}s starting with</span> {name}
+      </>
+    )
+  if (name === '*') return <>All {type}s</>
+  return (
+    <>
+      <span class="muted">{capitalize(type)}</span>{' '}
+      {type === 'topic' || type === 'group' ? (
+        <Link to={pathTo(`${type}s`, name)}>{name}</Link>
+      ) : (
+        name
+      )}
+    </>
+  )
+}

@@ -1,0 +1,314 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { type Acl, Admin, Producer } from '@samsa/client'
+import type { Browser } from 'playwright-core'
+import { startKafka } from 'samsa/testing'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { launchBrowser, Tab } from './support/browser.ts'
+import { clientOptionsOf, registerRecord, sendJson } from './support/service-data.ts'
+import { startConsole } from './support/start-console.ts'
+
+const TEST_MS = 180_000
+const resources = new AsyncDisposableStack()
+let kafka: Awaited<ReturnType<typeof startKafka>>
+let browser: Browser
+let admin: Admin
+let url: string
+
+const clientOptions = () => clientOptionsOf(kafka.brokers, 'admin', 'password')
+const poll = <Value>(read: () => Value) => expect.poll(read, { timeout: 30_000, interval: 250 })
+
+beforeAll(async () => {
+  kafka = resources.use(
+    await startKafka({
+      storage: 'memory',
+      brokers: 3,
+      users: { admin: 'password' },
+      acls: true,
+      topics: { orders: { partitions: 4, replicas: 2 }, payments: 2 },
+      with: { registry: {}, connect: { 'samsa.rest.mask.secrets': false } },
+      timeoutMs: 90_000,
+    }),
+  )
+  admin = resources.adopt(new Admin(clientOptions()), (each) => each.close())
+  await kafka.produce('orders', ['{"id":1}', '{"id":2}'])
+  const login = Object.entries(kafka.clientConfig().java).map(
+    ([key, value]) => [`kafka.${key}`, value] as const,
+  )
+  const configs = {
+    'schema.registry.url': kafka.urlOf('registry'),
+    'connect.url': kafka.urlOf('connect'),
+  }
+  url = resources.use(
+    await startConsole(kafka.brokers, { ...Object.fromEntries(login), ...configs }),
+  ).url
+  browser = resources.use(await launchBrowser())
+}, TEST_MS)
+afterAll(() => resources.disposeAsync())
+
+test(
+  'a subject shows its versions, their changes, and why a new schema is incompatible',
+  async () => {
+    const registry = kafka.urlOf('registry')
+    const fields = [
+      { name: 'id', type: 'long' },
+      { name: 'customer', type: 'string', doc: '<b>The buyer</b>' },
+      { name: 'total', type: 'double' },
+    ]
+    await registerRecord(registry, 'orders-value', 'Order', [
+      ...fields,
+      { name: 'coupon', type: 'string' },
+    ])
+    await registerRecord(registry, 'orders-value', 'Order', [
+      ...fields,
+      { name: 'currency', type: 'string', default: 'EUR' },
+    ])
+    const schema = '{"type":"integer","maximum":9223372036854775807}'
+    await sendJson('POST', `${registry}/subjects/payments-key/versions`, {
+      schemaType: 'JSON',
+      schema,
+    })
+    await using tab = await Tab.open(browser, `${url}/schemas`)
+    const { page } = tab
+    await poll(() => tab.readTable('Subjects')).toEqual([
+      ['orders-value', 'Avro', 'BACKWARD', '2', '2'],
+      ['payments-key', 'JSON Schema', 'BACKWARD', '1', '3'],
+    ])
+    await tab.check('schemas')
+    await page.getByRole('link', { name: 'payments-key' }).click()
+    await page.getByText('9223372036854775807').waitFor()
+    await page.goBack()
+    await page.getByRole('link', { name: 'orders-value' }).click()
+    await page.getByText('<b>The buyer</b>').waitFor()
+    await page.getByRole('button', { name: 'Changes' }).click()
+    await poll(() => page.locator('del, ins').allTextContents()).toEqual([
+      expect.stringMatching(/^-.*coupon/),
+      expect.stringMatching(/^\+.*currency/),
+    ])
+    expect(page.url()).toContain('version=2&compare=1')
+    await tab.check('schema-changes')
+
+    await page.getByRole('button', { name: 'Check a change' }).click()
+    const [editor, check] = [
+      page.getByLabel('New schema'),
+      page.getByRole('button', { name: 'Check compatibility' }),
+    ]
+    await check.click()
+    await page.getByText('Compatible.', { exact: true }).waitFor()
+    await editor.fill((await editor.inputValue()).replace('"total"', '"amount"'))
+    await check.click()
+    await page
+      .getByRole('alert')
+      .getByText(/amount.*default/)
+      .waitFor()
+    await tab.check('schema-check')
+    tab.allowErrors(/400/)
+    await editor.fill('{')
+    await check.click()
+    await page
+      .getByRole('alert')
+      .getByText(/invalid/i)
+      .waitFor()
+    expect(await sendJson('GET', `${registry}/subjects/orders-value/versions`)).toEqual([1, 2])
+  },
+  TEST_MS,
+)
+
+test(
+  'a failed connector comes first with its cause, and can be restarted, edited without losing its secret, and paused',
+  async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'console-'))
+    resources.defer(() => rmSync(directory, { recursive: true }))
+    const connectors = `${kafka.urlOf('connect')}/connectors`
+    const common = {
+      'connector.class': 'FileStreamSink',
+      topics: 'orders',
+      'value.converter': 'StringConverter',
+      'key.converter': 'StringConverter',
+    }
+    const config = {
+      ...common,
+      file: join(directory, 'export', 'orders.txt'),
+      'db.password': 'hunter2',
+      limit: '9223372036854775807',
+    }
+    await sendJson('PUT', `${connectors}/archive/config`, {
+      ...common,
+      file: join(directory, 'archive.txt'),
+    })
+    await sendJson('PUT', `${connectors}/orders-export/config`, config)
+    await using tab = await Tab.open(browser, `${url}/connectors`)
+    const { page } = tab
+    const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click()
+    await poll(async () =>
+      (await tab.readTable('Connectors')).map((row) => row.slice(0, 2)),
+    ).toEqual([
+      ['Failed', expect.stringMatching(/^orders-export.*ENOENT/)],
+      ['Running', 'archive'],
+    ])
+    await tab.check('connectors')
+    await page.getByRole('link', { name: 'orders-export' }).click()
+    await page.getByRole('heading', { name: 'Task 0 failed' }).waitFor()
+    await tab.check('connector-failed')
+    mkdirSync(join(directory, 'export'))
+    await press('Restart failed tasks')
+    await page.getByText('samsa connector restart orders-export --failed').waitFor()
+    await press('Restart')
+    await poll(() => readFileSync(config.file, 'utf8')).toContain('{"id":2}')
+
+    await page.getByRole('link', { name: 'Config', exact: true }).click()
+    await press('Edit')
+    expect(await page.content()).not.toContain('hunter2')
+    await page.getByLabel('New key').fill('tasks.max')
+    await press('Add')
+    await page.getByLabel('tasks.max', { exact: true }).fill('many')
+    await tab.check('connector-edit')
+    tab.allowErrors(/400/)
+    await press('Review 1 change')
+    await press('Save and restart')
+    await page.getByRole('alert').getByText('tasks.max').waitFor()
+    await tab.check('connector-review')
+    await press('Cancel')
+    await page.getByLabel('tasks.max', { exact: true }).fill('2')
+    await press('Review 1 change')
+    await press('Save and restart')
+    await page.getByRole('button', { name: 'Restart task 1' }).click()
+    await press('Restart')
+    await page.getByText('Restarting task 1').waitFor()
+    expect(await sendJson('GET', `${connectors}/orders-export/config`)).toEqual({
+      ...config,
+      name: 'orders-export',
+      'tasks.max': '2',
+    })
+
+    for (const [action, state] of [
+      ['Pause', 'Paused'],
+      ['Resume', 'Running'],
+    ] as const) {
+      await press(action)
+      await page.getByRole('dialog').getByRole('button', { name: action }).click()
+      await poll(async () => (await tab.readTable('Tasks')).map((row) => row[1])).toEqual([
+        state,
+        state,
+        state,
+      ])
+    }
+  },
+  TEST_MS,
+)
+
+test(
+  'ACLs, users and quotas are listed',
+  async () => {
+    const acl = {
+      principal: 'User:billing',
+      host: '*',
+      permission: 'allow',
+      resourceType: 'topic',
+      resourceName: 'orders',
+      patternType: 'literal',
+    } as const
+    const acls: Acl[] = [
+      { ...acl, operation: 'read' },
+      { ...acl, operation: 'describeConfigs' },
+      {
+        ...acl,
+        operation: 'read',
+        resourceType: 'group',
+        resourceName: 'billing-',
+        patternType: 'prefixed',
+      },
+      {
+        ...acl,
+        operation: 'write',
+        principal: 'User:intern',
+        permission: 'deny',
+        resourceName: '*',
+        host: '10.0.0.7',
+      },
+    ]
+    await admin.createAcls(acls)
+    await admin.alterScramCredentials([
+      { user: 'billing', mechanism: 'SCRAM-SHA-512', password: 'password' },
+    ])
+    await admin.alterClientQuotas([
+      { entity: { user: 'billing', 'client-id': 'etl' }, set: { consumer_byte_rate: 5 * 2 ** 20 } },
+      { entity: { user: null }, set: { producer_byte_rate: 2 ** 20 } },
+    ])
+    await using tab = await Tab.open(browser, `${url}/acls`)
+    const { page } = tab
+    await poll(() => tab.readTable('ACLs')).toEqual([
+      ['User:billing', 'Allow', 'Read', 'Groups starting with billing-', 'any'],
+      ['User:billing', 'Allow', 'DescribeConfigs, Read', 'Topic orders', 'any'],
+      ['User:intern', 'Deny', 'Write', 'All topics', '10.0.0.7'],
+    ])
+    await tab.check('acls')
+    await page.getByLabel('Search ACLs').fill('billing-eu')
+    await poll(() => tab.readTable('ACLs')).toHaveLength(1)
+    await page.getByRole('link', { name: 'Users' }).click()
+    await poll(() => tab.readTable('Users')).toContainEqual([
+      'billing',
+      'SCRAM-SHA-512',
+      '3 ACLs',
+      'Show quotas',
+    ])
+    await tab.check('users')
+    await page.getByRole('link', { name: 'Quotas', exact: true }).click()
+    await poll(() => tab.readTable('Quotas')).toEqual([
+      ['User billingClient ID etl', '', '5.0 MiB/s'],
+      ['User default', '1.0 MiB/s', ''],
+    ])
+    await tab.check('quotas')
+  },
+  TEST_MS,
+)
+
+test(
+  'the open transaction comes first, and the load adds up to all partitions',
+  async () => {
+    const producer = resources.adopt(
+      new Producer({ ...clientOptions(), transactionalId: 'settlement-1' }),
+      (each) => each.abort(),
+    )
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.send({ topic: 'payments', partition: 1, value: 'x' })
+    await using tab = await Tab.open(browser, `${url}/transactions`)
+    await poll(async () => (await tab.readTable('Transactions'))[0]?.slice(0, 4)).toEqual([
+      'settlement-1',
+      'Ongoing',
+      expect.stringContaining('of 1 min'),
+      'payments 1',
+    ])
+    await tab.check('transactions')
+
+    await tab.page.goto(`${url}/brokers/load`)
+    const partitions = (await admin.listTopics()).flatMap((topic) => topic.partitions)
+    await poll(async () => (await tab.readTable('Load')).map((row) => row.slice(0, 4))).toEqual(
+      [1, 2, 3].map((id) => [
+        `Broker ${id}`,
+        String(partitions.filter(({ leaderId }) => leaderId === id).length),
+        String(partitions.filter(({ replicas }) => replicas.includes(id)).length),
+        expect.stringContaining('/s'),
+      ]),
+    )
+    await tab.check('load')
+  },
+  TEST_MS,
+)
+
+test(
+  'a worker that is down, and a registry that is not configured, give a message',
+  async () => {
+    const stopped = await startConsole(kafka.brokers)
+    await stopped[Symbol.asyncDispose]()
+    await using service = await startConsole(kafka.brokers, { 'connect.url': stopped.url })
+    await using tab = await Tab.open(browser, `${service.url}/connectors`)
+    tab.allowErrors(/503|404/)
+    await tab.page.getByText(`Kafka Connect is not reachable at ${stopped.url}`).waitFor()
+    await tab.page.goto(`${service.url}/schemas`)
+    await tab.page.getByText('Set schema.registry.url').waitFor()
+  },
+  TEST_MS,
+)
