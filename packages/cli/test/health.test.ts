@@ -1,7 +1,7 @@
 import { ZERO_UUID } from '@samsa/base'
 import { describeVoters } from '@samsa/client/health'
+import { listWarnings, offlineCause } from '@samsa/client/checks'
 import { expect, test } from 'vitest'
-import { listWarnings, offlineCause } from '../src/admin/health.ts'
 
 test('a voter is offline if it has not fetched for seconds, or never from this leader', () => {
   const voters = [100_000, 99_500, 90_000, -1].map((lastFetchTimestamp, replicaId) => ({

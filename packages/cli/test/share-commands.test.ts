@@ -7,8 +7,8 @@ import {
   type ShareRecord,
   valueOf,
 } from '@samsa/client'
+import { toText } from '@samsa/client/redrive'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { toText } from '../src/redrive/dead-letter.ts'
 import { type CommandNode, startCommandNode } from './support/command-node.ts'
 
 let node: CommandNode

@@ -6,11 +6,11 @@ import type {
   ShareGroupDescription,
   ShareGroupOffset,
 } from '@samsa/client'
+import { DEAD_LETTERS_OFF, fetchDeadLetterTopic, supportsDeadLetters } from '@samsa/client/checks'
 import { formatDuration } from '../frame/duration.ts'
 import { formatPairs, table } from '../frame/table.ts'
 import type { DescribedGroup, DescribedPartition } from './described-group.ts'
 import { type Failures, formatFailure } from './failures.ts'
-import { DEAD_LETTERS_OFF, fetchDeadLetterTopic, supportsDeadLetters } from './share-groups.ts'
 
 const NO_START_OFFSET =
   'A partition has no start offset until a member fetches from it, or while "samsa status" shows a problem with __share_group_state.\n'

@@ -2,6 +2,8 @@ import { escapeUnprintable } from '@samsa/base'
 import type { ClientError, Outcome, RejectedError } from '@samsa/client'
 import { CommandError } from '../frame/command-error.ts'
 
+export { failedWith } from '@samsa/client/checks'
+
 const MISSING_ACL_ADVICE =
   'This user needs an ACL for the operation; --command-config selects the user.'
 
@@ -74,10 +76,6 @@ function isClientError(error: unknown): error is ClientError {
 /** Tests for a property instead of using `instanceof`, because the client package is loaded lazily. */
 function isErrorResponse(error: ClientError): error is RejectedError {
   return 'reason' in error
-}
-
-export function failedWith(errorName: string, outcome: Outcome<unknown>): boolean {
-  return !outcome.ok && isErrorResponse(outcome.failure) && outcome.failure.errorName === errorName
 }
 
 /** Collects the failures of individual items, to report them together after the other items are done. */

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import { decodeTextFile, partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, PartitionReset, ResetTarget } from '@samsa/client'
+import { type GroupRef, listOffsetPartitions } from '@samsa/client/checks'
 import { UsageError } from '../frame/usage-error.ts'
 import { describeSystemError } from '../frame/system-error.ts'
 import type { Failures } from './failures.ts'
-import { type GroupRef, listOffsetPartitions } from './share-groups.ts'
 
 /** A `--topic` value, as in Kafka's tools: `orders` selects all partitions, `orders:0,2` selects two. */
 export interface TopicSelection {

@@ -50,11 +50,7 @@ export const hangingShape: JsonShape<HangingTransaction> = object('', {
   ),
 })
 
-/** The command line that aborts a hanging transaction. */
-export function formatAbortCommand({ topic, partition, startOffset }: HangingTransaction): string {
-  const separator = topic.startsWith('-') ? '=' : ' '
-  return `samsa transaction abort --topic${separator}${topic} --partition ${partition} --start-offset ${startOffset}`
-}
+export { formatAbortCommand } from '@samsa/client/checks'
 
 /**
  * Builds the command line that aborts a transaction through its coordinator. The transactional ID is quoted for the

@@ -1,6 +1,12 @@
 import { comparePartitions, partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, GroupDescription, PartitionLag } from '@samsa/client'
 import {
+  findShareGroups,
+  UPGRADE_SHARE_VERSION,
+  NOT_READY,
+  NOT_READY_REASON,
+} from '@samsa/client/checks'
+import {
   type DescribedGroup,
   describedGroupsShape,
   type DescribedPartition,
@@ -8,8 +14,6 @@ import {
 import { describeShareGroups, formatShareGroup } from '../admin/describe-share-groups.ts'
 import { failedWith, Failures } from '../admin/failures.ts'
 import { groupWords, formatMissingGroup } from '../admin/group-words.ts'
-import { findShareGroups, UPGRADE_SHARE_VERSION } from '../admin/share-groups.ts'
-import { NOT_READY, NOT_READY_REASON } from '../admin/streams-groups.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'

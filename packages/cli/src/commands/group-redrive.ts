@@ -1,5 +1,6 @@
 import { partitionNameOf } from '@samsa/base'
 import type { Admin } from '@samsa/client'
+import type { DeadLetter, Redrive, Tally } from '@samsa/client/redrive'
 import { confirmationOptions, confirmOnTerminal } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
 import { groupWord } from '../admin/group-words.ts'
@@ -16,10 +17,6 @@ import type { Terminal } from '../frame/terminal.ts'
 import { drawBar, formatCount } from '../frame/text.ts'
 import { time } from '../frame/time.ts'
 import { StopSignal } from '../records/stop-signal.ts'
-import type { DeadLetter } from '../redrive/dead-letter.ts'
-import { findCompacted, findDeadLetterTopic, findTargetTopics } from '../redrive/find-topics.ts'
-import type { Redrive } from '../redrive/redrive.ts'
-import type { Tally } from '../redrive/tally.ts'
 
 const PROGRESS_LINE_INTERVAL_MS = 5000
 const BAR_COLUMNS = 10
@@ -151,13 +148,11 @@ async function createRedrive(
   options: Options,
   isWanted: (letter: DeadLetter) => boolean,
 ): Promise<{ readonly redrive: Redrive; readonly deadLetterTopic: string }> {
+  const [{ findDeadLetterTopic, findTargetTopics, Redrive }, { buildClientOptions }] =
+    await Promise.all([import('@samsa/client/redrive'), import('../connection/connect.ts')])
   const named = options.topic.map((it) => parseTopicSelection(it).name)
   const topics = await findTargetTopics(admin, groupId, named)
   const deadLetterTopic = await findDeadLetterTopic(admin, groupId, options.from)
-  const [{ Redrive }, { buildClientOptions }] = await Promise.all([
-    import('../redrive/redrive.ts'),
-    import('../connection/connect.ts'),
-  ])
   const redrive = new Redrive(admin, await buildClientOptions(options), {
     groupId,
     deadLetterTopic,
@@ -231,6 +226,7 @@ async function warnOfEffects(terminal: Terminal, admin: Admin, report: Report): 
   terminal.printMessage(
     `Every other group that reads ${topics.join(', ')} ${verb} get these records again.`,
   )
+  const { findCompacted } = await import('@samsa/client/redrive')
   for (const topic of await findCompacted(admin, topics))
     terminal.printMessage(
       `Topic ${topic} is compacted, so each record ${verb} replace any newer value of its key.`,

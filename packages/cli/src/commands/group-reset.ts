@@ -1,11 +1,10 @@
 import { escapeUnprintable } from '@samsa/base'
 import type { Admin, OffsetChange, Outcome, PartitionReset, ResetTarget } from '@samsa/client'
+import { findShareGroups, type GroupRef, protectRepartitionTopics } from '@samsa/client/checks'
 import { confirmOnTerminal } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
 import { groupWord } from '../admin/group-words.ts'
 import { readResets, planResets } from '../admin/reset-plan.ts'
-import { findShareGroups, type GroupRef } from '../admin/share-groups.ts'
-import { protectRepartitionTopics } from '../admin/streams-groups.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -121,7 +120,12 @@ Resetting a share group sets its start offsets, and forgets which later records 
         : await planResets(admin, group, options.topic, to, failures)
       let moves = await plan(admin, group, resets, failures)
       if (!isShare && !isFile && options.topic.length === 0)
-        moves = await protectRepartitionTopics(admin, terminal, groupId, moves)
+        moves = await protectRepartitionTopics(admin, groupId, moves, (topics) =>
+          terminal.printMessage(
+            `Not resetting ${topics}: Kafka Streams would process the records of a repartition topic twice. Use --topic to ` +
+              'reset it anyway. The application keeps its state, so input that it reads again is counted again.',
+          ),
+        )
       await show(terminal, options.output, json, moves, formatResets)
       // Reset no offsets if the new offset could not be determined for some partition.
       failures.throwAny()

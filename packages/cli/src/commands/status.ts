@@ -1,10 +1,8 @@
 import { addressText } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { fetchHealthReport } from '@samsa/client/health'
-import { listProblems, listWarnings } from '../admin/health.ts'
-import { noWarningsOnFailure, warnOfUnusedDeadLetterTopics } from '../admin/share-groups.ts'
+import { fetchWarnings, listProblems } from '@samsa/client/checks'
 import { hangingShape } from '../admin/transactions.ts'
-import { warnOfUnreadyGroups } from '../admin/streams-groups.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -113,13 +111,6 @@ async function fetchStatus(admin: Admin): Promise<Status> {
   const { cluster, quorum } = report
   const problems = listProblems(report, nowMs)
   const topics = report.topics.filter(({ isInternal }) => !isInternal)
-  // Without a controller, further requests would wait behind the DescribeQuorum request.
-  const shareGroups =
-    quorum === undefined ? [] : report.groups.filter(({ type }) => type === 'share')
-  const unused = await warnOfUnusedDeadLetterTopics(
-    admin,
-    shareGroups.map(({ groupId }) => groupId),
-  ).catch(noWarningsOnFailure)
   return {
     clusterId: cluster.clusterId,
     isWell: problems.length === 0,
@@ -136,11 +127,7 @@ async function fetchStatus(admin: Admin): Promise<Status> {
     groups: report.groups,
     hangingTransactions: report.hangingTransactions.map((it) => keepDocumented(hangingShape, it)),
     problems,
-    warnings: [
-      ...unused,
-      ...warnOfUnreadyGroups(report.groups),
-      ...listWarnings(report.sharePartitions),
-    ],
+    warnings: await fetchWarnings(admin, report),
   }
 }
 

@@ -51,6 +51,8 @@ export interface GroupMember {
   readonly targetAssignment: readonly TopicPartition[] | null
   /** The JoinGroup metadata, in a classic group of other members than consumers. Empty during a rebalance. */
   readonly metadata?: Uint8Array
+  /** Present if a classic consumer's assignment is not in the consumer protocol's format. */
+  readonly undecodedAssignment?: { readonly bytes: Uint8Array; readonly reason: string }
 }
 
 export interface GroupDescription {
@@ -162,7 +164,7 @@ function descriptionOf(group: DescribeGroupsResponseGroup): GroupDescription {
       groupInstanceId: member.groupInstanceId,
       clientId: member.clientId,
       host: member.clientHost,
-      assignment: isOfConsumers ? assignmentOf(member) : [],
+      ...(isOfConsumers ? assignmentOf(member) : { assignment: [] }),
       groupProtocol: 'classic',
       memberEpoch: null,
       targetAssignment: null,
@@ -172,12 +174,17 @@ function descriptionOf(group: DescribeGroupsResponseGroup): GroupDescription {
 }
 
 /** Assignment bytes are opaque and written by a client. If they cannot be decoded, the assignment counts as empty. */
-function assignmentOf(member: DescribeGroupsResponseGroupMember): readonly TopicPartition[] {
+function assignmentOf(
+  member: DescribeGroupsResponseGroupMember,
+): Pick<GroupMember, 'assignment' | 'undecodedAssignment'> {
   try {
-    return decodeAssignment(member.memberAssignment)
+    return { assignment: decodeAssignment(member.memberAssignment) }
   } catch (error) {
-    if (error instanceof DecodeError) return []
-    throw error
+    if (!(error instanceof DecodeError)) throw error
+    return {
+      assignment: [],
+      undecodedAssignment: { bytes: member.memberAssignment, reason: error.message },
+    }
   }
 }
 

@@ -1,5 +1,5 @@
 import { BrokerError, escapeUnprintable, type TopicPartition } from '@samsa/base'
-import type { Admin, Outcome, Outcomes, ShareGroupDescription } from '@samsa/client'
+import type { Admin, Outcome, Outcomes, ShareGroupDescription } from '../admin/index.ts'
 import { failedWith } from './failures.ts'
 
 export const DEAD_LETTER_TOPIC_KEY = 'errors.deadletterqueue.topic.name'

@@ -1,13 +1,13 @@
 import { escapeUnprintable } from '@samsa/base'
-import type { Admin, Outcome, TopicDescription } from '@samsa/client'
-import { failedWith, formatFailure } from '../admin/failures.ts'
-import { formatMissingGroup } from '../admin/group-words.ts'
+import type { Admin, TopicDescription } from '../index.ts'
 import {
   DEAD_LETTER_TOPIC_KEY,
+  failedWith,
   fetchDeadLetterTopic,
   findShareGroups,
-} from '../admin/share-groups.ts'
-import { CommandError } from '../frame/command-error.ts'
+  formatMissingGroup,
+} from '../checks/index.ts'
+import { RedriveError, valueOrThrow } from './errors.ts'
 
 /** Describes the topic with a group's dead letters: the one that the user names, or else the group's own. */
 export async function findDeadLetterTopic(
@@ -18,7 +18,7 @@ export async function findDeadLetterTopic(
   const what = `cannot read the configs of group ${groupId}`
   const name = given ?? valueOrThrow(what, await fetchDeadLetterTopic(admin, groupId))
   if (name === null) {
-    throw new CommandError(
+    throw new RedriveError(
       `group ${escapeUnprintable(groupId)} has no dead-letter topic: its config ${DEAD_LETTER_TOPIC_KEY} is not set. To read one that it had earlier, use --from TOPIC.`,
     )
   }
@@ -52,7 +52,7 @@ async function listConsumedTopics(admin: Admin, groupId: string): Promise<readon
     const problem = known.includes(groupId)
       ? `group ${groupId} is not a share group, so it has no dead letters.`
       : formatMissingGroup(groupId, known)
-    throw new CommandError(escapeUnprintable(problem))
+    throw new RedriveError(escapeUnprintable(problem))
   }
   const offsets = (await admin.listShareGroupOffsets([groupId])).get(groupId)!
   return [
@@ -73,9 +73,4 @@ export async function findCompacted(
     const outcome = outcomes[index]!
     return outcome.ok && outcome.value.some(({ value }) => value?.includes('compact'))
   })
-}
-
-function valueOrThrow<Value>(what: string, outcome: Outcome<Value>): Value {
-  if (outcome.ok) return outcome.value
-  throw new CommandError(escapeUnprintable(formatFailure(what, outcome.failure)))
 }

@@ -1,7 +1,6 @@
-/** What `samsa group` and `samsa status` do differently for a Kafka Streams application. */
+/** What the command line and the console do differently for a Kafka Streams application. */
 import { escapeUnprintable } from '@samsa/base'
-import type { Admin, GroupListing } from '@samsa/client'
-import type { Terminal } from '../frame/terminal.ts'
+import type { Admin, GroupListing } from '../admin/index.ts'
 
 export const NOT_READY = 'NotReady'
 export const NOT_READY_REASON =
@@ -32,19 +31,16 @@ interface OffsetMove {
  */
 export async function protectRepartitionTopics<Move extends OffsetMove>(
   admin: Admin,
-  terminal: Terminal,
   groupId: string,
   moves: readonly Move[],
+  onLeftOut: (topics: string) => void,
 ): Promise<readonly Move[]> {
   if (!moves.some(({ before, offset }) => offset < (before ?? 0))) return moves
   const isInternal = await findRepartitionTopics(admin, groupId, moves)
   const inputs = moves.filter(({ topic }) => !isInternal(topic))
   if (inputs.length === moves.length) return moves
   const topics = [...new Set(moves.map(({ topic }) => topic))].filter(isInternal).join(', ')
-  terminal.printMessage(
-    `Not resetting ${topics}: Kafka Streams would process the records of a repartition topic twice. Use --topic to ` +
-      'reset it anyway. The application keeps its state, so input that it reads again is counted again.',
-  )
+  onLeftOut(topics)
   return inputs
 }
 

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@samsa/base'
-import type { ConsumedRecord } from '@samsa/client'
+import type { ConsumedRecord } from '../index.ts'
 
 export type Cause = 'rejected' | 'delivery-limit'
 

@@ -1,5 +1,18 @@
-import { type BrokerError, escapeUnprintable, partitionName, partitionNameOf } from '@samsa/base'
-import type { ActiveSharePartition, PartitionDescription } from '@samsa/client'
+import {
+  type BrokerError,
+  escapeUnprintable,
+  formatCount,
+  formatDuration,
+  formatSize,
+  partitionName,
+  partitionNameOf,
+} from '@samsa/base'
+import type {
+  ActiveSharePartition,
+  Admin,
+  OpenTransaction,
+  PartitionDescription,
+} from '../admin/index.ts'
 import {
   describeOldestRecord,
   type DirectoryUse,
@@ -10,10 +23,9 @@ import {
   missingReplicas,
   type NamedPartition,
   type Truncation,
-} from '@samsa/client/health'
-import { formatDuration } from '../frame/duration.ts'
-import { formatCount, formatSize } from '../frame/text.ts'
-import { formatAbortCommand, type HangingTransaction } from './transactions.ts'
+} from '../admin/health.ts'
+import { noWarningsOnFailure, warnOfUnusedDeadLetterTopics } from './share-groups.ts'
+import { warnOfUnreadyGroups } from './streams-groups.ts'
 
 /**
  * A file system is reported as nearly full when less than this fraction of it is free. The margin is needed because
@@ -55,6 +67,21 @@ export function listProblems(report: HealthReport, nowMs: number): readonly stri
     ),
     ...[...failedChecks].map(([check, error]) => `${failureTexts[check]}: ${shortReason(error)}`),
   ]
+}
+
+/** Returns one sentence for each warning of `samsa status`: a problem of a group, and not of the cluster. */
+export async function fetchWarnings(
+  admin: Admin,
+  report: HealthReport,
+): Promise<readonly string[]> {
+  // Without a controller, further requests would wait behind the DescribeQuorum request.
+  const shareGroups =
+    report.quorum === undefined ? [] : report.groups.filter(({ type }) => type === 'share')
+  const unused = await warnOfUnusedDeadLetterTopics(
+    admin,
+    shareGroups.map(({ groupId }) => groupId),
+  ).catch(noWarningsOnFailure)
+  return [...unused, ...warnOfUnreadyGroups(report.groups), ...listWarnings(report.sharePartitions)]
 }
 
 /** Returns one sentence for each share group that is stuck. Its members are the cause, so the cluster stays healthy. */
@@ -179,7 +206,7 @@ function formatPartitions(partitions: readonly { readonly name: string }[], noun
   return `${formatCount(partitions.length, noun)} (${names.join(', ')}${others})`
 }
 
-function hangingProblems(hanging: readonly HangingTransaction[], nowMs: number): readonly string[] {
+function hangingProblems(hanging: readonly OpenTransaction[], nowMs: number): readonly string[] {
   const [first] = hanging
   if (first === undefined) return []
   const named = hanging.map(({ topic, partition }) => ({ name: partitionName(topic, partition) }))
@@ -189,6 +216,16 @@ function hangingProblems(hanging: readonly HangingTransaction[], nowMs: number):
       ? `blocks read_committed consumers. To abort it, run "${formatAbortCommand(first)}${option}"`
       : `block read_committed consumers. Run "samsa transaction find-hanging${option}" to see how to abort them`
   return [`${formatPartitions(named, 'hanging transaction')} ${advice}`]
+}
+
+/** The command line that aborts a hanging transaction. */
+export function formatAbortCommand({
+  topic,
+  partition,
+  startOffset,
+}: Pick<OpenTransaction, 'topic' | 'partition' | 'startOffset'>): string {
+  const separator = topic.startsWith('-') ? '=' : ' '
+  return `samsa transaction abort --topic${separator}${topic} --partition ${partition} --start-offset ${startOffset}`
 }
 
 function directoryProblems(directory: DirectoryUse): string[] {

@@ -1,13 +1,12 @@
-import { setTimeout } from 'node:timers/promises'
-import { partitionNameOf, type TopicPartition, type Uuid } from '@samsa/base'
+import { type Clock, partitionNameOf, sleep, type TopicPartition, type Uuid } from '@samsa/base'
 import {
   type ConsumedRecord,
   isRetriable,
   PartitionReader,
   type ProducerOptions,
   type ReadResult,
-} from '@samsa/client'
-import { CommandError } from '../frame/command-error.ts'
+} from '../index.ts'
+import { RedriveError } from './errors.ts'
 
 const RETRY_MS = 100
 const OFFSET_OUT_OF_RANGE = 1
@@ -26,10 +25,12 @@ export interface Page {
 /** Reads committed records from any offset, one Fetch response at a time. */
 export class PageReader {
   readonly #reader: PartitionReader
+  readonly #clock: Clock
   readonly #timeoutMs: number
 
   constructor(options: ProducerOptions, timeoutMs: number) {
     this.#reader = new PartitionReader({ ...options, isolationLevel: 'read_committed' })
+    this.#clock = options.clock
     this.#timeoutMs = timeoutMs
   }
 
@@ -52,7 +53,7 @@ export class PageReader {
 
   /** Reads from an offset below the last stable offset. The page always ends after it. Retries until the timeout. */
   async read(source: Source, offset: number): Promise<Page> {
-    const deadlineMs = performance.now() + this.#timeoutMs
+    const deadlineMs = this.#clock.monotonicMs() + this.#timeoutMs
     for (;;) {
       let reason = 'its leader returned no records'
       try {
@@ -62,12 +63,12 @@ export class PageReader {
         if (!isRetriable(error)) throw error
         reason = error.message.replace(/\.$/, '')
       }
-      if (performance.now() >= deadlineMs) {
-        throw new CommandError(
+      if (this.#clock.monotonicMs() >= deadlineMs) {
+        throw new RedriveError(
           `timed out reading offset ${offset} of ${partitionNameOf(source)}: ${reason}. Run "samsa status" to check the cluster.`,
         )
       }
-      await setTimeout(RETRY_MS)
+      await sleep(this.#clock, RETRY_MS)
       await this.#reader.describeTopics([source.topic])
     }
   }
@@ -94,7 +95,7 @@ function toPage(source: Source, result: Extract<ReadResult, { endOffset: number 
   const { offset: nextOffset } = result.visit({
     onRecord: (record) => records.push(record) > 0,
     onCorruptBatch: (offset, _, reason) => {
-      throw new CommandError(
+      throw new RedriveError(
         `${partitionNameOf(source)} has a corrupt batch at offset ${offset}: ${reason}`,
       )
     },

@@ -6,9 +6,8 @@ import {
   type ProducerOptions,
   type ProducerRecord,
   type TopicDescription,
-} from '@samsa/client'
-import type { Failures } from '../admin/failures.ts'
-import { CommandError } from '../frame/command-error.ts'
+} from '../index.ts'
+import { RedriveError } from './errors.ts'
 import { type DeadLetter, parseDeadLetter, toText } from './dead-letter.ts'
 import { type Content, findRecords } from './originals.ts'
 import { PageReader, type Source } from './page-reader.ts'
@@ -35,10 +34,17 @@ export interface RedriveOptions {
 
 export interface PassOptions {
   readonly isDryRun: boolean
-  readonly failures: Failures
+  readonly failures: { add(message: string): void }
   readonly isStopped: () => boolean
   /** Reports how many offsets of the dead-letter topic have been read, out of how many. */
   readonly onProgress: (tally: Tally, readCount: number, totalCount: number) => void
+}
+
+export interface ListedLetter {
+  readonly letter: DeadLetter
+  /** The record of the dead-letter topic. */
+  readonly record: ConsumedRecord
+  readonly isSent: boolean
 }
 
 interface Pass extends PassOptions {
@@ -80,7 +86,7 @@ export class Redrive {
     })
     this.#reader = reader
     this.#producer = producer
-    this.#log = new RedriveLog(deadLetterTopic.name, groupId, { admin, reader, producer })
+    this.#log = new RedriveLog(deadLetterTopic.name, groupId, { admin, reader, producer }, client)
   }
 
   /** Fixes the dead letters to read. Records that fail again during the run would otherwise be sent without end. */
@@ -116,6 +122,34 @@ export class Redrive {
     return tally
   }
 
+  /** Yields the group's dead letters among the last `offsetsMax` offsets of each partition of the dead-letter topic. */
+  async *readNewest(offsetsMax: number): AsyncGenerator<ListedLetter, void> {
+    const { groupId, topics } = this.#options
+    for (const { source, start, end } of this.#ranges) {
+      for await (const { records } of this.#reader.readRange(
+        source,
+        Math.max(start, end - offsetsMax),
+        end,
+      )) {
+        for (const record of records) {
+          const letter = parseDeadLetter(record)
+          if (letter?.groupId !== groupId) continue
+          const topic = topics.get(letter.topic)
+          yield {
+            letter,
+            record,
+            isSent: topic !== undefined && this.#log.has(letter, topic.topicId),
+          }
+        }
+      }
+    }
+  }
+
+  /** The most offsets in one partition of the dead-letter topic. */
+  get partitionOffsetsMax(): number {
+    return this.#ranges.reduce((most, { start, end }) => Math.max(most, end - start), 0)
+  }
+
   async close(): Promise<void> {
     // A lease that cannot be given back expires, so this failure must not hide the run's own result.
     await Promise.allSettled([this.#log.unlock()])
@@ -138,7 +172,7 @@ export class Redrive {
       else selected.push(letter)
     }
     if (seen.size < PASS_RECORDS_MAX) return selected
-    throw new CommandError(
+    throw new RedriveError(
       `a run handles at most ${PASS_RECORDS_MAX} records. Select fewer with --count, --until or --topic.`,
     )
   }

@@ -5,12 +5,16 @@
  * The topic also keeps two runs for one group apart. A run appends a lease and reads up to it. In log order, a lease
  * is granted unless another run's lease is valid at the time at which it was written, so all readers agree.
  */
-import { randomUUID } from 'node:crypto'
-import { escapeUnprintable, partitionNameOf, type Uuid } from '@samsa/base'
-import type { Admin, ConsumedRecord, Producer } from '@samsa/client'
-import { failedWith, formatFailure } from '../admin/failures.ts'
-import { CommandError } from '../frame/command-error.ts'
-import { formatDuration } from '../frame/duration.ts'
+import {
+  type Clock,
+  escapeUnprintable,
+  formatDuration,
+  partitionNameOf,
+  type Uuid,
+} from '@samsa/base'
+import type { Admin, ConsumedRecord, Producer, ProducerOptions } from '../index.ts'
+import { failedWith } from '../checks/failures.ts'
+import { RedriveError, valueOrThrow } from './errors.ts'
 import { type DeadLetter, toText } from './dead-letter.ts'
 import type { PageReader, Source } from './page-reader.ts'
 
@@ -39,7 +43,8 @@ export class RedriveLog {
   readonly #admin: Admin
   readonly #reader: PageReader
   readonly #producer: Producer
-  readonly #runId = randomUUID()
+  readonly #clock: Clock
+  readonly #runId: string
   /** By partition name and offset. */
   readonly #sent = new Map<string, Map<number, Pick<Sent, 'topicId' | 'timeMs'>>>()
   #recordsCount = 0
@@ -51,20 +56,23 @@ export class RedriveLog {
     deadLetterTopic: string,
     groupId: string,
     clients: { readonly admin: Admin; readonly reader: PageReader; readonly producer: Producer },
+    { clock, random }: Pick<ProducerOptions, 'clock' | 'random'>,
   ) {
     this.topic = `${deadLetterTopic}.redriven`
     this.#groupId = groupId
     this.#admin = clients.admin
     this.#reader = clients.reader
     this.#producer = clients.producer
+    this.#clock = clock
+    this.#runId = random.uuid()
   }
 
   /** Reads the topic if it exists. */
   async load(): Promise<void> {
     const outcome = (await this.#admin.describeTopics([this.topic])).get(this.topic)!
     if (failedWith('UNKNOWN_TOPIC_OR_PARTITION', outcome)) return
-    if (!outcome.ok) throw new CommandError(formatFailure(this.#cannot('read'), outcome.failure))
-    this.#source = { topic: this.topic, partition: 0, topicId: outcome.value.topicId }
+    const { topicId } = valueOrThrow(this.#cannot('read'), outcome)
+    this.#source = { topic: this.topic, partition: 0, topicId }
     await this.#readUpTo((await this.#reader.bounds(this.#source)).stable)
   }
 
@@ -83,8 +91,8 @@ export class RedriveLog {
     await this.#readUpTo((await this.#appendLease(LEASE_MS)) + 1)
     const { runId, untilMs } = this.#lease!
     if (runId === this.#runId) return
-    throw new CommandError(
-      `another redrive of group ${escapeUnprintable(this.#groupId)} is running. If it was killed, try again in ${formatDuration(untilMs - Date.now())}.`,
+    throw new RedriveError(
+      `another redrive of group ${escapeUnprintable(this.#groupId)} is running. If it was killed, try again in ${formatDuration(untilMs - this.#clock.wallMs())}.`,
     )
   }
 
@@ -94,7 +102,7 @@ export class RedriveLog {
 
   /** Records that these offsets of a partition were sent. `has` knows them after the next `lock`. */
   async add({ topic, partition, topicId }: Source, offsets: readonly number[]): Promise<void> {
-    const common = { groupId: this.#groupId, timeMs: Date.now() }
+    const common = { groupId: this.#groupId, timeMs: this.#clock.wallMs() }
     await this.#append({ type: 'sent', ...common, topic, topicId, partition, offsets })
   }
 
@@ -102,8 +110,7 @@ export class RedriveLog {
     const configs = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
     const created = await this.#admin.createTopics([{ name: this.topic, partitions: 1, configs }])
     const outcome = created.get(this.topic)!
-    if (!outcome.ok && !failedWith('TOPIC_ALREADY_EXISTS', outcome))
-      throw new CommandError(formatFailure(this.#cannot('create'), outcome.failure))
+    if (!failedWith('TOPIC_ALREADY_EXISTS', outcome)) valueOrThrow(this.#cannot('create'), outcome)
     const { topicId } = await this.#admin.describeTopic(this.topic)
     return { topic: this.topic, partition: 0, topicId }
   }
@@ -113,7 +120,7 @@ export class RedriveLog {
   }
 
   #appendLease(durationMs: number): Promise<number> {
-    const timeMs = Date.now()
+    const timeMs = this.#clock.wallMs()
     const lease = { groupId: this.#groupId, runId: this.#runId, timeMs }
     return this.#append({ type: 'lease', ...lease, untilMs: timeMs + durationMs })
   }
@@ -139,7 +146,7 @@ export class RedriveLog {
     }
     this.#recordsCount += entry.offsets.length
     if (this.#recordsCount > RECORDS_MAX) {
-      throw new CommandError(
+      throw new RedriveError(
         `topic ${this.topic} lists more than ${RECORDS_MAX} records of the group. Remove the dead letters that ` +
           'were sent, and the records of this topic that list them, with "samsa topic trim".',
       )
@@ -164,7 +171,7 @@ function parseEntry({ topic, offset, value }: ConsumedRecord): Lease | Sent {
     if (entry.type === 'lease' && typeof entry.untilMs === 'number') return entry as Lease
     if (entry.type === 'sent' && Array.isArray(entry.offsets)) return entry as Sent
   }
-  throw new CommandError(
+  throw new RedriveError(
     `offset ${offset} of topic ${topic} was not written by "samsa group redrive", which needs a topic of this name ` +
       'to list the dead letters that it has sent back. Remove the record with "samsa topic trim".',
   )

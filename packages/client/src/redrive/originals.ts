@@ -1,6 +1,6 @@
 import { partitionNameOf } from '@samsa/base'
-import { ClientError, type ConsumedRecord } from '@samsa/client'
-import { CommandError } from '../frame/command-error.ts'
+import { ClientError, type ConsumedRecord } from '../index.ts'
+import { RedriveError } from './errors.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import type { PageReader, Source } from './page-reader.ts'
 
@@ -30,7 +30,7 @@ export async function* findRecords(
   for (const letter of letters.toSorted((one, other) => one.offset - other.offset)) {
     const { offset, copy } = letter
     if (offset >= stable && offset < end) {
-      throw new CommandError(
+      throw new RedriveError(
         `offset ${offset} of ${partitionNameOf(source)} cannot be read until an open transaction ends. Try again later.`,
       )
     }
