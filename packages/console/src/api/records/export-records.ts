@@ -1,0 +1,123 @@
+import { isUtf8 } from 'node:buffer'
+import type { Operation } from '../frame/operation.ts'
+import { object, oneOf } from '../frame/shape.ts'
+import { ProblemError } from '../frame/problem.ts'
+import { EVENT_INTERVAL_MS } from './read-records.ts'
+import { isMarker, viewBytes } from './record-view.ts'
+import { bufferOf, type Part } from './schema-codec.ts'
+import {
+  type ScannedRecord,
+  type ScanVisitor,
+  selectionFields,
+  type Span,
+  TopicScan,
+} from './topic-scan.ts'
+import type { ExportFormat, ExportInput, RecordContract } from './types.ts'
+
+/** The browser holds the whole file in memory. */
+const FILE_MIB_MAX = 200
+const CHUNK_LENGTH = 256 * 1024
+const CSV_HEAD = 'partition,offset,timestamp,kind,key,key_encoding,value,value_encoding,headers\r\n'
+
+export const exportRecords: Operation<RecordContract['records.export']> = {
+  kind: 'stream',
+  input: object<ExportInput>({ ...selectionFields, format: oneOf('json', 'original', 'csv') }),
+  async run(input, context, emit) {
+    const { clock } = context.service.doors
+    const { format, includesHidden } = input
+    if (format === 'original' && includesHidden)
+      throw new ProblemError(
+        'invalid',
+        'This format is for producing again, so it cannot hold aborted records or markers.',
+        'format',
+      )
+    const scan = new TopicScan(input, context)
+    const spans = await scan.open()
+    const pending: ScannedRecord[] = []
+    let text = format === 'csv' ? CSV_HEAD : ''
+    let [records, length, dueMs] = [0, 0, 0]
+    const send = async (): Promise<void> => {
+      const event = { text, records, progress: scan.describeProgress(spans) }
+      length += Buffer.byteLength(text)
+      if (length > FILE_MIB_MAX * 1024 * 1024)
+        throw new ProblemError(
+          'invalid',
+          `The file would exceed ${FILE_MIB_MAX} MiB. Narrow the search, or use samsa consume.`,
+        )
+      text = ''
+      dueMs = clock.monotonicMs() + EVENT_INTERVAL_MS
+      await emit(event)
+    }
+    const visitor: ScanVisitor<Span> = {
+      onRecord: (_, record) => pending.push(record) > 0,
+      async flush() {
+        for (const record of pending.splice(0)) {
+          text += await formatRecord(record, format, scan)
+          records++
+          if (text.length > CHUNK_LENGTH) await send()
+        }
+      },
+    }
+    await scan.readAll(spans, visitor, async () => {
+      if (clock.monotonicMs() >= dueMs) await send()
+      return true
+    })
+    await send()
+  },
+}
+
+async function formatRecord(
+  record: ScannedRecord,
+  format: ExportFormat,
+  scan: TopicScan,
+): Promise<string> {
+  const { topic, partition, offset, exactTimestamp, kind } = record
+  const decode = async (part: Part): Promise<string | undefined> => {
+    const decoded =
+      format === 'original' || isMarker(record) ? undefined : await scan.codec.decode(record, part)
+    if (decoded?.problem !== undefined)
+      scan.warn(
+        'export',
+        `Some records were saved as bytes, because they cannot be decoded. ${decoded.problem}`,
+      )
+    return decoded?.json
+  }
+  const [key, value] = [await decode('key'), await decode('value')]
+  const headers = `[${record.headers.map((header) => `{"key":${formatBytes(header.key)},"value":${formatBytes(header.value)}}`).join(',')}]`
+  if (format === 'csv') {
+    const cells = [...csvPartOf(record.key, key), ...csvPartOf(record.value, value), headers]
+    return `${partition},${offset},${exactTimestamp},${kind},${cells.map(quoteCsv).join(',')}\r\n`
+  }
+  const position = `"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${offset},"timestamp":${exactTimestamp}`
+  const parts = `"key":${key ?? formatBytes(record.key)},"value":${value ?? formatBytes(record.value)},"headers":${headers}`
+  return `{${position},${kind === 'record' ? '' : `"kind":"${kind}",`}${parts}}\n`
+}
+
+/** The form of `samsa consume -o json`, which `samsa produce -f json` reads. */
+function formatBytes(bytes: Uint8Array | null): string {
+  if (bytes === null) return 'null'
+  const buffer = bufferOf(bytes)
+  return JSON.stringify(isUtf8(buffer) ? buffer.toString() : { base64: buffer.toString('base64') })
+}
+
+function csvPartOf(
+  bytes: Uint8Array | null,
+  json: string | undefined,
+): readonly [text: string, encoding: string] {
+  if (bytes === null) return ['', 'null']
+  if (json !== undefined) return [json, 'schema']
+  const { encoding, text } = viewBytes(bytes, Infinity)
+  return [text, encoding]
+}
+
+/**
+ * Puts an apostrophe before whatever a spreadsheet would run as a formula. In many locales a spreadsheet splits at
+ * semicolons and then ignores these quotes, so a cell can also start after a semicolon, a tab or a line break.
+ */
+export function quoteCsv(text: string): string {
+  const safe = text.replaceAll(
+    /(^|[;\t\r\n])([ "]*)(?=[=+\-@＝＋－＠])(?!-\d+(?:\.\d+)?$)/g,
+    "$1'$2",
+  )
+  return `"${safe.replaceAll('"', '""')}"`
+}

@@ -1,0 +1,170 @@
+/**
+ * Merges a topic's partitions by timestamp, and keeps each partition in offset order. Kafka reads only forward, so
+ * "newest first" reads a window of offsets before the end, then the window before that, and so on.
+ *
+ * Each `Lane` has unread offsets, and a queue of the rows that precede them in the list's order. A row is listed once
+ * no lane with an empty queue can still hold an earlier one, so a search shows matches while it runs.
+ */
+import { viewRecord } from './record-view.ts'
+import {
+  FETCH_BYTES_MAX,
+  type ScannedRecord,
+  type ScanVisitor,
+  type Span,
+  type TopicScan,
+} from './topic-scan.ts'
+import type { RecordView } from './types.ts'
+
+const LANES_PER_STEP_MAX = 64
+const FIRST_FETCH_BYTES = 128 * 1024
+/** The last Fetch of a window reads past its end, so a window is several times the size of a Fetch. */
+const WINDOW_BYTES = 8 * FETCH_BYTES_MAX
+
+interface Lane {
+  readonly unread: Span
+  queue: RecordView[]
+  /** The rank of the timestamp that reading has reached. A lower rank is listed earlier. */
+  frontier: number
+  /** The number of offsets in the next window. */
+  width: number
+  window: Window | undefined
+}
+
+interface Window extends Span {
+  readonly lane: Lane
+  readonly start: number
+  rows: RecordView[]
+  pending: ScannedRecord[]
+  matched: number
+  bytes: number
+  firstTimestamp: number | undefined
+}
+
+export class RecordMerge {
+  readonly #scan: TopicScan
+  readonly #lanes: readonly Lane[]
+  readonly #isBackward: boolean
+  /** Bounds the memory of a topic with many partitions. A lane that needs more rows reads again. */
+  readonly #queuedMax: number
+  #fetchBytes = FIRST_FETCH_BYTES
+
+  constructor(scan: TopicScan, spans: readonly Span[], isBackward: boolean, limit: number) {
+    const filled = spans.filter(({ from, to }) => from < to)
+    const width = Math.min(limit, Math.max(4, Math.ceil((4 * limit) / filled.length)))
+    this.#scan = scan
+    this.#isBackward = isBackward
+    this.#queuedMax = width
+    this.#lanes = filled.map((span) => ({
+      unread: { ...span },
+      queue: [],
+      frontier: -Infinity,
+      width,
+      window: undefined,
+    }))
+  }
+
+  /** The offsets that have not been listed. */
+  get rest(): Span[] {
+    return this.#lanes
+      .map(({ unread, queue: [next] }): Span => {
+        if (next === undefined) return { ...unread }
+        return this.#isBackward
+          ? { ...unread, to: Number(next.offset) + 1 }
+          : { ...unread, from: Number(next.offset) }
+      })
+      .filter(({ from, to }) => from < to)
+  }
+
+  /** Removes and returns the rows whose position in the list is certain. */
+  take(countMax: number): RecordView[] {
+    const rows: RecordView[] = []
+    while (rows.length < countMax) {
+      let first: Lane | undefined
+      for (const lane of this.#lanes) {
+        if (lane.queue.length === 0 && lane.unread.from >= lane.unread.to) continue
+        if (first === undefined || this.#rankOf(lane) < this.#rankOf(first)) first = lane
+      }
+      const row = first?.queue.shift()
+      if (row === undefined) break
+      rows.push(row)
+    }
+    return rows
+  }
+
+  /** Reads on in the lanes that keep `take` from returning more. */
+  async read(): Promise<void> {
+    const windows = this.#lanes
+      .filter(({ queue, unread }) => queue.length === 0 && unread.from < unread.to)
+      .toSorted((one, other) => one.frontier - other.frontier || 0)
+      .slice(0, LANES_PER_STEP_MAX)
+      .map((lane) => (lane.window ??= this.#openWindow(lane)))
+    await this.#scan.step(windows, this.#visitor, this.#fetchBytes)
+    this.#fetchBytes = Math.min(FETCH_BYTES_MAX, this.#fetchBytes * 2)
+    for (const window of windows) {
+      await this.#copyRows(window)
+      if (!this.#isBackward || window.from >= window.to) this.#closeWindow(window)
+    }
+  }
+
+  readonly #visitor: ScanVisitor<Window> = {
+    onBatch: (window, batch) => {
+      window.bytes += batch.sizeBytes
+      window.firstTimestamp ??= batch.maxTimestamp
+      if (!this.#isBackward) window.lane.frontier = batch.maxTimestamp
+      return true
+    },
+    onRecord: (window, record) => {
+      window.matched++
+      if (window.pending.push(record) > this.#queuedMax) window.pending.shift()
+      return this.#isBackward || window.matched < this.#queuedMax
+    },
+    flush: (window) => (window.pending.length > 0 ? this.#copyRows(window) : undefined),
+  }
+
+  async #copyRows(window: Window): Promise<void> {
+    for (const record of window.pending.splice(0))
+      window.rows.push(await viewRecord(record, 'row', this.#scan.codec))
+    window.rows = window.rows.slice(-this.#queuedMax)
+  }
+
+  #rankOf({ queue: [next], frontier }: Lane): number {
+    if (next === undefined) return frontier
+    return this.#isBackward ? -Number(next.timestamp) : Number(next.timestamp)
+  }
+
+  #openWindow(lane: Lane): Window {
+    const { partition, from, to } = lane.unread
+    const start = this.#isBackward ? Math.max(from, to - lane.width) : from
+    return {
+      lane,
+      partition,
+      start,
+      from: start,
+      to,
+      rows: [],
+      pending: [],
+      matched: 0,
+      bytes: 0,
+      firstTimestamp: undefined,
+    }
+  }
+
+  #closeWindow({ lane, start, from, to, rows, matched, bytes, firstTimestamp }: Window): void {
+    lane.window = undefined
+    lane.queue = this.#isBackward ? rows.toReversed() : rows
+    if (!this.#isBackward) {
+      lane.unread.from = from
+    } else if (matched > rows.length) {
+      // The window's older matches were dropped, so they count as unread.
+      lane.unread.to = Number(rows[0]!.offset)
+      lane.width = to - lane.unread.to
+      lane.frontier = -Number(rows[0]!.timestamp)
+    } else {
+      lane.unread.to = start
+      if (firstTimestamp !== undefined) lane.frontier = -firstTimestamp
+      const growth =
+        matched === this.#queuedMax ? 1 : Math.min(matched === 0 ? 8 : 2, WINDOW_BYTES / bytes)
+      lane.width = Math.ceil(lane.width * growth)
+    }
+  }
+}

@@ -1,0 +1,184 @@
+import type { Int64Text, Read, Stream, Write } from '../frame/types.ts'
+
+export interface RecordContract {
+  'records.read': Stream<ReadInput, ReadEvent>
+  'records.count': Stream<Selection, CountEvent>
+  'records.export': Stream<ExportInput, ExportEvent>
+  'records.get': Read<GetInput, RecordView>
+  'records.draft': Read<RecordAddress, RecordDraft>
+  'records.route': Read<RouteInput, KeyRoute>
+  'records.produce': Write<ProduceInput, RecordAddress>
+  'records.resend': Write<ResendInput, RecordAddress>
+}
+
+export interface RecordAddress {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: Int64Text
+}
+
+/** The offsets from `from` up to, but not including, `to`. */
+export interface OffsetRange {
+  readonly partition: number
+  readonly from: Int64Text
+  readonly to: Int64Text
+}
+
+/** The records of a topic that meet all the given conditions. */
+export interface Selection {
+  readonly topic: string
+  readonly partition?: number | undefined
+  readonly fromOffset?: Int64Text | undefined
+  readonly fromTimeMs?: number | undefined
+  readonly ranges?: readonly OffsetRange[] | undefined
+  /** In the syntax of docs/record-filters.md. */
+  readonly filter?: string | undefined
+  /** Adds transaction markers, and the records of aborted and open transactions. */
+  readonly includesHidden?: boolean | undefined
+}
+
+export interface ReadInput extends Selection {
+  /** `live` starts like `newest`, and then sends new records until the browser leaves. */
+  readonly order: 'newest' | 'oldest' | 'live'
+  readonly limit: number
+}
+
+/** A key, a value or a part of a header. */
+export interface Content {
+  /** The size in the log, before decoding. */
+  readonly sizeBytes: number
+  /** With `schema`, the text is the JSON that the schema decodes to. */
+  readonly encoding: 'text' | 'base64' | 'schema'
+  readonly text: string
+  readonly isTruncated: boolean
+  /** Absent if a header names the schema. */
+  readonly schemaId?: number | undefined
+  /** Why bytes that name a schema were not decoded. */
+  readonly problem?: string | undefined
+}
+
+/** `open` is a record of a transaction whose outcome the broker does not report yet. */
+export type RecordKind = 'record' | 'aborted' | 'open' | 'commit' | 'abort' | 'control'
+
+export interface RecordView {
+  readonly partition: number
+  readonly offset: Int64Text
+  readonly timestamp: Int64Text
+  readonly isLogAppendTime: boolean
+  readonly kind: RecordKind
+  /** Null outside a transaction. */
+  readonly producerId: Int64Text | null
+  readonly key: Content | null
+  readonly value: Content | null
+  readonly headerCount: number
+  /** Empty in a list, and only the first ones in a preview. */
+  readonly headers: readonly { readonly key: Content; readonly value: Content | null }[]
+}
+
+export interface ScanProgress {
+  /** The size of the scanned batches, as stored. */
+  readonly bytes: number
+  /** The records that were compared with the filter. */
+  readonly records: number
+  /** From 0 to 1, by offsets. */
+  readonly fraction: number
+  /** What the result lacks, such as an offline partition. */
+  readonly warnings: readonly string[]
+}
+
+export interface PageEvent {
+  readonly kind: 'page'
+  /** The next rows, in the requested order. */
+  readonly rows: readonly RecordView[]
+  /** The offsets that are left after these rows. Pass them as `ranges` to continue. */
+  readonly rest: readonly OffsetRange[]
+  readonly progress: ScanProgress
+  readonly partitionCount: number
+  /** The offsets that an open transaction keeps from read_committed consumers, and from this list. */
+  readonly heldBack: number
+  /** The filter's texts, for highlighting. */
+  readonly texts: readonly string[]
+}
+
+export interface TailEvent {
+  readonly kind: 'tail'
+  /** Newest first. */
+  readonly rows: readonly RecordView[]
+  /** The matching records since the last event, of which `rows` has only the newest. */
+  readonly matched: number
+  readonly elapsedMs: number
+  readonly warnings: readonly string[]
+}
+
+export type ReadEvent = PageEvent | TailEvent
+
+export interface CountEvent {
+  readonly progress: ScanProgress
+  /** The matching records that a read_committed consumer gets. */
+  readonly records: number
+  readonly aborted: number
+  readonly open: number
+  readonly markers: number
+  /** End offsets minus start offsets, which is an upper limit for the records. */
+  readonly offsets: number
+}
+
+export type ExportFormat = 'json' | 'original' | 'csv'
+
+export interface ExportInput extends Selection {
+  readonly format: ExportFormat
+}
+
+export interface ExportEvent {
+  /** The next part of the file. */
+  readonly text: string
+  readonly records: number
+  readonly progress: ScanProgress
+}
+
+export interface GetInput extends RecordAddress {
+  /** `original` is whole too, and has every part in base64. */
+  readonly form: 'preview' | 'whole' | 'original'
+}
+
+/** A key, a value or a part of a header to produce. */
+export interface Payload {
+  readonly encoding: Content['encoding']
+  readonly text: string
+  /** For `schema`. The default is the latest schema of the subject TOPIC-key or TOPIC-value. */
+  readonly schemaId?: number | undefined
+}
+
+export interface PayloadHeader {
+  readonly key: Payload
+  readonly value: Payload | null
+}
+
+export interface RecordDraft {
+  readonly key: Payload | null
+  readonly value: Payload | null
+  readonly headers: readonly PayloadHeader[]
+}
+
+export interface RouteInput {
+  readonly topic: string
+  readonly key: Payload | null
+}
+
+export type KeyHash = 'murmur2' | 'crc32'
+
+/** The partition that each hash gives; null if such a producer would pick any. */
+export interface KeyRoute extends Readonly<Record<KeyHash, number | null>> {
+  readonly partitionCount: number
+}
+
+export interface ProduceInput extends RecordDraft {
+  readonly topic: string
+  readonly partition: number | KeyHash
+}
+
+export interface ResendInput extends RecordAddress {
+  readonly toTopic?: string | undefined
+  /** The default is the record's own partition in its own topic, and that of its key's murmur2 hash in another. */
+  readonly toPartition?: number | undefined
+}

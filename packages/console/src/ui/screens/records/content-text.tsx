@@ -1,0 +1,96 @@
+import type { Content, RecordKind } from '../../../api/records/types.ts'
+import { Badge, type Tone } from '../../components/badge.tsx'
+import { formatTime } from '../../components/format.ts'
+import { navigate, withQuery } from '../../frame/router.ts'
+
+const MARKS_MAX = 200
+
+export function searchFor(filter: string): void {
+  navigate(withQuery({ q: filter, record: undefined, offset: undefined, time: undefined }))
+}
+
+/** Writes text as a literal of a filter. */
+export function quoteFilter(text: string): string {
+  const escaped = text.replaceAll(/["\\]/g, '\\$&')
+  return `"${escaped.replaceAll('\n', '\\n').replaceAll('\r', '\\r').replaceAll('\t', '\\t')}"`
+}
+
+export function decodeBase64(text: string): Uint8Array<ArrayBuffer> {
+  const binary = atob(text)
+  const bytes = new Uint8Array(binary.length)
+  for (let at = 0; at < binary.length; at++) bytes[at] = binary.charCodeAt(at)
+  return bytes
+}
+
+export function formatHex(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ')
+}
+
+export function formatTimestamp(timestamp: string): string {
+  if (timestamp === '-1') return 'none'
+  return Math.abs(Number(timestamp)) < 8e15 ? formatTime(Number(timestamp)) : timestamp
+}
+
+export function saveFile(name: string, parts: BlobPart[]): void {
+  const link = document.createElement('a')
+  link.href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }))
+  link.download = name
+  link.click()
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
+}
+
+export function Highlighted({ text, texts }: { text: string; texts: readonly string[] }) {
+  if (texts.length === 0) return <>{text}</>
+  const literals = texts.map((each) => each.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'))
+  const parts = text.split(new RegExp(`(${literals.join('|')})`, 'i'))
+  return (
+    <>
+      {parts
+        .slice(0, 2 * MARKS_MAX)
+        .map((part, index) => (index % 2 === 1 ? <mark key={index}>{part}</mark> : part))}
+      {parts.slice(2 * MARKS_MAX).join('')}
+    </>
+  )
+}
+
+/** Null and empty are labels, so that neither looks like the text `null`. */
+export function ContentText({
+  content,
+  texts = [],
+}: {
+  content: Content | null
+  texts?: readonly string[]
+}) {
+  if (content === null) return <span class="record-absent">null</span>
+  if (content.sizeBytes === 0 && content.text === '')
+    return <span class="record-absent">empty</span>
+  const { encoding, isTruncated, text } = content
+  return (
+    <span class="mono">
+      {encoding === 'base64' ? (
+        <>
+          <span class="record-absent">hex</span> {formatHex(decodeBase64(text))}
+        </>
+      ) : (
+        <Highlighted text={text} texts={texts} />
+      )}
+      {isTruncated && '…'}
+    </span>
+  )
+}
+
+const kinds: Readonly<Record<Exclude<RecordKind, 'record'>, readonly [string, Tone]>> = {
+  aborted: ['Aborted', 'danger'],
+  open: ['Not yet stable', 'warning'],
+  commit: ['Commit marker', 'info'],
+  abort: ['Abort marker', 'info'],
+  control: ['Control record', 'info'],
+}
+
+export function isMarker(kind: RecordKind): boolean {
+  return kind === 'commit' || kind === 'abort' || kind === 'control'
+}
+
+export function KindBadge({ kind }: { kind: RecordKind }) {
+  return kind === 'record' ? null : <Badge tone={kinds[kind][1]}>{kinds[kind][0]}</Badge>
+}

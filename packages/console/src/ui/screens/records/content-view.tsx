@@ -1,0 +1,180 @@
+import { useMemo, useState } from 'preact/hooks'
+import type { Content } from '../../../api/records/types.ts'
+import { Badge } from '../../components/badge.tsx'
+import { Button, CopyButton, IconButton } from '../../components/button.tsx'
+import { Segmented } from '../../components/fields.tsx'
+import { formatBytes, formatCount } from '../../components/format.ts'
+import { Notice } from '../../components/states.tsx'
+import { Bytes } from '../../components/values.tsx'
+import {
+  ContentText,
+  decodeBase64,
+  formatHex,
+  Highlighted,
+  quoteFilter,
+  searchFor,
+} from './content-text.tsx'
+import { findRoot } from './json-tokens.ts'
+import { JsonNode } from './json-tree.tsx'
+
+/** Laying out megabytes of text freezes a browser, so a long text is shown in sections of this length. */
+const SECTION_LENGTH = 96 * 1024
+const HEX_SECTION_LENGTH = 16 * 1024
+
+interface ContentViewProps {
+  part: 'key' | 'value'
+  content: Content | null
+  texts: readonly string[]
+  isLoading: boolean
+  onLoadWhole: () => void
+  onDownload: () => void
+}
+
+/** A record's key or value in full. */
+export function ContentView({
+  part,
+  content,
+  texts,
+  isLoading,
+  onLoadWhole,
+  onDownload,
+}: ContentViewProps) {
+  const [view, setView] = useState<'tree' | 'text'>('tree')
+  const root = useMemo(
+    () => (content && content.encoding !== 'base64' ? findRoot(content.text) : undefined),
+    [content],
+  )
+  const title = part === 'key' ? 'Key' : 'Value'
+  if (content === null || content.text === '')
+    return (
+      <section class="record-part row" aria-label={title}>
+        <h3>{title}</h3>
+        <ContentText content={content} />
+        {content === null && part === 'value' && (
+          <small>A tombstone: compaction removes the key's earlier records.</small>
+        )}
+      </section>
+    )
+  const { encoding, isTruncated, problem, schemaId, sizeBytes, text } = content
+  return (
+    <section class="record-part" aria-label={title}>
+      <div class="row">
+        <h3>{title}</h3>
+        <small>
+          <Bytes value={sizeBytes} />
+        </small>
+        {encoding === 'schema' && (
+          <Badge tone="info">
+            {schemaId === undefined ? 'Schema from header' : `Schema ID ${schemaId}`}
+          </Badge>
+        )}
+        {encoding === 'base64' && <Badge>Binary</Badge>}
+        <span class="record-spacer" />
+        {root && (
+          <Segmented
+            label={`${title} view`}
+            value={view}
+            onChange={setView}
+            options={[
+              ['tree', 'Tree'],
+              ['text', 'Text'],
+            ]}
+          />
+        )}
+        {part === 'key' && encoding === 'text' && text.length < 500 && (
+          <Button
+            variant="quiet"
+            icon="search"
+            onClick={() => searchFor(`key = ${quoteFilter(text)}`)}
+          >
+            Records with this key
+          </Button>
+        )}
+        {!isTruncated && (
+          <CopyButton
+            text={text}
+            label={`Copy the ${part}${encoding === 'base64' ? ' as Base64' : ''}`}
+          />
+        )}
+        <IconButton
+          icon="download"
+          label={`Download the ${part}'s original bytes`}
+          onClick={onDownload}
+        />
+      </div>
+      {problem !== undefined && (
+        <Notice tone="warning">
+          <strong>Shown as bytes.</strong> The {part} seems to use{' '}
+          {schemaId === undefined ? 'a schema' : `schema ID ${schemaId}`}, but was not decoded.{' '}
+          {problem}
+        </Notice>
+      )}
+      {isTruncated && (
+        <div class="row">
+          <Button isBusy={isLoading} onClick={onLoadWhole}>
+            Load all {formatBytes(sizeBytes)}
+          </Button>
+          <small>Only the beginning is shown.</small>
+        </div>
+      )}
+      {root && view === 'tree' ? (
+        <div class="json-tree mono">
+          <JsonNode text={text} span={root} path={part} texts={texts} />
+        </div>
+      ) : (
+        <Sections content={content} texts={texts} />
+      )}
+    </section>
+  )
+}
+
+function Sections({
+  content: { encoding, text },
+  texts,
+}: {
+  content: Content
+  texts: readonly string[]
+}) {
+  const [index, setIndex] = useState(0)
+  const length = encoding === 'base64' ? HEX_SECTION_LENGTH : SECTION_LENGTH
+  const count = Math.ceil(text.length / length)
+  const section = text.slice(index * length, (index + 1) * length)
+  return (
+    <>
+      {count > 1 && (
+        <div class="row">
+          <IconButton
+            icon="chevronLeft"
+            label="Previous section"
+            disabled={index === 0}
+            onClick={() => setIndex(index - 1)}
+          />
+          <small role="status">
+            Section {formatCount(index + 1)} of {formatCount(count)}
+          </small>
+          <IconButton
+            icon="chevronRight"
+            label="Next section"
+            disabled={index === count - 1}
+            onClick={() => setIndex(index + 1)}
+          />
+        </div>
+      )}
+      <pre>
+        {encoding === 'base64' ? (
+          formatDump(decodeBase64(section), (index * length * 3) / 4)
+        ) : (
+          <Highlighted text={section} texts={texts} />
+        )}
+      </pre>
+    </>
+  )
+}
+
+function formatDump(bytes: Uint8Array, position: number): string {
+  return Array.from({ length: Math.ceil(bytes.length / 16) }, (_, line) => {
+    const row = bytes.subarray(line * 16, line * 16 + 16)
+    const characters = String.fromCodePoint(...row).replaceAll(/[^ -~]/g, '.')
+    return `${(position + line * 16).toString(16).padStart(8, '0')}  ${formatHex(row).padEnd(47)}  ${characters}`
+  }).join('\n')
+}

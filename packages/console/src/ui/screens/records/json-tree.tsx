@@ -1,0 +1,122 @@
+import { useMemo, useState } from 'preact/hooks'
+import { IconButton } from '../../components/button.tsx'
+import { formatCount, formatPlural } from '../../components/format.ts'
+import { Icon } from '../../components/icon.tsx'
+import { Highlighted, searchFor } from './content-text.tsx'
+import { isContainer, type JsonSpan, listChildren } from './json-tokens.ts'
+
+const CHILDREN_STEP = 100
+const STRING_STEP = 2000
+/** A node starts open if it is this small, which bounds the elements of the first render. */
+const OPEN_LENGTH_MAX = 4000
+const OPEN_DEPTH_MAX = 5
+
+interface NodeProps {
+  text: string
+  span: JsonSpan
+  /** The node's field in a filter, such as `value.user.id`. */
+  path: string
+  texts: readonly string[]
+  depth?: number
+}
+
+/** Renders only the open nodes. */
+export function JsonNode(props: NodeProps) {
+  return isContainer(props.text, props.span.start) ? <Branch {...props} /> : <Leaf {...props} />
+}
+
+function Name({ span: { name } }: { span: JsonSpan }) {
+  return name === undefined ? null : <span class="json-name">{name.slice(0, STRING_STEP)}: </span>
+}
+
+function Leaf({ text, span, path, texts }: NodeProps) {
+  const [shown, setShown] = useState(STRING_STEP)
+  const token = text.slice(span.start, span.end)
+  // A filter has fewer escapes than JSON.
+  const isSearchable = token.length < 200 && path.length < 500 && !(path + token).includes('\\')
+  return (
+    <div class="json-line">
+      <Name span={span} />
+      <span class={token[0] === '"' ? 'json-string' : 'json-literal'}>
+        <Highlighted text={token.slice(0, shown)} texts={texts} />
+      </span>
+      {token.length > shown && (
+        <button type="button" class="json-more" onClick={() => setShown(shown * 8)}>
+          {formatCount(token.length - shown)} more characters
+        </button>
+      )}
+      {isSearchable && (
+        <IconButton
+          icon="search"
+          label={`Search for ${path} = ${token}`}
+          onClick={() => searchFor(`${path} = ${token}`)}
+        />
+      )}
+    </div>
+  )
+}
+
+function Branch({ text, span, path, texts, depth = 0 }: NodeProps) {
+  const isSmall = span.end - span.start < OPEN_LENGTH_MAX && depth < OPEN_DEPTH_MAX
+  const [isOpen, setOpen] = useState(depth === 0 || isSmall)
+  const [shown, setShown] = useState(CHILDREN_STEP)
+  const { children, count } = useMemo(() => listChildren(text, span, shown), [text, span, shown])
+  const [opening, closing] = [text[span.start], text[span.end - 1]]
+  if (count === 0)
+    return (
+      <div class="json-line">
+        <Name span={span} />
+        {opening}
+        {closing}
+      </div>
+    )
+  const pathOf = ({ name }: JsonSpan, index: number): string =>
+    /^"[a-z_]\w*"$/i.test(name ?? '')
+      ? `${path}.${name!.slice(1, -1)}`
+      : `${path}[${name ?? index}]`
+  return (
+    <div>
+      <button
+        type="button"
+        class="json-toggle"
+        aria-expanded={isOpen}
+        aria-label={`${path.slice(-200)}, ${formatPlural(count, 'item')}`}
+        onClick={() => setOpen(!isOpen)}
+      >
+        <Icon name={isOpen ? 'chevronDown' : 'chevronRight'} />
+        <Name span={span} />
+        {opening}
+        {!isOpen && (
+          <span class="muted"> {formatPlural(count, opening === '{' ? 'field' : 'item')} </span>
+        )}
+        {!isOpen && closing}
+      </button>
+      {isOpen && (
+        <>
+          <div class="json-children">
+            {children.map((child, index) => (
+              <JsonNode
+                key={child.start}
+                text={text}
+                span={child}
+                path={pathOf(child, index)}
+                texts={texts}
+                depth={depth + 1}
+              />
+            ))}
+            {count > shown && (
+              <button
+                type="button"
+                class="json-more"
+                onClick={() => setShown(shown + 5 * CHILDREN_STEP)}
+              >
+                {formatCount(count - shown)} more
+              </button>
+            )}
+          </div>
+          {closing}
+        </>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,367 @@
+import { useState } from 'preact/hooks'
+import type {
+  KeyHash,
+  KeyRoute,
+  Payload,
+  PayloadHeader,
+  RecordAddress,
+  RecordDraft,
+  RecordView,
+} from '../../../api/records/types.ts'
+import { Button, IconButton } from '../../components/button.tsx'
+import { quoteWord, samsaCommand } from '../../components/command.tsx'
+import { FormDialog } from '../../components/dialog.tsx'
+import { Select, TextArea, TextField } from '../../components/fields.tsx'
+import { Notice } from '../../components/states.tsx'
+import { access } from '../../frame/api.ts'
+import { useQuery, write } from '../../frame/query.ts'
+import { findRoot } from './json-tokens.ts'
+
+const COMMAND_LENGTH_MAX = 1000
+
+type Format = Payload['encoding'] | 'null'
+
+/** A field keeps its text while its format is null. */
+interface Entry {
+  readonly format: Format
+  readonly text: string
+  readonly schemaId?: number | undefined
+}
+
+interface HeaderEntry {
+  readonly key: Payload
+  readonly value: Entry
+}
+
+function entryOf(payload: Payload | null): Entry {
+  return {
+    format: payload?.encoding ?? 'null',
+    text: payload?.text ?? '',
+    schemaId: payload?.schemaId,
+  }
+}
+
+function payloadOf({ format, text, schemaId }: Entry): Payload | null {
+  return format === 'null' ? null : { encoding: format, text, schemaId }
+}
+
+/** Typing into a null field means that it should be text. */
+function withText(entry: Entry, text: string): Entry {
+  return { ...entry, text, format: entry.format === 'null' ? 'text' : entry.format }
+}
+
+function FormatSelect({
+  label,
+  entry,
+  hasSchemas = false,
+  onChange,
+}: {
+  label: string
+  entry: Entry
+  hasSchemas?: boolean
+  onChange: (entry: Entry) => void
+}) {
+  const schema = [
+    'schema',
+    entry.schemaId === undefined ? 'Latest schema' : `Schema ID ${entry.schemaId}`,
+  ] as const
+  const options = [
+    ['text', 'Text'],
+    ...(hasSchemas ? [schema] : []),
+    ['base64', 'Base64'],
+    ['null', 'Null'],
+  ] as const
+  return (
+    <Select<Format>
+      label={label}
+      value={entry.format}
+      options={options}
+      onChange={(format) => onChange({ ...entry, format })}
+    />
+  )
+}
+
+function shownText({ format, text }: Entry): string {
+  return format === 'null' ? '' : text
+}
+
+function describeValue({ format, text }: Entry): string | undefined {
+  if (format === 'null') return "A tombstone: compaction removes the key's earlier records."
+  if (format === 'schema') return 'JSON, which is encoded with the schema.'
+  return format === 'text' && /^\s*[[{]/.test(text) && !findRoot(text)
+    ? 'This is not valid JSON. It is sent as it is.'
+    : undefined
+}
+
+interface ProduceProps {
+  topic: string
+  /** A record to start from, and its partition. */
+  copy?: { readonly draft: RecordDraft; readonly partition: number } | undefined
+  onClose: () => void
+  onProduced: (address: RecordAddress) => void
+}
+
+export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps) {
+  const [key, setKey] = useState(entryOf(copy?.draft.key ?? null))
+  const [value, setValue] = useState(
+    entryOf(copy ? copy.draft.value : { encoding: 'text', text: '' }),
+  )
+  const [headers, setHeaders] = useState<readonly HeaderEntry[]>(
+    copy?.draft.headers.map((each) => ({ ...each, value: entryOf(each.value) })) ?? [],
+  )
+  const [choice, setChoice] = useState('murmur2')
+  const route = useQuery(
+    'records.route',
+    { topic, key: key.format === 'schema' && !isJson(key.text) ? null : payloadOf(key) },
+    { pollMs: 0, keepsPrevious: true },
+  )
+  const hasSchemas = access.value.services.includes('registry')
+  const partition = /^\d/.test(choice) ? Number(choice) : (choice as KeyHash)
+  const shownPartition = typeof partition === 'number' ? partition : route.data?.[partition]
+  const draft = {
+    key: payloadOf(key),
+    value: payloadOf(value),
+    headers: headers.map((each): PayloadHeader => ({ ...each, value: payloadOf(each.value) })),
+  }
+  const submit = async () =>
+    onProduced(await write('records.produce', { topic, partition, ...draft }))
+  return (
+    <FormDialog
+      title={`Produce a record to ${topic}`}
+      size="wide"
+      action="Produce"
+      command={formatProduce(topic, draft, shownPartition ?? undefined)}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <div class="produce-row">
+        <TextField
+          label="Key"
+          value={shownText(key)}
+          placeholder={key.format === 'null' ? 'No key' : 'Empty'}
+          error={route.problem?.field === 'key' ? route.problem.message : undefined}
+          onChange={(text) =>
+            setKey(text === '' && key.format === 'text' ? entryOf(null) : withText(key, text))
+          }
+        />
+        <FormatSelect label="Key format" entry={key} hasSchemas={hasSchemas} onChange={setKey} />
+      </div>
+      <div class="produce-row">
+        <TextArea
+          label="Value"
+          rows={7}
+          value={shownText(value)}
+          placeholder={value.format === 'null' ? 'Null' : 'Empty'}
+          hint={describeValue(value)}
+          onChange={(text) => setValue(withText(value, text))}
+        />
+        <FormatSelect
+          label="Value format"
+          entry={value}
+          hasSchemas={hasSchemas}
+          onChange={setValue}
+        />
+      </div>
+      <HeaderFields headers={headers} onChange={setHeaders} />
+      <PartitionSelect
+        choice={choice}
+        route={route.data}
+        original={copy?.partition}
+        onChange={setChoice}
+      />
+    </FormDialog>
+  )
+}
+
+function isJson(text: string): boolean {
+  return findRoot(`[${text}]`) !== undefined && text.trim() !== ''
+}
+
+function HeaderFields({
+  headers,
+  onChange,
+}: {
+  headers: readonly HeaderEntry[]
+  onChange: (headers: readonly HeaderEntry[]) => void
+}) {
+  const empty = { encoding: 'text', text: '' } as const
+  return (
+    <>
+      {headers.map(({ key, value }, index) => {
+        const label = `Header ${index + 1}`
+        const set = (change: Partial<HeaderEntry>): void =>
+          onChange(headers.with(index, { key, value, ...change }))
+        return (
+          <div key={index} class="produce-header">
+            <TextField
+              label={`${label} name${key.encoding === 'base64' ? ' (Base64)' : ''}`}
+              value={key.text}
+              onChange={(text) => set({ key: { ...key, text } })}
+            />
+            <TextField
+              label={`${label} value`}
+              value={shownText(value)}
+              placeholder={value.format === 'null' ? 'Null' : 'Empty'}
+              onChange={(text) => set({ value: withText(value, text) })}
+            />
+            <FormatSelect
+              label={`${label} format`}
+              entry={value}
+              onChange={(entry) => set({ value: entry })}
+            />
+            <IconButton
+              icon="trash"
+              label={`Remove header ${index + 1}`}
+              onClick={() => onChange(headers.toSpliced(index, 1))}
+            />
+          </div>
+        )
+      })}
+      <div>
+        <Button
+          icon="plus"
+          onClick={() => onChange([...headers, { key: empty, value: entryOf(empty) }])}
+        >
+          Add header
+        </Button>
+      </div>
+    </>
+  )
+}
+
+function PartitionSelect({
+  choice,
+  route,
+  original,
+  onChange,
+}: {
+  choice: string
+  route: KeyRoute | undefined
+  original: number | undefined
+  onChange: (choice: string) => void
+}) {
+  const describe = (hash: KeyHash): string =>
+    route === undefined ? '…' : route[hash] === null ? 'Any partition' : `Partition ${route[hash]}`
+  const options = [
+    ['murmur2', `${describe('murmur2')}, as Java, KafkaJS and Samsa choose (murmur2)`],
+    ['crc32', `${describe('crc32')}, as librdkafka and its clients choose (CRC-32)`],
+    ...Array.from(
+      { length: route?.partitionCount ?? 0 },
+      (_, each) => [String(each), `Partition ${each}`] as const,
+    ),
+  ] as const
+  const notes = [
+    original !== undefined && `The original is in partition ${original}.`,
+    route !== undefined &&
+      route.murmur2 !== route.crc32 &&
+      "Producers disagree about this key. Choose what the topic's producers use, to keep the key's records in order.",
+  ]
+  return (
+    <Select<string>
+      label="Partition"
+      value={choice}
+      options={options}
+      hint={notes.filter(Boolean).join(' ')}
+      onChange={onChange}
+    />
+  )
+}
+
+/** Returns undefined if the command would be too long to read, or cannot name the schema. */
+function formatProduce(
+  topic: string,
+  { key, value, headers }: RecordDraft,
+  partition: number | undefined,
+): string | undefined {
+  if (key?.schemaId !== undefined || value?.schemaId !== undefined) return undefined
+  const toJson = (payload: Payload | null) =>
+    payload && (payload.encoding === 'base64' ? { base64: payload.text } : payload.text)
+  const line = JSON.stringify({
+    key: toJson(key) ?? undefined,
+    value: toJson(value),
+    headers:
+      headers.length === 0
+        ? undefined
+        : headers.map((each) => ({ key: toJson(each.key), value: toJson(each.value) })),
+  })
+  if (line.length > COMMAND_LENGTH_MAX) return undefined
+  const options = [
+    ...(partition === undefined ? [] : ['-p', partition]),
+    ...(key?.encoding === 'schema' ? ['--key-format', 'auto'] : []),
+    ...(value?.encoding === 'schema' ? ['--value-format', 'auto'] : []),
+  ]
+  return `printf '%s\\n' ${quoteWord(line)} | ${samsaCommand('produce', topic, '-f', 'json', ...options)}`
+}
+
+interface ResendProps extends Omit<ProduceProps, 'copy'> {
+  record: RecordView
+}
+
+export function ResendDialog({
+  topic,
+  record: { kind, offset, partition, value },
+  onClose,
+  onProduced,
+}: ResendProps) {
+  const [toTopic, setToTopic] = useState(topic)
+  const isSame = toTopic === topic
+  const consume = samsaCommand(
+    'consume',
+    topic,
+    '-p',
+    partition,
+    '--from',
+    offset,
+    '-c',
+    1,
+    '-o',
+    'json',
+  )
+  const produce = samsaCommand(
+    'produce',
+    toTopic,
+    '-f',
+    'json',
+    '-p',
+    isSame ? partition : 'any',
+    '--timestamp',
+    '@-0s',
+  )
+  const submit = async () =>
+    onProduced(await write('records.resend', { topic, partition, offset, toTopic }))
+  return (
+    <FormDialog
+      title="Send this record again"
+      action="Send again"
+      command={`${consume} | ${produce}`}
+      isReady={toTopic !== ''}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <p>
+        The copy has the original bytes of the key, the value and the headers, and a new timestamp.
+        Every consumer of the topic gets it.
+      </p>
+      {(kind === 'aborted' || kind === 'open') && (
+        <Notice tone="warning">
+          The original is not committed, but the copy is visible at once.
+        </Notice>
+      )}
+      {value === null && (
+        <Notice tone="warning">
+          This is a tombstone. In a compacted topic it deletes the key's current value.
+        </Notice>
+      )}
+      <TextField
+        label="To topic"
+        value={toTopic}
+        hint={
+          isSame
+            ? `Goes to partition ${partition}, like the original.`
+            : "The key's murmur2 hash chooses the partition, as in Java."
+        }
+        onChange={setToTopic}
+      />
+    </FormDialog>
+  )
+}

@@ -1,0 +1,222 @@
+import { useState } from 'preact/hooks'
+import type { RecordAddress, RecordDraft, RecordView } from '../../../api/records/types.ts'
+import { Button, CopyButton, IconButton } from '../../components/button.tsx'
+import { Command, samsaCommand } from '../../components/command.tsx'
+import { Dialog } from '../../components/dialog.tsx'
+import { formatAge, formatCount } from '../../components/format.ts'
+import { Loaded, Notice } from '../../components/states.tsx'
+import { call } from '../../frame/api.ts'
+import { useAction, useQuery } from '../../frame/query.ts'
+import {
+  ContentText,
+  decodeBase64,
+  formatTimestamp,
+  isMarker,
+  KindBadge,
+  quoteFilter,
+  saveFile,
+  searchFor,
+} from './content-text.tsx'
+import { ContentView } from './content-view.tsx'
+
+const HEADERS_SHOWN_MAX = 100
+
+interface DrawerProps {
+  address: RecordAddress
+  texts: readonly string[]
+  onClose: () => void
+  /** Undefined if the list has no row in that direction. */
+  onPrevious: (() => void) | undefined
+  onNext: (() => void) | undefined
+  onResend: (record: RecordView) => void
+  onEdit: (draft: RecordDraft) => void
+}
+
+export function RecordDrawer(props: DrawerProps) {
+  const { address, onClose, onNext, onPrevious } = props
+  const query = useQuery('records.get', { ...address, form: 'preview' }, { pollMs: 0 })
+  return (
+    <Dialog
+      title={`Partition ${address.partition}, offset ${address.offset}`}
+      size="drawer"
+      onClose={onClose}
+    >
+      <div class="record-steps">
+        <IconButton
+          icon="arrowUp"
+          label="Previous row"
+          disabled={!onPrevious}
+          onClick={() => onPrevious?.()}
+        />
+        <IconButton
+          icon="arrowDown"
+          label="Next row"
+          disabled={!onNext}
+          onClick={() => onNext?.()}
+        />
+      </div>
+      <Loaded query={query}>
+        {(record) => (
+          <Details key={`${record.partition}-${record.offset}`} {...props} preview={record} />
+        )}
+      </Loaded>
+    </Dialog>
+  )
+}
+
+function Details({
+  address,
+  preview,
+  texts,
+  onResend,
+  onEdit,
+}: DrawerProps & { preview: RecordView }) {
+  const [whole, setWhole] = useState<RecordView>()
+  const { isBusy, problem, run } = useAction()
+  const record = whole ?? preview
+  const { topic, partition, offset } = address
+  const { kind, producerId, timestamp } = record
+  const download = async (part: 'key' | 'value'): Promise<void> => {
+    const original = await call('records.get', { ...address, form: 'original' })
+    saveFile(`${topic}-${partition}-${offset}-${part}.bin`, [decodeBase64(original[part]!.text)])
+  }
+  const loadWhole = (): void =>
+    run(async () => setWhole(await call('records.get', { ...address, form: 'whole' })))
+  const viewOf = (part: 'key' | 'value') => (
+    <ContentView
+      part={part}
+      content={record[part]}
+      texts={texts}
+      isLoading={isBusy}
+      onLoadWhole={loadWhole}
+      onDownload={() => run(() => download(part))}
+    />
+  )
+  return (
+    <div class="stack">
+      <div class="row">
+        <div>
+          <span class="number" title={timestamp}>
+            {formatTimestamp(timestamp)}
+          </span>{' '}
+          <KindBadge kind={kind} />
+          <br />
+          <small>
+            {Number(timestamp) >= 0 && `${formatAge(Number(timestamp))} · `}
+            {record.isLogAppendTime ? 'LogAppendTime' : 'CreateTime'}
+            {producerId !== null && ` · transaction of producer ID ${producerId}`}
+          </small>
+        </div>
+        <span class="record-spacer" />
+        {!isMarker(kind) && (
+          <>
+            <Button writes icon="send" onClick={() => onResend(record)}>
+              Send again
+            </Button>
+            <Button
+              writes
+              icon="edit"
+              onClick={() => run(async () => onEdit(await call('records.draft', address)))}
+            >
+              Edit a copy
+            </Button>
+          </>
+        )}
+      </div>
+      {problem && <Notice tone="danger">{problem.message}</Notice>}
+      {kind === 'aborted' && (
+        <Notice tone="warning">
+          This record's transaction was aborted, so read_committed consumers skip it.
+        </Notice>
+      )}
+      {kind === 'open' && (
+        <Notice tone="warning">
+          This transaction or an earlier one is still open, so read_committed consumers do not get
+          this record yet.
+        </Notice>
+      )}
+      {isMarker(kind) && (
+        <Notice>The broker wrote this marker. It takes an offset, but no consumer gets it.</Notice>
+      )}
+      {viewOf('key')}
+      {viewOf('value')}
+      <Headers record={record} texts={texts} onLoadWhole={loadWhole} />
+      {!isMarker(kind) && (
+        <Command
+          text={samsaCommand(
+            'consume',
+            topic,
+            '-p',
+            partition,
+            '--from',
+            offset,
+            '-c',
+            1,
+            '-o',
+            'json',
+          )}
+        />
+      )}
+    </div>
+  )
+}
+
+function Headers({
+  record: { headerCount, headers },
+  texts,
+  onLoadWhole,
+}: {
+  record: RecordView
+  texts: readonly string[]
+  onLoadWhole: () => void
+}) {
+  const shown = headers.slice(0, HEADERS_SHOWN_MAX)
+  return (
+    <section class="record-part">
+      <div class="row">
+        <h3>Headers</h3>
+        {headerCount === 0 && <small>none</small>}
+        {headerCount > shown.length && (
+          <small>
+            The first {shown.length} of {formatCount(headerCount)}. A download of the record has
+            all.
+          </small>
+        )}
+        {shown.some(({ key, value }) => key.isTruncated || value?.isTruncated) && (
+          <Button onClick={onLoadWhole}>Load the whole headers</Button>
+        )}
+      </div>
+      {headerCount > 0 && (
+        <table class="record-headers" aria-label="Headers">
+          <tbody>
+            {shown.map(({ key, value }, index) => (
+              <tr key={index}>
+                <td class="muted">
+                  <ContentText content={key} texts={texts} />
+                </td>
+                <td>
+                  <ContentText content={value} texts={texts} />
+                </td>
+                <td class="numeric">
+                  {/^[a-z][\w-]*$/i.test(key.text) &&
+                    key.encoding === 'text' &&
+                    value?.encoding === 'text' &&
+                    value.sizeBytes < 500 && (
+                      <IconButton
+                        icon="search"
+                        label="Records with this header"
+                        onClick={() => searchFor(`header.${key.text} = ${quoteFilter(value.text)}`)}
+                      />
+                    )}
+                  {value && !value.isTruncated && (
+                    <CopyButton text={value.text} label="Copy the header's value" />
+                  )}
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </section>
+  )
+}

@@ -1,0 +1,156 @@
+import { signal } from '@preact/signals'
+import { useEffect, useMemo, useRef } from 'preact/hooks'
+import type { Problem } from '../../../api/frame/types.ts'
+import type {
+  PageEvent,
+  ReadEvent,
+  ReadInput,
+  RecordView,
+  Selection,
+} from '../../../api/records/types.ts'
+import { problemOf, stream } from '../../frame/api.ts'
+
+const PAGE_SIZE = 50
+/** The limits on rows keep the page's memory and rendering time bounded. */
+export const ROWS_MAX = 1000
+export const LIVE_ROWS_MAX = 200
+const RATE_EVENTS = 8
+
+export interface FeedState {
+  readonly rows: readonly RecordView[]
+  readonly isRunning: boolean
+  /** Whether the rows still belong to the previous selection. */
+  readonly isStale: boolean
+  /** The last event of the search or page. */
+  readonly page?: PageEvent | undefined
+  /** What the requests before the current one have read. */
+  readonly earlier: { readonly records: number; readonly fraction: number }
+  readonly tail?: { readonly perSecond: number; readonly skipped: number } | undefined
+  /** Whether rows were removed from the top, to make room for more. */
+  readonly isCut?: boolean
+  readonly warnings: readonly string[]
+  readonly problem?: Problem | undefined
+}
+
+const initial: FeedState = {
+  rows: [],
+  isRunning: true,
+  isStale: true,
+  earlier: { records: 0, fraction: 0 },
+  warnings: [],
+}
+
+/** The rows of a list of records, and the one stream that fills them. */
+export class RecordFeed {
+  readonly state = signal(initial)
+  #input!: ReadInput
+  #abort: AbortController | undefined
+  #samples: { matched: number; elapsedMs: number }[] = []
+
+  start(selection: Selection, order: ReadInput['order']): void {
+    this.#input = { ...selection, order, limit: PAGE_SIZE }
+    this.reload()
+  }
+
+  reload(): void {
+    const { page, rows } = this.state.peek()
+    this.state.value = { ...initial, rows, page }
+    this.#samples = []
+    this.#run(this.#input)
+  }
+
+  /** Continues after the last row, or where a search has stopped. */
+  loadMore(): void {
+    const { earlier, page } = this.state.peek()
+    const { progress, rest } = page!
+    this.#update({
+      isRunning: true,
+      problem: undefined,
+      earlier: {
+        records: earlier.records + progress.records,
+        fraction: earlier.fraction + (1 - earlier.fraction) * progress.fraction,
+      },
+      page: { ...page!, progress: { ...progress, records: 0, bytes: 0, fraction: 0 } },
+    })
+    this.#run({ ...this.#input, ranges: rest })
+  }
+
+  /** Keeps the rows. A later `reload` of a live list reads the newest records once. */
+  pause(): void {
+    this.#input = { ...this.#input, order: 'newest' }
+    if (this.state.peek().isStale) this.reload()
+    else this.stop()
+  }
+
+  stop(): void {
+    this.#abort?.abort()
+    this.#update({ isRunning: false })
+  }
+
+  #run(input: ReadInput): void {
+    this.#abort?.abort()
+    const { signal: abort } = (this.#abort = new AbortController())
+    stream('records.read', input, (event) => this.#accept(event), abort).then(
+      () => void (abort.aborted || this.#update({ isRunning: false })),
+      (error: unknown) => this.#update({ isRunning: false, problem: problemOf(error) }),
+    )
+  }
+
+  #accept(event: ReadEvent): void {
+    const state = this.state.peek()
+    const warnings = [
+      ...new Set([...state.warnings, ...(event.kind === 'page' ? event.progress : event).warnings]),
+    ]
+    if (event.kind === 'page') {
+      const rows = state.isStale ? event.rows : [...state.rows, ...event.rows]
+      this.#update({
+        rows: rows.slice(-ROWS_MAX),
+        isCut: state.isCut === true || rows.length > ROWS_MAX,
+        isStale: false,
+        page: event,
+        warnings,
+      })
+      return
+    }
+    this.#samples = [
+      { matched: event.matched, elapsedMs: event.elapsedMs },
+      ...this.#samples,
+    ].slice(0, RATE_EVENTS)
+    const sum = (name: 'matched' | 'elapsedMs'): number =>
+      this.#samples.reduce((total, sample) => total + sample[name], 0)
+    const tail = {
+      perSecond: (1000 * sum('matched')) / Math.max(1, sum('elapsedMs')),
+      skipped: (state.tail?.skipped ?? 0) + event.matched - event.rows.length,
+    }
+    if (
+      event.matched === 0 &&
+      state.tail?.perSecond === 0 &&
+      warnings.length === state.warnings.length
+    )
+      return
+    this.#update({ rows: [...event.rows, ...state.rows].slice(0, LIVE_ROWS_MAX), tail, warnings })
+  }
+
+  #update(change: Partial<FeedState>): void {
+    this.state.value = { ...this.state.peek(), ...change }
+  }
+}
+
+/** Reads whenever the selection or the order changes, except that leaving `live` keeps the rows to be looked at. */
+export function useRecordFeed(selection: Selection, order: ReadInput['order']): RecordFeed {
+  const feed = useMemo(() => new RecordFeed(), [selection.topic])
+  const key = JSON.stringify(selection)
+  const previous = useRef('')
+  useEffect(() => {
+    if (previous.current === `live ${key}` && order === 'newest') feed.pause()
+    else feed.start(selection, order)
+    previous.current = `${order} ${key}`
+    if (order !== 'live') return undefined
+    // A browser has only six connections to a host, which tails in background tabs would use up.
+    const onVisibility = (): void => (document.hidden ? feed.stop() : feed.reload())
+    document.addEventListener('visibilitychange', onVisibility)
+    return () => document.removeEventListener('visibilitychange', onVisibility)
+  }, [key, order])
+  useEffect(() => () => feed.stop(), [feed])
+  return feed
+}

@@ -1,0 +1,162 @@
+import { useState } from 'preact/hooks'
+import type {
+  RecordAddress,
+  RecordDraft,
+  RecordView,
+  Selection,
+} from '../../../api/records/types.ts'
+import { Button } from '../../components/button.tsx'
+import { formatPlural } from '../../components/format.ts'
+import { Link } from '../../components/link.tsx'
+import { Card } from '../../components/page.tsx'
+import { Notice } from '../../components/states.tsx'
+import { showToast } from '../../components/toast.tsx'
+import { queryParam, setQuery, withQuery } from '../../frame/router.ts'
+import type { ScreenProps } from '../../frame/screen.ts'
+import { TopicPage } from '../topics/topic-page.tsx'
+import { ProduceDialog, ResendDialog } from './produce-dialog.tsx'
+import { RecordDrawer } from './record-drawer.tsx'
+import { type RecordFeed, useRecordFeed } from './record-feed.ts'
+import { FeedStatus, MoreButton, NoRecords } from './record-status.tsx'
+import { idOf, RecordTable } from './record-table.tsx'
+import { readView, RecordToolbar } from './record-toolbar.tsx'
+import { CountDialog, DownloadDialog, Warnings } from './scan-dialogs.tsx'
+import './records.css'
+
+type OpenDialog =
+  | { readonly name: 'count' }
+  | { readonly name: 'download'; readonly rows: readonly RecordView[] }
+  | {
+      readonly name: 'produce'
+      readonly copy?: { readonly draft: RecordDraft; readonly partition: number }
+    }
+  | { readonly name: 'resend'; readonly record: RecordView }
+
+export function Screen({ params }: ScreenProps) {
+  const topic = params['topic']!
+  return (
+    <TopicPage topic={topic}>
+      <Records key={topic} topic={topic} />
+    </TopicPage>
+  )
+}
+
+function Records({ topic }: { topic: string }) {
+  const view = readView(topic)
+  const feed = useRecordFeed(view.selection, view.order)
+  const [dialog, setDialog] = useState<OpenDialog>()
+  const { isStale, page, rows } = feed.state.value
+  const status = { ...view, feed }
+  const onProduced = (address: RecordAddress): void => {
+    showToast(
+      `Produced to ${address.topic}, partition ${address.partition}, offset ${address.offset}.`,
+    )
+    setQuery({ record: undefined })
+    if (view.order !== 'live' && address.topic === topic) feed.reload()
+  }
+  const common = { topic, onProduced, onClose: () => setDialog(undefined) }
+  return (
+    <>
+      <Card>
+        <RecordToolbar
+          {...view}
+          partitionCount={page?.partitionCount ?? 0}
+          onRefresh={() => feed.reload()}
+          onProduce={() => setDialog({ name: 'produce' })}
+        />
+        <FeedNotices feed={feed} selection={view.selection} />
+        <div class="record-status">
+          <FeedStatus {...status} />
+          <span class="record-actions">
+            <Button variant="quiet" onClick={() => setDialog({ name: 'count' })}>
+              Count all
+            </Button>
+            <Button
+              variant="quiet"
+              icon="download"
+              onClick={() => setDialog({ name: 'download', rows })}
+            >
+              Download
+            </Button>
+          </span>
+        </div>
+        <RecordTable
+          rows={rows}
+          texts={page?.texts ?? []}
+          isLoading={isStale}
+          empty={<NoRecords {...status} />}
+        />
+        <div class="record-more">
+          <MoreButton {...status} />
+        </div>
+      </Card>
+      <OpenRecord topic={topic} feed={feed} onDialog={setDialog} />
+      {dialog?.name === 'count' && (
+        <CountDialog selection={view.selection} onClose={common.onClose} />
+      )}
+      {dialog?.name === 'download' && (
+        <DownloadDialog selection={view.selection} rows={dialog.rows} onClose={common.onClose} />
+      )}
+      {dialog?.name === 'produce' && <ProduceDialog {...common} copy={dialog.copy} />}
+      {dialog?.name === 'resend' && <ResendDialog {...common} record={dialog.record} />}
+    </>
+  )
+}
+
+function FeedNotices({ feed, selection }: { feed: RecordFeed; selection: Selection }) {
+  const { isStale, page, problem, tail, warnings } = feed.state.value
+  const heldBack =
+    isStale || tail !== undefined || selection.includesHidden ? 0 : (page?.heldBack ?? 0)
+  return (
+    <div class="record-notices">
+      {problem && (
+        <Notice tone={problem.field === 'filter' ? 'warning' : 'danger'}>
+          {problem.message}{' '}
+          {problem.field === undefined && (
+            <button type="button" class="record-retry" onClick={() => feed.reload()}>
+              Retry
+            </button>
+          )}
+        </Notice>
+      )}
+      <Warnings warnings={warnings} />
+      {heldBack > 0 && (
+        <Notice>
+          An open transaction holds back the last {formatPlural(heldBack, 'offset')} from
+          read_committed consumers and from this list.{' '}
+          <Link to={withQuery({ hidden: true })}>Show them</Link>
+        </Notice>
+      )}
+    </div>
+  )
+}
+
+/** The drawer for the record that the URL names. */
+function OpenRecord({
+  topic,
+  feed,
+  onDialog,
+}: {
+  topic: string
+  feed: RecordFeed
+  onDialog: (dialog: OpenDialog) => void
+}) {
+  const [id, digits, offset] = /^(\d{1,9})-(\d{1,19})$/.exec(queryParam('record') ?? '') ?? []
+  if (offset === undefined) return null
+  const partition = Number(digits)
+  const { page, rows } = feed.state.value
+  const index = rows.findIndex((row) => idOf(row) === id)
+  const stepTo = (row: RecordView | undefined) =>
+    row && index >= 0 ? () => setQuery({ record: idOf(row) }) : undefined
+  return (
+    <RecordDrawer
+      address={{ topic, partition, offset }}
+      texts={page?.texts ?? []}
+      onClose={() => setQuery({ record: undefined })}
+      onPrevious={stepTo(rows[index - 1])}
+      onNext={stepTo(rows[index + 1])}
+      onResend={(record) => onDialog({ name: 'resend', record })}
+      onEdit={(draft) => onDialog({ name: 'produce', copy: { draft, partition } })}
+    />
+  )
+}

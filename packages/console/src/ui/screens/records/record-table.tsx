@@ -1,0 +1,85 @@
+import type { ComponentChildren } from 'preact'
+import type { RecordView } from '../../../api/records/types.ts'
+import { Badge } from '../../components/badge.tsx'
+import { Link } from '../../components/link.tsx'
+import { type Column, Table } from '../../components/table.tsx'
+import { Bytes } from '../../components/values.tsx'
+import { withQuery } from '../../frame/router.ts'
+import { ContentText, formatTimestamp, isMarker, KindBadge } from './content-text.tsx'
+
+/** The record's name in a URL. */
+export function idOf({ partition, offset }: Pick<RecordView, 'partition' | 'offset'>): string {
+  return `${partition}-${offset}`
+}
+
+interface RecordTableProps {
+  rows: readonly RecordView[]
+  texts: readonly string[]
+  isLoading: boolean
+  empty: ComponentChildren
+}
+
+export function RecordTable({ texts, ...table }: RecordTableProps) {
+  const columns: readonly Column<RecordView>[] = [
+    {
+      label: 'Time',
+      hint: `In your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}`,
+      isSecondary: true,
+      cell: ({ timestamp }) => <span class="number muted">{formatTimestamp(timestamp)}</span>,
+    },
+    { label: 'Partition', isNumeric: true, isSecondary: true, cell: ({ partition }) => partition },
+    {
+      label: 'Offset',
+      isNumeric: true,
+      cell: (row) => (
+        <Link class="row-link number" to={withQuery({ record: idOf(row) })}>
+          {row.offset}
+        </Link>
+      ),
+    },
+    {
+      label: 'Key',
+      cell: ({ key, kind }) => (
+        <div class="truncate record-key">
+          {!isMarker(kind) && <ContentText content={key} texts={texts} />}
+        </div>
+      ),
+    },
+    {
+      label: 'Value',
+      cell: ({ kind, producerId, value }) => (
+        <div class="truncate">
+          <KindBadge kind={kind} />{' '}
+          {value?.problem !== undefined && (
+            <Badge tone="warning" title={value.problem}>
+              Not decoded
+            </Badge>
+          )}{' '}
+          {isMarker(kind) ? (
+            <small>producer ID {producerId}</small>
+          ) : (
+            <ContentText content={value} texts={texts} />
+          )}
+        </div>
+      ),
+    },
+    {
+      label: 'Size',
+      hint: 'The size of the value, uncompressed',
+      isNumeric: true,
+      isSecondary: true,
+      cell: ({ kind, value }) =>
+        value &&
+        !isMarker(kind) && (
+          <span class="muted">
+            <Bytes value={value.sizeBytes} />
+          </span>
+        ),
+    },
+  ]
+  return (
+    <div class="record-table">
+      <Table label="Records" columns={columns} keyOf={idOf} {...table} />
+    </div>
+  )
+}

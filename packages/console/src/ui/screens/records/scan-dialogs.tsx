@@ -1,0 +1,212 @@
+/** The dialogs that read a whole selection: the exact count and the download. */
+import { useEffect, useMemo, useState } from 'preact/hooks'
+import type { Problem } from '../../../api/frame/types.ts'
+import type {
+  CountEvent,
+  ExportEvent,
+  ExportFormat,
+  OffsetRange,
+  RecordView,
+  ScanProgress,
+  Selection,
+} from '../../../api/records/types.ts'
+import { Command, samsaCommand } from '../../components/command.tsx'
+import { Dialog, FormDialog } from '../../components/dialog.tsx'
+import { Select } from '../../components/fields.tsx'
+import { formatBytes, formatCount, formatPlural } from '../../components/format.ts'
+import { Facts } from '../../components/page.tsx'
+import { Notice } from '../../components/states.tsx'
+import { showToast } from '../../components/toast.tsx'
+import { Count } from '../../components/values.tsx'
+import { problemOf, stream } from '../../frame/api.ts'
+import { saveFile } from './content-text.tsx'
+
+export function ProgressBar({ progress }: { progress: ScanProgress | undefined }) {
+  return (
+    <span class="row">
+      <progress class="record-progress" aria-label="Progress" value={progress?.fraction ?? 0} />
+      <span class="number muted">
+        {Math.floor((progress?.fraction ?? 0) * 100)}% · {formatBytes(progress?.bytes ?? 0)} read
+      </span>
+    </span>
+  )
+}
+
+export function Warnings({ warnings }: { warnings: readonly string[] | undefined }) {
+  return (
+    <>
+      {warnings?.map((warning) => (
+        <Notice key={warning} tone="warning">
+          {warning}
+        </Notice>
+      ))}
+    </>
+  )
+}
+
+function formatConsume(
+  { topic, partition, fromOffset, fromTimeMs, filter, includesHidden }: Selection,
+  ...rest: string[]
+): string {
+  const from = fromOffset ?? (fromTimeMs === undefined ? undefined : `@${fromTimeMs}`)
+  return samsaCommand(
+    'consume',
+    topic,
+    '-e',
+    ...(partition === undefined ? [] : ['-p', partition]),
+    ...(from === undefined ? [] : ['--from', from]),
+    ...(filter ? [`--filter=${filter}`] : []),
+    ...(includesHidden ? [] : ['--isolation-level', 'read_committed']),
+    ...rest,
+  )
+}
+
+function describeSelection({
+  topic,
+  partition,
+  fromOffset,
+  fromTimeMs,
+  filter,
+}: Selection): string {
+  const start =
+    fromOffset === undefined
+      ? fromTimeMs === undefined
+        ? ''
+        : ' from the chosen time'
+      : ` from offset ${fromOffset}`
+  return `${partition === undefined ? '' : `partition ${partition} of `}${topic}${start}${filter ? ' that match the search' : ''}`
+}
+
+export function CountDialog({ selection, onClose }: { selection: Selection; onClose: () => void }) {
+  const [count, setCount] = useState<CountEvent>()
+  const [end, setEnd] = useState<{ problem?: Problem }>()
+  useEffect(() => {
+    const abort = new AbortController()
+    stream('records.count', selection, setCount, abort.signal).then(
+      () => setEnd({}),
+      (error: unknown) => setEnd({ problem: problemOf(error) }),
+    )
+    return () => abort.abort()
+  }, [])
+  const isExact =
+    end !== undefined && end.problem === undefined && count?.progress.warnings.length === 0
+  const { aborted = 0, markers = 0, offsets = 0, open = 0, records = 0 } = count ?? {}
+  return (
+    <Dialog title="Count records" onClose={onClose}>
+      <div class="stack">
+        <div role="status" aria-busy={end === undefined}>
+          <p class="record-total">
+            {isExact ? 'Exactly' : 'At least'} {formatPlural(records, 'record')}
+          </p>
+          <p class="muted">in {describeSelection(selection)}</p>
+        </div>
+        {end === undefined && <ProgressBar progress={count?.progress} />}
+        {end?.problem && <Notice tone="danger">{end.problem.message}</Notice>}
+        <Warnings warnings={count?.progress.warnings} />
+        {isExact && !selection.filter && offsets !== records && (
+          <Facts
+            facts={[
+              ['Aborted records', <Count value={aborted} />],
+              ['Records not yet stable', <Count value={open} />],
+              ['Transaction markers', <Count value={markers} />],
+              ['Removed offsets', <Count value={offsets - records - aborted - open - markers} />],
+              ['Offsets in all', <Count value={offsets} />],
+            ]}
+          />
+        )}
+        <Command
+          text={`${formatConsume({ ...selection, includesHidden: false }, '-o', 'json')} | wc -l`}
+        />
+      </div>
+    </Dialog>
+  )
+}
+
+function rangesOf(rows: readonly RecordView[]): OffsetRange[] {
+  const offsets = new Map<number, number[]>()
+  for (const { partition, offset } of rows)
+    offsets.set(partition, [...(offsets.get(partition) ?? []), Number(offset)])
+  return [...offsets].map(([partition, all]) => ({
+    partition,
+    from: String(Math.min(...all)),
+    to: String(Math.max(...all) + 1),
+  }))
+}
+
+const formatHints: Readonly<Record<ExportFormat, string>> = {
+  json: 'One line for each record. Keys and values with a schema are decoded.',
+  original: 'Nothing is decoded, so samsa produce -f json can write the same bytes again.',
+  csv: 'Text that a spreadsheet would run as a formula gets an apostrophe in front.',
+}
+
+export function DownloadDialog({
+  selection,
+  rows,
+  onClose,
+}: {
+  selection: Selection
+  rows: readonly RecordView[]
+  onClose: () => void
+}) {
+  const [scope, setScope] = useState<'shown' | 'all'>(rows.length > 0 ? 'shown' : 'all')
+  const [format, setFormat] = useState<ExportFormat>('json')
+  const [last, setLast] = useState<ExportEvent>()
+  const abort = useMemo(() => new AbortController(), [])
+  useEffect(() => () => abort.abort(), [])
+  const includesHidden = selection.includesHidden && format !== 'original'
+  const download = async (): Promise<void> => {
+    const events: ExportEvent[] = []
+    const input = {
+      ...selection,
+      includesHidden,
+      format,
+      ranges: scope === 'shown' ? rangesOf(rows) : undefined,
+    }
+    const onEvent = (event: ExportEvent): void => setLast(events[events.push(event) - 1])
+    await stream('records.export', input, onEvent, abort.signal).finally(() => setLast(undefined))
+    if (abort.signal.aborted) return
+    // Excel needs the byte order mark to read UTF-8.
+    const parts = [format === 'csv' ? '\uFEFF' : '', ...events.map(({ text }) => text)]
+    saveFile(`${selection.topic}.${format === 'csv' ? 'csv' : 'jsonl'}`, parts)
+    const {
+      records,
+      progress: { warnings },
+    } = events.at(-1)!
+    showToast(
+      [`Downloaded ${formatPlural(records, 'record')}.`, ...warnings].join(' '),
+      warnings.length > 0 ? 'warning' : 'good',
+    )
+  }
+  return (
+    <FormDialog
+      title="Download records"
+      action="Download"
+      command={formatConsume({ ...selection, includesHidden }, '-o', 'json')}
+      onSubmit={download}
+      onClose={onClose}
+    >
+      <Select
+        label="Records"
+        value={scope}
+        onChange={setScope}
+        hint="Whole records, sorted by partition and offset."
+        options={[
+          ['shown', `From the first to the last of the ${formatCount(rows.length)} listed`],
+          ['all', `All in ${describeSelection(selection)}`],
+        ]}
+      />
+      <Select
+        label="Format"
+        value={format}
+        onChange={setFormat}
+        hint={formatHints[format]}
+        options={[
+          ['json', 'JSON lines'],
+          ['original', 'JSON lines with the original bytes'],
+          ['csv', 'CSV'],
+        ]}
+      />
+      {last && <ProgressBar progress={last.progress} />}
+    </FormDialog>
+  )
+}
