@@ -1,6 +1,7 @@
 import { BrokerError, partitionNameOf, type TopicPartition, type Uuid } from '@samsa/base'
 import {
   type BatchTools,
+  type BatchView,
   BatchWalker,
   ensureValid,
   ErrorCode,
@@ -31,6 +32,20 @@ export interface ReadTarget extends TopicPartition {
   readonly lastEpoch: number
 }
 
+export interface ReadOptions {
+  readonly partitionBytesMax?: number
+  readonly responseBytesMax?: number
+  /** Overrides the reader's isolation level. */
+  readonly isolationLevel?: IsolationLevel
+}
+
+export interface ReadBatch {
+  /** Valid until the next batch is taken. Its CRC has not been checked. */
+  readonly batch: BatchView
+  /** Always false with read_uncommitted, where the broker does not list aborted transactions. */
+  readonly isAborted: boolean
+}
+
 export interface RecordVisitor {
   /** Returns false to stop after this record. */
   onRecord(record: ConsumedRecord): boolean
@@ -49,6 +64,8 @@ export type ReadResult =
       readonly divergingOffset: number | undefined
       /** Visits the records, and returns the position at which to continue. Throws `ClientError` for an old format. */
       visit(visitor: RecordVisitor): Pick<ReadTarget, 'offset' | 'lastEpoch'>
+      /** Yields every batch, including control batches and aborted ones. Throws `ClientError` for an old format. */
+      batches(): Iterable<ReadBatch>
     }
 
 /**
@@ -100,7 +117,11 @@ export class PartitionReader {
     nodeId: number,
     targets: readonly ReadTarget[],
     waitMsMax: number,
+    options: ReadOptions = {},
   ): Promise<readonly (ReadResult | undefined)[]> {
+    const { partitionBytesMax = PARTITION_BYTES_MAX, responseBytesMax = RESPONSE_BYTES_MAX } =
+      options
+    const level = options.isolationLevel ?? this.#isolationLevel
     const connection = await this.#cluster.broker(nodeId, waitMsMax > 0 ? 'fetch' : 'requests')
     // From version 13 on, Fetch names topics by ID, so a recreated topic is not mistaken for the old one.
     const version = connection.versionOf(fetchApi, 13)
@@ -113,13 +134,13 @@ export class PartitionReader {
             currentLeaderEpoch: this.#cluster.metadata.leaderEpochOf(topic, partition),
             fetchOffset: offset,
             lastFetchedEpoch: version >= 12 ? lastEpoch : -1,
-            partitionMaxBytes: PARTITION_BYTES_MAX,
+            partitionMaxBytes: partitionBytesMax,
           }),
         ),
       }),
     )
-    const limits = { maxWaitMs: waitMsMax, minBytes: 1, maxBytes: RESPONSE_BYTES_MAX }
-    const isolationLevel = isolationCode(this.#isolationLevel)
+    const limits = { maxWaitMs: waitMsMax, minBytes: 1, maxBytes: responseBytesMax }
+    const isolationLevel = isolationCode(level)
     const request = fetchRequest({ replicaId: -1, ...limits, isolationLevel, topics })
     const response = await connection.send(fetchApi, version, request)
     ensureNoError('Fetch', response.errorCode)
@@ -132,7 +153,7 @@ export class PartitionReader {
     )
     return targets.map((target) => {
       const result = results.get(keyOf(target, target.partition))
-      return result && this.#toResult(target, result)
+      return result && this.#toResult(target, result, level)
     })
   }
 
@@ -140,17 +161,35 @@ export class PartitionReader {
     this.#cluster.close()
   }
 
-  #toResult(target: ReadTarget, result: FetchResponseTopicPartition): ReadResult {
+  #toResult(
+    target: ReadTarget,
+    result: FetchResponseTopicPartition,
+    level: IsolationLevel,
+  ): ReadResult {
     if (result.errorCode !== ErrorCode.NONE) {
       return { error: errorFromCode(`Fetch for ${partitionNameOf(target)}`, result.errorCode) }
     }
-    const isCommitted = this.#isolationLevel === 'read_committed'
+    const isCommitted = level === 'read_committed'
     const { epoch, endOffset } = result.divergingEpoch
     return {
       endOffset: isCommitted ? result.lastStableOffset : result.highWatermark,
       divergingOffset: epoch >= 0 ? endOffset : undefined,
       visit: (visitor) => visitRecords(target, result, this.#tools, visitor),
+      batches: () => walkFetched(result),
     }
+  }
+}
+
+function* walkFetched({
+  records,
+  abortedTransactions,
+}: FetchResponseTopicPartition): Generator<ReadBatch> {
+  const walker = new BatchWalker(records?.pieces[0] ?? new Uint8Array())
+  const aborted = new AbortedBatches(abortedTransactions)
+  while (walker.next()) {
+    const { batch } = walker
+    ensureModern(batch.magic)
+    yield { batch, isAborted: aborted.has(batch) }
   }
 }
 
