@@ -20,7 +20,7 @@ test('below a base path, each user sees only what the ACLs allow, and logout end
     'samsa.console.login.mechanisms': 'SCRAM-SHA-512',
     'samsa.console.base.path': '/tools/kafka',
   })
-  await using tab = await Tab.open(browser, service.url)
+  await using tab = await Tab.open(browser, `${service.url}/topics`)
   const { page } = tab
   const logIn = async (name: string, password: string): Promise<void> => {
     await page.getByLabel('User name').fill(name)

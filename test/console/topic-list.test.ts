@@ -12,7 +12,7 @@ test('the list of topics keeps its search and order in the URL, and reports a br
   await using kafka = await startKafka({ storage: 'memory', topics, with: ['console'] })
   await kafka.produce('orders', ['a', 'b', 'c'])
   await kafka.produce('customers', { key: 'ada', value: 'a' })
-  await using tab = await Tab.open(browser, kafka.urlOf('console'))
+  await using tab = await Tab.open(browser, `${kafka.urlOf('console')}/topics`)
   const { page } = tab
   const readCounts = async () =>
     (await tab.readTable('Topics')).map((cells) => [cells[0], cells[5]])

@@ -89,7 +89,7 @@ async function run(
 }
 
 /** Services such as the schema registry mark their topics with an underscore, but Kafka flags only its own. */
-function isInternal(topic: TopicDescription): boolean {
+export function isInternal(topic: TopicDescription): boolean {
   return topic.isInternal || topic.name.startsWith('_')
 }
 
@@ -127,7 +127,7 @@ async function readSizes(admin: Admin): Promise<ReadonlyMap<string, number> | un
 }
 
 /** Leaves out a topic if any of its offsets is unknown. A partition without a leader would delay all others. */
-async function readOffsets(
+export async function readOffsets(
   admin: Admin,
   topics: readonly TopicDescription[],
 ): Promise<ReadonlyMap<string, OffsetSums>> {

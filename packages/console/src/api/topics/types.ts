@@ -1,7 +1,13 @@
-import type { Int64Text, Page, PageQuery, Read } from '../frame/types.ts'
+import type { Empty, Int64Text, Page, PageQuery, Read, Write } from '../frame/types.ts'
 
 export interface TopicContract {
   'topics.list': Read<TopicListInput, TopicList>
+  'topics.get': Read<TopicName, TopicDetails>
+  'topics.history': Read<HistoryInput, WriteHistory>
+  'topics.create': Write<NewTopicInput, Empty>
+  'topics.addPartitions': Write<MorePartitionsInput, Empty>
+  'topics.empty': Write<EmptyTopicInput, Empty>
+  'topics.delete': Write<TopicRef, Empty>
 }
 
 export type TopicColumn = 'name' | 'partitions' | 'replicas' | 'records' | 'size'
@@ -42,4 +48,59 @@ export interface TopicList extends Page<TopicRow> {
   readonly hiddenInternal: number
   /** When the offsets were read, in ms since 1970. */
   readonly sampledAtMs: number
+}
+
+export interface TopicName {
+  readonly topic: string
+}
+
+/** The topic that the user was shown. A newer topic of the same name has another ID. */
+export interface TopicRef extends TopicName {
+  readonly topicId: string
+}
+
+export interface PartitionRow {
+  readonly partition: number
+  readonly leaderId: number | null
+  readonly replicas: readonly number[]
+  readonly inSyncReplicas: readonly number[]
+  readonly startOffset: Int64Text | null
+  readonly endOffset: Int64Text | null
+  readonly recordsMax: Int64Text | null
+  /** The size of the leader's replica. */
+  readonly sizeBytes: number | null
+}
+
+export interface TopicDetails
+  extends TopicRef, Pick<TopicRow, 'recordsMax' | 'endOffsetSum' | 'sizeBytes' | 'cleanupPolicy'> {
+  /** Whether the brokers keep their own state in the topic. */
+  readonly isSystem: boolean
+  readonly partitions: readonly PartitionRow[]
+  readonly sampledAtMs: number
+}
+
+export interface HistoryInput extends TopicName {
+  readonly durationMs: number
+}
+
+export interface WriteHistory {
+  /** Offsets per second in the interval that ends at each time, going by the records' timestamps. Null if unknown. */
+  readonly rates: readonly (readonly [timeMs: number, rate: number])[] | null
+}
+
+/** The broker's default applies to everything that is left out. */
+export interface NewTopicInput extends TopicName {
+  readonly partitions?: number | undefined
+  readonly replicationFactor?: number | undefined
+  readonly configs: Readonly<Record<string, string>>
+}
+
+export interface MorePartitionsInput extends TopicName {
+  /** The new total. */
+  readonly partitions: number
+}
+
+export interface EmptyTopicInput extends TopicRef {
+  /** The end offsets that the user was shown. Later records stay. */
+  readonly ends: readonly { readonly partition: number; readonly offset: Int64Text }[]
 }

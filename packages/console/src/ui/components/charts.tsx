@@ -47,23 +47,29 @@ function roundUp(value: number): number {
   return [1, 2, 4, 6, 8, 10].find((step) => step * power >= value)! * power
 }
 
-const formatClock = (ms: number): string => formatTime(ms).slice(11, 19)
+const HALF_DAY_MS = 12 * 3_600_000
 
 interface LineChartProps {
   label: string
   /** Up to four series, with values from zero. */
   series: readonly Series[]
   format?: (value: number) => string
+  /** Makes the axis round in units of 1,024, for sizes. */
+  isBinary?: boolean
 }
 
 /** The legend shows the latest values, or those under the pointer. */
-export function LineChart({ label, series, format = formatCompact }: LineChartProps) {
+export function LineChart({ label, series, format = formatCompact, isBinary }: LineChartProps) {
   const [pointer, setPointer] = useState<number>()
   const drawn = series.filter(({ points }) => points.length > 1)
   if (drawn.length === 0) return <p class="chart-empty">Collecting samples…</p>
   const fromMs = Math.min(...drawn.map(({ points }) => points[0]![0]))
   const toMs = Math.max(...drawn.map(({ points }) => points.at(-1)![0]))
-  const top = roundUp(Math.max(...drawn.flatMap(({ points }) => points.map(([, value]) => value))))
+  const highest = Math.max(...drawn.flatMap(({ points }) => points.map(([, value]) => value)))
+  const unit = isBinary ? 1024 ** Math.floor(Math.log2(Math.max(1, highest)) / 10) : 1
+  const top = unit * roundUp(highest / unit)
+  const formatClock = (ms: number): string =>
+    toMs - fromMs > HALF_DAY_MS ? formatTime(ms).slice(5, 16) : formatTime(ms).slice(11, 19)
   const atMs = fromMs + (pointer ?? 1) * (toMs - fromMs)
   const nearest = (points: readonly Point[]): Point =>
     points.reduce((best, point) =>

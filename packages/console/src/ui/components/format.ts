@@ -55,3 +55,11 @@ export function formatAge(ms: number): string {
   if (Math.abs(ageMs) < 1000) return 'just now'
   return ageMs > 0 ? `${formatDuration(ageMs)} ago` : `in ${formatDuration(-ageMs)}`
 }
+
+/** A rate per second, in the first unit in which it is at least 1: `12/s`, `3/min`. */
+export function formatRate(perSecond: number): string {
+  if (perSecond === 0 || perSecond >= 1) return `${formatCompact(perSecond)}/s`
+  return perSecond >= 1 / 60
+    ? `${formatCompact(perSecond * 60)}/min`
+    : `${formatCompact(perSecond * 3600)}/h`
+}

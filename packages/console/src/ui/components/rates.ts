@@ -33,3 +33,19 @@ export function useRates(
   counters.current = next
   return (key) => next.get(key)?.rates ?? []
 }
+
+/** Keeps the polled values of gauges, such as lag, since the component appeared. */
+export function useSamples(
+  atMs: number,
+  values: readonly (readonly [key: string, value: number | null])[],
+): (key: string) => readonly Point[] {
+  const samples = useRef(new Map<string, readonly Point[]>())
+  const next = new Map<string, readonly Point[]>()
+  for (const [key, value] of values) {
+    const points = samples.current.get(key) ?? []
+    const isNew = value !== null && atMs - (points.at(-1)?.[0] ?? 0) >= INTERVAL_MS_MIN
+    next.set(key, isNew ? [...points.slice(1 - POINTS_MAX), [atMs, value]] : points)
+  }
+  samples.current = next
+  return (key) => next.get(key) ?? []
+}

@@ -114,13 +114,20 @@ export function useQuery<Name extends NameOf<'read'>>(
   }
 }
 
-/** Runs an operation that changes something, and then refreshes what is shown. Rejects with `ApiError`. */
+/**
+ * Runs an operation that changes something, and then refreshes what is shown. Rejects with `ApiError`. After deleting
+ * the page's own subject, `leave` goes to another page instead, because the refresh would fail.
+ */
 export async function write<Name extends NameOf<'write'>>(
   name: Name,
   input: InputOf<Name>,
+  leave?: () => void,
 ): Promise<OutputOf<Name>> {
   try {
-    return await call(name, input)
+    const output = await call(name, input)
+    if (leave !== undefined) entries.clear()
+    leave?.()
+    return output
   } finally {
     for (const [key, entry] of entries) {
       if (entry.isWatched) void entry.refresh()

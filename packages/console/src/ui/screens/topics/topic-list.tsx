@@ -14,6 +14,7 @@ import { Bytes, Count, Duration, Unknown } from '../../components/values.tsx'
 import { access } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
 import { pathTo, queryParam, setQuery } from '../../frame/router.ts'
+import { CreateTopicButton } from './create-topic.tsx'
 
 type Row = TopicRow & { readonly rates: readonly Point[] }
 
@@ -77,7 +78,7 @@ export function Screen() {
     { pollMs: 3000, keepsPrevious: true },
   )
   return (
-    <Page title="Topics">
+    <Page title="Topics" actions={<CreateTopicButton />}>
       <Loaded query={query}>
         {(list) => (
           <>

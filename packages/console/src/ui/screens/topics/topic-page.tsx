@@ -1,7 +1,18 @@
 import type { ComponentChildren } from 'preact'
-import { CopyButton } from '../../components/button.tsx'
+import { useState } from 'preact/hooks'
+import type { TopicDetails } from '../../../api/topics/types.ts'
+import { Badge } from '../../components/badge.tsx'
+import { Button, CopyButton } from '../../components/button.tsx'
+import { formatBytes, formatPlural } from '../../components/format.ts'
 import { Page, Tabs } from '../../components/page.tsx'
+import { ErrorState } from '../../components/states.tsx'
+import { type Query, useQuery } from '../../frame/query.ts'
 import { pathTo } from '../../frame/router.ts'
+import { DeleteTopicDialog, EmptyTopicDialog } from './topic-dialogs.tsx'
+
+export function useTopic(topic: string): Query<TopicDetails> {
+  return useQuery('topics.get', { topic }, { pollMs: 3000 })
+}
 
 /** The heading and tabs that all screens of one topic share. */
 export function TopicPage({
@@ -13,21 +24,92 @@ export function TopicPage({
   actions?: ComponentChildren
   children: ComponentChildren
 }) {
+  const { data, problem, refresh } = useTopic(topic)
+  // A dialog keeps the figures that it opened with, and its action applies to exactly those.
+  const [dialog, setDialog] = useState<{ Dialog: typeof EmptyTopicDialog; shown: TopicDetails }>()
   const tabs = [
     { label: 'Records', to: pathTo('topics', topic) },
     { label: 'Partitions', to: pathTo('topics', topic, 'partitions') },
     { label: 'Groups', to: pathTo('topics', topic, 'groups') },
     { label: 'Configs', to: pathTo('topics', topic, 'configs') },
   ]
+  const isAbsent = problem?.kind === 'notFound' || problem?.kind === 'forbidden'
   return (
     <Page
       title={topic}
       parents={[{ label: 'Topics', to: '/topics' }]}
-      badges={<CopyButton text={topic} label="Copy the name" />}
-      actions={actions}
+      badges={
+        <>
+          <CopyButton text={topic} label="Copy the name" />
+          {data && <Badges {...data} />}
+        </>
+      }
+      description={data ? summarize(data) : '\u00a0'}
+      actions={
+        !isAbsent && (
+          <>
+            {actions}
+            {data && !data.isSystem && (
+              <>
+                <Button writes onClick={() => setDialog({ Dialog: EmptyTopicDialog, shown: data })}>
+                  Empty topic
+                </Button>
+                <Button
+                  writes
+                  icon="trash"
+                  onClick={() => setDialog({ Dialog: DeleteTopicDialog, shown: data })}
+                >
+                  Delete
+                </Button>
+              </>
+            )}
+          </>
+        )
+      }
     >
-      <Tabs label="Topic" tabs={tabs} />
-      {children}
+      {isAbsent ? (
+        <ErrorState problem={problem} onRetry={refresh} />
+      ) : (
+        <>
+          <Tabs label="Topic" tabs={tabs} />
+          {children}
+        </>
+      )}
+      {dialog && <dialog.Dialog shown={dialog.shown} onClose={() => setDialog(undefined)} />}
     </Page>
+  )
+}
+
+function summarize({ partitions, recordsMax, sizeBytes }: TopicDetails): string {
+  return [
+    formatPlural(partitions.length, 'partition'),
+    recordsMax !== null &&
+      (recordsMax === '0' ? 'no records' : `up to ${formatPlural(recordsMax, 'record')}`),
+    sizeBytes !== null && formatBytes(sizeBytes),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+}
+
+function Badges({ cleanupPolicy, isSystem, partitions }: TopicDetails) {
+  const offline = partitions.filter(({ leaderId }) => leaderId === null).length
+  const behind = partitions.filter(
+    (it) => it.leaderId !== null && it.inSyncReplicas.length < it.replicas.length,
+  ).length
+  return (
+    <>
+      {isSystem && <Badge>Internal</Badge>}
+      {cleanupPolicy?.includes('compact') && <Badge tone="info">Compacted</Badge>}
+      {offline > 0 && (
+        <Badge tone="danger" hasDot>
+          {offline} offline
+        </Badge>
+      )}
+      {behind > 0 && (
+        <Badge tone="warning" hasDot>
+          {behind} under-replicated
+        </Badge>
+      )}
+    </>
   )
 }

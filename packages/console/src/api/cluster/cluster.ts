@@ -1,0 +1,191 @@
+import { addressText } from '@samsa/base'
+import { Admin, ClientError, type QuorumReplica } from '@samsa/client'
+import { fetchWarnings, listProblems } from '@samsa/client/checks'
+import {
+  describeVoters,
+  fetchHealthReport,
+  type HealthReport,
+  leaderTimeMs,
+} from '@samsa/client/health'
+import { ErrorCode } from '@samsa/protocol'
+import type { Operation } from '../frame/operation.ts'
+import { orUnknown } from '../frame/or-unknown.ts'
+import { object } from '../frame/shape.ts'
+import type { Empty } from '../frame/types.ts'
+import type { UserClients } from '../frame/user-clients.ts'
+import { isInternal } from '../topics/list-topics.ts'
+import { listOnline, lookUpOffsets } from '../topics/read-topic.ts'
+import type { BrokerRow, ClusterContract, ClusterStatus, QuorumRow } from './types.ts'
+
+const CACHE_MS = 2000
+/** As in `samsa status`: an unhealthy node may never respond, and that is itself the status. */
+const STATUS_MS_MAX = 5000
+const LAGGING_GROUPS_MAX = 20
+const BOOTSTRAP_BROKERS_MAX = 3
+
+const noInput = object<Empty>({})
+
+/** DescribeQuorum blocks without a controller, and would delay the other pages' requests on a shared connection. */
+function createStatusAdmin({ options }: UserClients): Admin {
+  return new Admin({ ...options.admin, operationMsMax: STATUS_MS_MAX, requestMsMax: STATUS_MS_MAX })
+}
+
+export const getStatus: Operation<ClusterContract['cluster.status']> = {
+  kind: 'read',
+  input: noInput,
+  async run(_, { kafka, service }) {
+    const load = () => readStatus(kafka.own(createStatusAdmin), service.doors.clock.wallMs())
+    try {
+      return { status: await kafka.cached('status', CACHE_MS, load) }
+    } catch (error) {
+      if (
+        error instanceof ClientError &&
+        error.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+      )
+        return { status: null }
+      throw error
+    }
+  },
+}
+
+async function readStatus(admin: Admin, nowMs: number): Promise<ClusterStatus> {
+  const report = await fetchHealthReport(admin, nowMs)
+  const topics = report.topics.filter((topic) => !isInternal(topic))
+  return {
+    clusterId: report.cluster.clusterId,
+    problems: listProblems(report, nowMs),
+    warnings: await fetchWarnings(admin, report),
+    controllerId: report.quorum?.leaderId ?? null,
+    voters: report.voters.length,
+    onlineVoters: report.voters.filter(({ isAway }) => !isAway).length,
+    brokers: describeBrokers(report),
+    topics: topics.length,
+    partitions: topics.reduce((sum, { partitions }) => sum + partitions.length, 0),
+    groups: report.groups.length,
+    laggingGroups: report.groups
+      .filter(({ lag }) => lag > 0)
+      .slice(0, LAGGING_GROUPS_MAX)
+      .map(({ groupId, type, state }) => ({
+        groupId,
+        type: type.toLowerCase() || 'classic',
+        state,
+        protocolType: '',
+      })),
+  }
+}
+
+export const getTraffic: Operation<ClusterContract['cluster.traffic']> = {
+  kind: 'read',
+  input: noInput,
+  async run(_, context) {
+    const { kafka, service } = context
+    const topics = (await kafka.cached('topics', CACHE_MS, () => kafka.admin.listTopics())).filter(
+      (topic) => !isInternal(topic),
+    )
+    const partitions = topics.reduce((sum, topic) => sum + topic.partitions.length, 0)
+    const sampledAtMs = service.doors.clock.wallMs()
+    const ends = await lookUpOffsets(context, topics.flatMap(listOnline), 'latest')
+    const sum = ends.values().reduce((total, end) => total + BigInt(end), 0n)
+    return { endOffsetSum: ends.size < partitions ? null : String(sum), partitions, sampledAtMs }
+  },
+}
+
+export const listBrokers: Operation<ClusterContract['cluster.brokers']> = {
+  kind: 'read',
+  input: noInput,
+  async run(_, { kafka, service }) {
+    const { admin } = kafka
+    const [cluster, topics, logDirs = new Map()] = await Promise.all([
+      admin.describeCluster({ includesFenced: true }),
+      kafka.cached('topics', CACHE_MS, () => admin.listTopics()),
+      orUnknown(service.doors.clock, admin.describeLogDirs()),
+    ])
+    return { rows: describeBrokers({ cluster, topics, logDirs }) }
+  },
+}
+
+function describeBrokers({
+  cluster,
+  topics,
+  logDirs,
+}: Pick<HealthReport, 'cluster' | 'topics' | 'logDirs'>): readonly BrokerRow[] {
+  const createCounts = () => ({ leaders: 0, replicas: 0, outOfSyncReplicas: 0 })
+  const counts = new Map(cluster.brokers.map(({ nodeId }) => [nodeId, createCounts()]))
+  for (const { leaderId, replicas, inSyncReplicas } of topics.flatMap(
+    ({ partitions }) => partitions,
+  )) {
+    for (const nodeId of replicas) {
+      const ofBroker = counts.get(nodeId) ?? createCounts()
+      counts.set(nodeId, ofBroker)
+      ofBroker.replicas++
+      if (nodeId === leaderId) ofBroker.leaders++
+      if (!inSyncReplicas.includes(nodeId)) ofBroker.outOfSyncReplicas++
+    }
+  }
+  return [...counts]
+    .sort(([one], [other]) => one - other)
+    .map(([nodeId, ofBroker]) => {
+      const broker = cluster.brokers.find((it) => it.nodeId === nodeId)
+      const outcome = logDirs.get(nodeId)
+      const directories = (outcome?.ok ? outcome.value : []).map(
+        ({ path, replicas, usableBytes, totalBytes, errorCode }) => ({
+          path,
+          usedBytes: replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+          freeBytes: usableBytes < 0 ? null : usableBytes,
+          totalBytes: totalBytes < 0 ? null : totalBytes,
+          isFailed: errorCode !== 0,
+        }),
+      )
+      return {
+        nodeId,
+        address: broker === undefined || broker.isFenced ? null : addressText(broker),
+        rack: broker?.rack ?? null,
+        ...ofBroker,
+        directories: directories.length === 0 ? null : directories,
+      }
+    })
+}
+
+export const getQuorum: Operation<ClusterContract['cluster.quorum']> = {
+  kind: 'read',
+  input: noInput,
+  async run(_, { kafka }) {
+    const quorum = await kafka.own(createStatusAdmin).describeQuorum()
+    const { leaderId, leaderEpoch, highWatermark, voters, observers } = quorum
+    const offline = describeVoters(quorum).filter(({ isAway }) => isAway)
+    const leaderEnd =
+      voters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? highWatermark
+    const toRow = (replica: QuorumReplica, role: QuorumRow['role']): QuorumRow => {
+      const { replicaId, directoryId, logEndOffset, lastFetchTimestamp } = replica
+      return {
+        nodeId: replicaId,
+        directoryId,
+        role,
+        isOffline: role !== 'Observer' && offline.some(({ nodeId }) => nodeId === replicaId),
+        logEndOffset: logEndOffset < 0 ? null : String(logEndOffset),
+        lag: logEndOffset < 0 ? null : String(Math.max(0, leaderEnd - logEndOffset)),
+        silenceMs:
+          lastFetchTimestamp < 0 ? null : Math.max(0, leaderTimeMs(quorum) - lastFetchTimestamp),
+      }
+    }
+    const rows = [
+      ...voters.map((it) => toRow(it, it.replicaId === leaderId ? 'Leader' : 'Follower')),
+      ...observers.map((it) => toRow(it, 'Observer')),
+    ]
+    return { leaderId, leaderEpoch, highWatermark: String(highWatermark), rows }
+  },
+}
+
+export const getConnection: Operation<ClusterContract['cluster.connection']> = {
+  kind: 'read',
+  input: noInput,
+  async run(_, { kafka }) {
+    const { security } = kafka.options.admin
+    const { brokers } = await kafka.admin.describeCluster()
+    return {
+      brokers: brokers.slice(0, BOOTSTRAP_BROKERS_MAX).map(addressText),
+      usesTls: security?.tls !== undefined,
+      saslMechanism: security?.login?.mechanism ?? null,
+    }
+  },
+}

@@ -1,0 +1,178 @@
+import { formatCount, partitionNameOf, type TopicPartition } from '@samsa/base'
+import {
+  type Admin,
+  type GroupListing,
+  type PartitionReset,
+  type ResetTarget,
+  valueOf,
+} from '@samsa/client'
+import { listOffsetPartitions, protectRepartitionTopics } from '@samsa/client/checks'
+import type { Operation } from '../frame/operation.ts'
+import { ProblemError } from '../frame/problem.ts'
+import { int64, integer, list, nullable, object, oneOf, optional } from '../frame/shape.ts'
+import { parseOffset, PARTITIONS_MAX } from '../topics/change-topic.ts'
+import { findTopic, topicName } from '../topics/read-topic.ts'
+import { findGroup, groupIdShape } from './read-groups.ts'
+import type { GroupContract, GroupName, ResetInput, ResetMove, ResetQuery } from './types.ts'
+
+export const previewReset: Operation<GroupContract['groups.previewReset']> = {
+  kind: 'read',
+  input: object<ResetQuery>({
+    groupId: groupIdShape,
+    topic: optional(topicName),
+    partition: optional(integer(0, PARTITIONS_MAX)),
+    to: oneOf('earliest', 'latest', 'time', 'offset', 'shift'),
+    value: optional(int64()),
+  }),
+  async run(query, context) {
+    const { admin } = context.kafka
+    const to = parseTarget(query)
+    const group = await findGroup(context, query.groupId)
+    const resets = (await selectPartitions(admin, group, query)).map(({ topic, partition }) => ({
+      topic,
+      partition,
+      to,
+    }))
+    const warnings: string[] = []
+    let moves = await plan(admin, group, resets)
+    if (group.type === 'share')
+      warnings.push('The group forgets which later records were acknowledged.')
+    else if (query.topic === undefined) {
+      moves = await protectRepartitionTopics(admin, group.groupId, moves, (topics) =>
+        warnings.push(
+          `Not resetting ${topics}: Kafka Streams would process the records of a repartition topic twice. The application keeps its state, so input that it reads again is counted again.`,
+        ),
+      )
+    }
+    return {
+      moves: moves.map(({ topic, partition, before, offset }) => ({
+        topic,
+        partition,
+        before: before?.toString() ?? null,
+        after: String(offset),
+      })),
+      warnings,
+    }
+  },
+}
+
+export const resetOffsets: Operation<GroupContract['groups.reset']> = {
+  kind: 'write',
+  input: object<ResetInput>({
+    groupId: groupIdShape,
+    moves: list(
+      object<ResetMove>({
+        topic: topicName,
+        partition: integer(0, PARTITIONS_MAX),
+        before: nullable(int64()),
+        after: int64(),
+      }),
+      PARTITIONS_MAX,
+    ),
+  }),
+  async run({ groupId, moves }, context) {
+    const { admin } = context.kafka
+    const resets = moves.map(({ topic, partition, after }) => ({
+      topic,
+      partition,
+      to: { offset: parseOffset(after) },
+    }))
+    const group = await findGroup(context, groupId)
+    // A preview can stay open for long, while a consumer runs or retention deletes records.
+    const stale = (await plan(admin, group, resets)).find(
+      ({ before, offset }, index) =>
+        (before?.toString() ?? null) !== moves[index]!.before ||
+        offset !== resets[index]!.to.offset,
+    )
+    if (stale !== undefined)
+      throw new ProblemError(
+        'conflict',
+        `The offsets of ${partitionNameOf(stale)} have changed since the preview, so nothing was reset. Check the new preview.`,
+      )
+    const failures = (await reset(admin, group, resets, false)).flatMap((it) =>
+      it.ok ? [] : it.failure,
+    )
+    if (failures.length === 0) return {}
+    if (failures.length === resets.length) throw failures[0]!
+    throw new ProblemError(
+      'conflict',
+      `${failures.length} of ${formatCount(resets.length, 'offset')} could not be reset; the others were. ${failures[0]!.message}`,
+    )
+  },
+}
+
+export const deleteGroup: Operation<GroupContract['groups.delete']> = {
+  kind: 'write',
+  input: object<GroupName>({ groupId: groupIdShape }),
+  async run({ groupId }, context) {
+    await findGroup(context, groupId)
+    valueOf((await context.kafka.admin.deleteGroups([groupId])).get(groupId)!)
+    return {}
+  },
+}
+
+function parseTarget({ to, value }: ResetQuery): ResetTarget {
+  if (to === 'earliest' || to === 'latest') return to
+  const number = Number(value)
+  // ListOffsets gives negative times other meanings, such as -1 for the end of the partition.
+  if (!Number.isSafeInteger(number) || (number < 0 && to !== 'shift'))
+    throw new ProblemError('invalid', `The ${to} is missing or out of range.`, 'value')
+  return to === 'time'
+    ? { time: number }
+    : to === 'offset'
+      ? { offset: number }
+      : { shiftBy: number }
+}
+
+async function selectPartitions(
+  admin: Admin,
+  { groupId, type }: GroupListing,
+  { topic, partition }: ResetQuery,
+): Promise<readonly TopicPartition[]> {
+  if (topic === undefined) {
+    if (partition !== undefined)
+      throw new ProblemError('invalid', 'A partition needs a topic.', 'topic')
+    return valueOf(await listOffsetPartitions(admin, { groupId, isShare: type === 'share' }))
+  }
+  const all = (await findTopic(admin, topic)).partitions.map((it) => ({
+    topic,
+    partition: it.partition,
+  }))
+  if (partition === undefined) return all
+  if (partition < all.length) return [{ topic, partition }]
+  throw new ProblemError(
+    'invalid',
+    `Topic ${topic} has only ${formatCount(all.length, 'partition')}.`,
+    'partition',
+  )
+}
+
+/** Rejects with NON_EMPTY_GROUP while the group has members, whose commits would overwrite the reset. */
+function reset(
+  admin: Admin,
+  { groupId, type }: GroupListing,
+  resets: readonly PartitionReset[],
+  validateOnly: boolean,
+) {
+  return type === 'share'
+    ? admin.resetShareGroupOffsets(groupId, resets, { validateOnly })
+    : admin.resetGroupOffsets(groupId, resets, { validateOnly })
+}
+
+interface PlannedMove extends TopicPartition {
+  readonly before: number | null
+  readonly offset: number
+}
+
+/** Rejects if any partition's new offset cannot be determined, so that a reset never covers only some by accident. */
+async function plan(
+  admin: Admin,
+  group: GroupListing,
+  resets: readonly PartitionReset[],
+): Promise<readonly PlannedMove[]> {
+  return (await reset(admin, group, resets, true)).map((outcome, index) => {
+    const { before, after } = valueOf(outcome)
+    const { topic, partition } = resets[index]!
+    return { topic, partition, before: before < 0 ? null : before, offset: after }
+  })
+}

@@ -1,0 +1,207 @@
+import type { ClusterStatus } from '../../../api/cluster/types.ts'
+import { LineChart } from '../../components/charts.tsx'
+import { Command, samsaCommand } from '../../components/command.tsx'
+import { formatCount, formatPlural, formatRate } from '../../components/format.ts'
+import { Link } from '../../components/link.tsx'
+import { Card, Page, Stat, Stats } from '../../components/page.tsx'
+import { useRates } from '../../components/rates.ts'
+import { EmptyState, Loaded, Notice } from '../../components/states.tsx'
+import { Table } from '../../components/table.tsx'
+import { useQuery } from '../../frame/query.ts'
+import { groupColumns, useLagRows } from '../groups/group-list.tsx'
+import { CreateTopicButton } from '../topics/create-topic.tsx'
+import { BrokerTable } from './broker-list.tsx'
+import './cluster.css'
+
+const SENTENCES_MAX = 12
+const GROUPS_MAX = 5
+
+const lagColumns = groupColumns
+  .filter(({ label }) => ['Group', 'Lag', 'Behind'].includes(label))
+  .map(({ label, cell, isNumeric = false }) => ({ label, cell, isNumeric }))
+
+export function Screen() {
+  const query = useQuery('cluster.status', {})
+  const clusterId = query.data?.status?.clusterId
+  return (
+    <Page
+      title="Overview"
+      description={clusterId && `Cluster ${clusterId}`}
+      actions={
+        <Link class="button" to="/clients">
+          Connect a client
+        </Link>
+      }
+    >
+      <Loaded query={query}>
+        {({ status }) =>
+          status === null ? (
+            <Restricted />
+          ) : (
+            <Status status={status} isCurrent={query.problem === undefined} />
+          )
+        }
+      </Loaded>
+    </Page>
+  )
+}
+
+function Restricted() {
+  return (
+    <Card>
+      <EmptyState icon="lock" title="The cluster's health is hidden">
+        <p>
+          It needs an ACL to describe the cluster. You can still use the{' '}
+          <Link to="/topics">topics</Link> and <Link to="/groups">groups</Link> that your ACLs
+          allow.
+        </p>
+      </EmptyState>
+    </Card>
+  )
+}
+
+function Sentences({
+  tone,
+  noun,
+  sentences,
+}: {
+  tone: 'danger' | 'warning'
+  noun: string
+  sentences: readonly string[]
+}) {
+  if (sentences.length === 0) return null
+  return (
+    <Notice tone={tone}>
+      <strong>{formatPlural(sentences.length, noun)}</strong>
+      <ul class="cluster-problems">
+        {sentences.slice(0, SENTENCES_MAX).map((sentence) => (
+          <li key={sentence}>{sentence}</li>
+        ))}
+        {sentences.length > SENTENCES_MAX && <li>“samsa status -o json” lists the others</li>}
+      </ul>
+    </Notice>
+  )
+}
+
+function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boolean }) {
+  const {
+    problems,
+    warnings,
+    brokers,
+    controllerId,
+    voters,
+    onlineVoters,
+    topics,
+    partitions,
+    groups,
+  } = status
+  const online = brokers.filter(({ address }) => address !== null).length
+  const [tone, health] = !isCurrent
+    ? (['warning', 'Unknown'] as const)
+    : problems.length === 0
+      ? (['good', 'Healthy'] as const)
+      : (['danger', formatPlural(problems.length, 'problem')] as const)
+  return (
+    <>
+      <Sentences tone="danger" noun="problem" sentences={problems} />
+      <Sentences tone="warning" noun="warning" sentences={warnings} />
+      <Stats>
+        <Stat
+          label="Status"
+          tone={tone}
+          note={
+            <>
+              As in <code>samsa status</code>
+            </>
+          }
+        >
+          {health}
+        </Stat>
+        <Stat
+          label="Brokers online"
+          tone={online < brokers.length ? 'danger' : undefined}
+          note={<Link to="/brokers">All brokers</Link>}
+        >
+          {online} of {brokers.length}
+        </Stat>
+        <Stat
+          label="Controller"
+          tone={controllerId === null ? 'danger' : undefined}
+          note={
+            <Link to="/brokers/quorum">
+              {controllerId === null
+                ? 'Quorum'
+                : `${onlineVoters} of ${formatPlural(voters, 'voter')} online`}
+            </Link>
+          }
+        >
+          {controllerId === null ? 'None' : `Node ${controllerId}`}
+        </Stat>
+        <Stat
+          label="Topics"
+          note={<Link to="/topics">{formatPlural(partitions, 'partition')}</Link>}
+        >
+          {formatCount(topics)}
+        </Stat>
+        <Stat label="Groups" note={<Link to="/groups">All groups</Link>}>
+          {formatCount(groups)}
+        </Stat>
+      </Stats>
+      {topics === 0 ? (
+        <NoTopics />
+      ) : (
+        <div class="columns">
+          <Writes />
+          <LaggingGroups {...status} />
+        </div>
+      )}
+      <Card title="Brokers">
+        <BrokerTable rows={brokers} />
+      </Card>
+    </>
+  )
+}
+
+function NoTopics() {
+  return (
+    <Card>
+      <EmptyState icon="topics" title="No topics yet">
+        <p>
+          Create one here or in a terminal, or <Link to="/clients">connect your application</Link>.
+        </p>
+        <CreateTopicButton />
+        <Command text={samsaCommand('topic', 'create', 'orders')} />
+      </EmptyState>
+    </Card>
+  )
+}
+
+function Writes() {
+  const { data } = useQuery('cluster.traffic', {}, { pollMs: 2000 })
+  const key = String(data?.partitions)
+  const points = useRates(data?.sampledAtMs ?? 0, [[key, data?.endOffsetSum ?? null]])(key)
+  return (
+    <Card title="Writes" isPadded>
+      {data?.endOffsetSum === null ? (
+        <p class="chart-empty">Unknown while a partition is unavailable.</p>
+      ) : (
+        <LineChart label="Writes" format={formatRate} series={[{ label: 'All topics', points }]} />
+      )}
+    </Card>
+  )
+}
+
+function LaggingGroups({ laggingGroups }: ClusterStatus) {
+  const { rows } = useLagRows(laggingGroups)
+  return (
+    <Card title="Highest lag" actions={<Link to="/groups?sort=lag">All groups</Link>}>
+      <Table
+        label="Highest lag"
+        columns={lagColumns}
+        rows={rows.filter(({ figures }) => figures?.lag !== '0').slice(0, GROUPS_MAX)}
+        keyOf={({ groupId }) => groupId}
+        empty={<EmptyState icon="check" title="No group has lag" />}
+      />
+    </Card>
+  )
+}

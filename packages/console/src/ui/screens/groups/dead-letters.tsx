@@ -1,0 +1,237 @@
+import { useState } from 'preact/hooks'
+import type {
+  DeadLetterList,
+  DeadLetterRow,
+  RecordRef,
+  RedrivePlan,
+  RedriveQuery,
+} from '../../../api/groups/types.ts'
+import { Badge } from '../../components/badge.tsx'
+import { Button } from '../../components/button.tsx'
+import { Command, samsaCommand } from '../../components/command.tsx'
+import { FormDialog } from '../../components/dialog.tsx'
+import { formatPlural } from '../../components/format.ts'
+import { Link } from '../../components/link.tsx'
+import { takeRows } from '../../components/local-page.ts'
+import { Card } from '../../components/page.tsx'
+import { EmptyState, Loaded, Notice } from '../../components/states.tsx'
+import { type Column, Pager, Table } from '../../components/table.tsx'
+import { showToast } from '../../components/toast.tsx'
+import { Time } from '../../components/values.tsx'
+import { useQuery, write } from '../../frame/query.ts'
+import { pathTo } from '../../frame/router.ts'
+import type { ScreenProps } from '../../frame/screen.ts'
+import { GroupPage } from './group-page.tsx'
+
+const causes = { rejected: 'Rejected by a consumer', 'delivery-limit': 'Too many deliveries' }
+
+const pathOf = ({ topic, partition, offset }: RecordRef): string =>
+  `${pathTo('topics', topic)}?partition=${partition}&offset=${offset}&record=${partition}-${offset}`
+
+export function Screen({ params }: ScreenProps) {
+  return (
+    <GroupPage groupId={params['group']!}>
+      {({ groupId }) => <DeadLetters groupId={groupId} />}
+    </GroupPage>
+  )
+}
+
+function DeadLetters({ groupId }: { groupId: string }) {
+  const query = useQuery('deadLetters.list', { groupId }, { pollMs: 10_000 })
+  const [selection, setSelection] = useState<RedriveQuery>()
+  return (
+    <>
+      <Loaded query={query}>
+        {(list) =>
+          list.topic === null ? (
+            <NoTopic groupId={groupId} />
+          ) : (
+            <Letters list={list} onSend={(only) => setSelection({ groupId, only })} />
+          )
+        }
+      </Loaded>
+      {selection && <RedriveDialog selection={selection} onClose={() => setSelection(undefined)} />}
+    </>
+  )
+}
+
+function NoTopic({ groupId }: { groupId: string }) {
+  return (
+    <Card>
+      <EmptyState icon="send" title="No dead-letter topic">
+        <p>
+          Without one, the group drops the records that are rejected or delivered too often. To keep
+          them:
+        </p>
+        <Command
+          text={samsaCommand(
+            'topic',
+            'create',
+            `dlq.${groupId}`,
+            '-c',
+            'errors.deadletterqueue.group.enable=true',
+          )}
+        />
+        <Command
+          text={samsaCommand(
+            'config',
+            'alter',
+            '--group',
+            groupId,
+            `errors.deadletterqueue.topic.name=dlq.${groupId}`,
+          )}
+        />
+      </EmptyState>
+    </Card>
+  )
+}
+
+function Letters({
+  list: { topic, rows, isPartial },
+  onSend,
+}: {
+  list: DeadLetterList
+  onSend: (only?: RecordRef) => void
+}) {
+  const page = takeRows(rows, 50)
+  const columns: readonly Column<DeadLetterRow>[] = [
+    {
+      label: 'Original record',
+      cell: ({ original }) => (
+        <Link class="row-link" to={pathOf(original)}>
+          {original.topic}-{original.partition} at {original.offset}
+        </Link>
+      ),
+    },
+    {
+      label: 'Cause',
+      isSecondary: true,
+      cell: ({ cause }) =>
+        cause === null ? <span class="muted">Not recorded</span> : causes[cause],
+    },
+    {
+      label: 'Dead letter',
+      isSecondary: true,
+      cell: ({ letter, timeMs }) => (
+        <Link to={pathOf(letter)}>
+          <Time ms={timeMs} isRelative />
+        </Link>
+      ),
+    },
+    {
+      label: 'Replay',
+      isNumeric: true,
+      cell: ({ isSent, original }) =>
+        isSent ? (
+          <Badge tone="good">Sent back</Badge>
+        ) : (
+          <Button writes onClick={() => onSend(original)}>
+            Send back
+          </Button>
+        ),
+    },
+  ]
+  const hasUnsent = isPartial || rows.some(({ isSent }) => !isSent)
+  return (
+    <Card
+      title={`Dead letters in ${topic}`}
+      actions={
+        hasUnsent && (
+          <Button writes variant="primary" icon="send" onClick={() => onSend()}>
+            Send all back
+          </Button>
+        )
+      }
+    >
+      <Table
+        label="Dead letters"
+        columns={columns}
+        rows={page.rows}
+        keyOf={({ letter }) => `${letter.partition}-${letter.offset}`}
+        empty={
+          <EmptyState icon="check" title={isPartial ? 'No recent dead letters' : 'No dead letters'}>
+            <p>A record appears here when a consumer rejects it, or after too many deliveries.</p>
+          </EmptyState>
+        }
+      />
+      <Pager page={page}>
+        {isPartial && 'Only the newest are listed; “Send all back” includes the older ones. '}A
+        record is sent back only once.
+      </Pager>
+    </Card>
+  )
+}
+
+function RedriveDialog({ selection, onClose }: { selection: RedriveQuery; onClose: () => void }) {
+  const { groupId, only } = selection
+  const query = useQuery('deadLetters.preview', selection, { pollMs: 0 })
+  const plan = query.data
+  const submit = async (): Promise<void> => {
+    const { sent } = await write('deadLetters.redrive', { ...selection, ...plan!.limits })
+    showToast(`Sent ${formatPlural(sent, 'record')} back`)
+  }
+  return (
+    <FormDialog
+      title={
+        only
+          ? `Send back ${only.topic}-${only.partition} at ${only.offset}`
+          : 'Send all dead letters back'
+      }
+      action={plan?.sent ? `Send ${formatPlural(plan.sent, 'record')}` : 'Send'}
+      command={samsaCommand(
+        'group',
+        'redrive',
+        groupId,
+        ...(only ? ['--topic', `${only.topic}:${only.partition}`, '--offset', only.offset] : []),
+      )}
+      isReady={Boolean(plan?.sent) && query.problem === undefined}
+      onClose={onClose}
+      onSubmit={submit}
+    >
+      <Loaded query={query}>{(loaded) => <Plan {...loaded} />}</Loaded>
+    </FormDialog>
+  )
+}
+
+function Plan({
+  sent,
+  fromCopy,
+  alreadySent,
+  gone,
+  skipped,
+  topics,
+  compactedTopics,
+}: RedrivePlan) {
+  const notes = [
+    [alreadySent, 'Already sent, and left out'],
+    [gone, 'Deleted from their topic without a copy, and left out'],
+    [skipped, 'For topics that the group does not consume, and left out'],
+    [fromCopy, "Sent from the dead letter's copy, without their headers"],
+  ] as const
+  return (
+    <>
+      <p>
+        {sent === 0
+          ? 'There is nothing to send.'
+          : `This appends ${formatPlural(sent, 'record')} to ${topics.join(', ')} again, in the original partition and with the current time.`}
+      </p>
+      {notes.map(
+        ([count, text]) =>
+          count > 0 && (
+            <p key={text} class="muted">
+              {text}: {count}.
+            </p>
+          ),
+      )}
+      {sent > 0 && (
+        <Notice tone="warning">
+          Every other group that reads {topics.join(', ')} gets these records again too.
+          {compactedTopics.map(
+            (topic) =>
+              ` Topic ${topic} is compacted, so each record replaces any newer value of its key.`,
+          )}
+        </Notice>
+      )}
+    </>
+  )
+}

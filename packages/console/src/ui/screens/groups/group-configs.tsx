@@ -1,0 +1,11 @@
+import type { ScreenProps } from '../../frame/screen.ts'
+import { Configs } from '../configs/configs.tsx'
+import { GroupPage } from './group-page.tsx'
+
+export function Screen({ params }: ScreenProps) {
+  return (
+    <GroupPage groupId={params['group']!}>
+      {({ groupId }) => <Configs type="group" name={groupId} />}
+    </GroupPage>
+  )
+}

@@ -1,0 +1,199 @@
+import type { GroupDetails, GroupPartition } from '../../../api/groups/types.ts'
+import { Badge } from '../../components/badge.tsx'
+import { LineChart, type Point } from '../../components/charts.tsx'
+import { formatCount, formatDuration, formatPlural, formatRate } from '../../components/format.ts'
+import { Link } from '../../components/link.tsx'
+import { takeRows } from '../../components/local-page.ts'
+import { Card, Stat, Stats } from '../../components/page.tsx'
+import { useRates, useSamples } from '../../components/rates.ts'
+import { EmptyState, Notice } from '../../components/states.tsx'
+import { type Column, Pager, Table } from '../../components/table.tsx'
+import { Count, Unknown } from '../../components/values.tsx'
+import { pathTo } from '../../frame/router.ts'
+import type { ScreenProps } from '../../frame/screen.ts'
+import { GroupPage } from './group-page.tsx'
+import { LagRecords, LagTime } from './group-values.tsx'
+
+/** Consumers commit every 5 s by default, so a shorter window would show a sawtooth as a trend. */
+const TREND_MS_MIN = 15_000
+const TREND_SAMPLES_MAX = 10
+
+export function Screen({ params }: ScreenProps) {
+  return <GroupPage groupId={params['group']!}>{(group) => <Lag {...group} />}</GroupPage>
+}
+
+function describeTrend(lags: readonly Point[], committed: number | undefined): string | undefined {
+  const [first, last] = [lags.at(-TREND_SAMPLES_MAX) ?? lags[0], lags.at(-1)]
+  if (last?.[1] === 0) return 'Caught up'
+  if (first === undefined || last === undefined || last[0] - first[0] < TREND_MS_MIN)
+    return undefined
+  if (committed === 0) return `No commit in the last ${formatDuration(last[0] - first[0])}`
+  const perMs = (last[1] - first[1]) / (last[0] - first[0])
+  if (perMs === 0) return 'Steady'
+  return perMs > 0
+    ? `Growing by ${formatRate(1000 * perMs)}`
+    : `Shrinking by ${formatRate(-1000 * perMs)}`
+}
+
+function average(points: readonly Point[]): number | undefined {
+  const recent = points.slice(-TREND_SAMPLES_MAX)
+  return recent.length === 0
+    ? undefined
+    : recent.reduce((sum, [, rate]) => sum + rate, 0) / recent.length
+}
+
+function Lag(group: GroupDetails) {
+  const { partitions, sampledAtMs, lag, offsetSum, endOffsetSum } = group
+  const lags = useSamples(sampledAtMs, [['', lag === null ? null : Number(lag)]])('')
+  // The keys change with the set of partitions, so that the jump of a sum is not taken for a rate.
+  const keys = [`written ${partitions.length}`, `committed ${partitions.length}`] as const
+  const ratesOf = useRates(sampledAtMs, [
+    [keys[0], endOffsetSum],
+    [keys[1], offsetSum],
+  ])
+  const series = [
+    { label: 'Committed', points: ratesOf(keys[1]) },
+    { label: 'Written', points: ratesOf(keys[0]) },
+  ]
+  const [committed, written] = series.map(({ points }) => average(points))
+  const rateOf = (rate: number | undefined) =>
+    rate === undefined ? <Unknown reason="Measuring" /> : formatRate(rate)
+  if (partitions.length === 0)
+    return (
+      <Card>
+        <EmptyState icon="groups" title="No offsets">
+          <p>
+            The group has no offsets and no assigned partitions that you may see, so it has no lag.
+          </p>
+        </EmptyState>
+      </Card>
+    )
+  return (
+    <>
+      <Causes partitions={partitions} />
+      <Stats>
+        <Stat label="Lag" note={describeTrend(lags, committed) ?? 'Records to process'}>
+          <LagRecords {...group} />
+        </Stat>
+        <Stat label="Behind" note="Age of the oldest of them">
+          <LagTime {...group} />
+        </Stat>
+        <Stat label="Committed" note="By this group">
+          {rateOf(committed)}
+        </Stat>
+        <Stat label="Written" note="To its partitions">
+          {rateOf(written)}
+        </Stat>
+      </Stats>
+      <div class="columns">
+        <Card title="Lag" isPadded>
+          <LineChart label="Lag" series={[{ label: 'Records', points: lags }]} />
+        </Card>
+        <Card title="Rates" isPadded>
+          {offsetSum === null ? (
+            <p class="chart-empty">Rates need an offset in every partition.</p>
+          ) : (
+            <LineChart label="Rates" format={formatRate} series={series} />
+          )}
+        </Card>
+      </div>
+      <Partitions {...group} />
+    </>
+  )
+}
+
+/** One notice for each kind of problem, with the explanation of its first partition. */
+function Causes({ partitions }: Pick<GroupDetails, 'partitions'>) {
+  const held = partitions.filter(({ hold }) => hold !== null && hold.tone !== 'neutral')
+  return (
+    <>
+      {[...new Set(held.map(({ hold }) => hold!.label))].map((label) => {
+        const [first, ...others] = held.filter(({ hold }) => hold!.label === label)
+        return (
+          <Notice key={label} tone={first!.hold!.tone}>
+            <strong>
+              {label}: {first!.topic}-{first!.partition}
+              {others.length > 0 && ` and ${formatPlural(others.length, 'more partition')}`}.
+            </strong>{' '}
+            {first!.hold!.explanation}
+          </Notice>
+        )
+      })}
+    </>
+  )
+}
+
+function Status({ hold, clientIds }: GroupPartition) {
+  return (
+    <>
+      <span class="row">
+        {clientIds.length > 0 && (
+          <span class="group-text" title={clientIds.join(', ')}>
+            {clientIds.length > 1 ? formatPlural(clientIds.length, 'member') : clientIds[0]}
+          </span>
+        )}
+        {hold && (
+          <Badge tone={hold.tone} title={hold.explanation}>
+            {hold.label}
+          </Badge>
+        )}
+      </span>
+      {hold?.tone === 'neutral' && <small class="group-hold">{hold.explanation}</small>}
+    </>
+  )
+}
+
+function Offset({ topic, partition, offset, nextRecordOffset }: GroupPartition) {
+  if (offset === null) return <Unknown reason="No offset" />
+  if (nextRecordOffset === null) return <Count value={offset} />
+  return (
+    <span class="number" title="Show the next record to process">
+      <Link
+        to={`${pathTo('topics', topic)}?partition=${partition}&offset=${nextRecordOffset}&record=${partition}-${nextRecordOffset}`}
+      >
+        {formatCount(offset)}
+      </Link>
+    </span>
+  )
+}
+
+function Partitions({ type, partitions }: GroupDetails) {
+  const page = takeRows(partitions)
+  const columns: readonly Column<GroupPartition>[] = [
+    {
+      label: 'Partition',
+      cell: ({ topic, partition }) => (
+        <span class="group-text">
+          <Link to={pathTo('topics', topic)}>{topic}</Link>-{partition}
+        </span>
+      ),
+    },
+    { label: 'Consumer', isSecondary: true, cell: (row) => <Status {...row} /> },
+    {
+      label: type === 'share' ? 'Start offset' : 'Committed',
+      isNumeric: true,
+      isSecondary: true,
+      cell: (row) => <Offset {...row} />,
+    },
+    {
+      label: 'End offset',
+      isNumeric: true,
+      isSecondary: true,
+      cell: ({ endOffset }) => <Count value={endOffset} />,
+    },
+    { label: 'Lag', isNumeric: true, cell: ({ lag }) => <Count value={lag} /> },
+    { label: 'Behind', isNumeric: true, cell: ({ lagMs }) => <LagTime lagMs={lagMs} /> },
+  ]
+  return (
+    <Card title="Partitions">
+      <Table
+        label="Partitions"
+        columns={columns}
+        rows={page.rows}
+        keyOf={({ topic, partition }) => `${topic}-${partition}`}
+        empty={null}
+      />
+      <Pager page={page}>Lag is an upper limit in compacted and transactional topics.</Pager>
+    </Card>
+  )
+}

@@ -1,0 +1,84 @@
+import type { MemberRow } from '../../../api/groups/types.ts'
+import { formatPlural } from '../../components/format.ts'
+import { Link } from '../../components/link.tsx'
+import { takeRows } from '../../components/local-page.ts'
+import { Card } from '../../components/page.tsx'
+import { EmptyState } from '../../components/states.tsx'
+import { type Column, Pager, Table } from '../../components/table.tsx'
+import { pathTo } from '../../frame/router.ts'
+import type { ScreenProps } from '../../frame/screen.ts'
+import { GroupPage } from './group-page.tsx'
+
+const columns: readonly Column<MemberRow>[] = [
+  {
+    label: 'Client',
+    cell: ({ clientId, memberId, groupInstanceId }) => (
+      <>
+        <strong class="group-text">{clientId}</strong>
+        <small class="group-hold">
+          {memberId}
+          {groupInstanceId !== null && ` · instance ${groupInstanceId}`}
+        </small>
+      </>
+    ),
+  },
+  { label: 'Host', isSecondary: true, cell: ({ host }) => host },
+  { label: 'Assignment', cell: (member) => <Assignment {...member} /> },
+]
+
+function Assignment({ assignment, undecoded }: MemberRow) {
+  if (undecoded !== null) {
+    const { hex, sizeBytes, reason } = undecoded
+    return (
+      <>
+        <code class="group-hold">
+          {hex.replace(/..(?!$)/g, '$& ')}
+          {hex.length < 2 * sizeBytes && ' …'}
+        </code>
+        <small class="group-hold">
+          {formatPlural(sizeBytes, 'byte')}. {reason}
+        </small>
+      </>
+    )
+  }
+  if (assignment.length === 0) return <span class="muted">No partitions</span>
+  return (
+    <>
+      {assignment.map(({ topic, partitions }) => (
+        <div key={topic} class="group-text">
+          <Link to={pathTo('topics', topic)}>{topic}</Link> {partitions.join(', ')}
+        </div>
+      ))}
+    </>
+  )
+}
+
+export function Screen({ params }: ScreenProps) {
+  const empty = (
+    <EmptyState icon="groups" title="No members">
+      <p>
+        Start a consumer with this group ID. One that assigns its partitions itself does not appear
+        here.
+      </p>
+    </EmptyState>
+  )
+  return (
+    <GroupPage groupId={params['group']!}>
+      {({ members }) => {
+        const page = takeRows(members)
+        return (
+          <Card>
+            <Table
+              label="Members"
+              columns={columns}
+              rows={page.rows}
+              keyOf={({ memberId }) => memberId}
+              empty={empty}
+            />
+            <Pager page={page} />
+          </Card>
+        )
+      }}
+    </GroupPage>
+  )
+}

@@ -1,0 +1,64 @@
+import type { GroupLag, GroupRow } from '../../../api/groups/types.ts'
+import { Badge, type Tone } from '../../components/badge.tsx'
+import { Count, Duration, Unknown } from '../../components/values.tsx'
+import './groups.css'
+
+const stateTones: Readonly<Record<string, Tone>> = {
+  Stable: 'good',
+  Empty: 'neutral',
+  Dead: 'neutral',
+  NotReady: 'danger',
+}
+
+export function StateBadge({ state }: { state: string }) {
+  const words = state.replace(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+  return state === '' ? (
+    <Unknown />
+  ) : (
+    <Badge tone={stateTones[state] ?? 'warning'} hasDot>
+      {words}
+    </Badge>
+  )
+}
+
+export function formatType({ type, protocolType }: GroupRow): string {
+  const name = type.charAt(0).toUpperCase() + type.slice(1)
+  return type === 'classic' && !['', 'consumer'].includes(protocolType)
+    ? `${name} (${protocolType})`
+    : name
+}
+
+const AT_LEAST = (
+  <span class="muted" title="At least: the figure of some partitions is unknown">
+    ≥{' '}
+  </span>
+)
+
+export function LagRecords({ lag, isLagPartial }: GroupLag) {
+  if (lag === null) return <Unknown reason="The group has no offsets, or they cannot be read" />
+  return (
+    <>
+      {isLagPartial && AT_LEAST}
+      <Count value={lag} />
+    </>
+  )
+}
+
+export function LagTime({
+  lagMs,
+  isLagMsPartial = false,
+}: {
+  lagMs: number | null
+  isLagMsPartial?: boolean
+}) {
+  if (lagMs === null)
+    return <Unknown reason="Unknown: the next record cannot be read, or has no timestamp" />
+  return lagMs === 0 ? (
+    <span class="number muted">0 s</span>
+  ) : (
+    <>
+      {isLagMsPartial && AT_LEAST}
+      <Duration ms={lagMs} />
+    </>
+  )
+}

@@ -1,0 +1,285 @@
+import { useEffect, useState } from 'preact/hooks'
+import type { CountEvent } from '../../../api/records/types.ts'
+import type { PartitionRow, TopicDetails } from '../../../api/topics/types.ts'
+import { Badge } from '../../components/badge.tsx'
+import { Button } from '../../components/button.tsx'
+import { LineChart } from '../../components/charts.tsx'
+import { Segmented } from '../../components/fields.tsx'
+import { formatBytes, formatCount, formatRate, formatTime } from '../../components/format.ts'
+import { Link } from '../../components/link.tsx'
+import { takeRows } from '../../components/local-page.ts'
+import { Card, Stat, Stats } from '../../components/page.tsx'
+import { useRates, useSamples } from '../../components/rates.ts'
+import { Loaded } from '../../components/states.tsx'
+import { type Column, Pager, Table } from '../../components/table.tsx'
+import { Bytes, Count, Unknown } from '../../components/values.tsx'
+import { problemOf, stream } from '../../frame/api.ts'
+import { useQuery } from '../../frame/query.ts'
+import { pathTo, queryParam, setQuery } from '../../frame/router.ts'
+import type { ScreenProps } from '../../frame/screen.ts'
+import { AddPartitionsDialog } from './topic-dialogs.tsx'
+import { TopicPage, useTopic } from './topic-page.tsx'
+
+const ranges = [
+  ['live', 'Live'],
+  ['1', '1 h'],
+  ['24', '24 h'],
+  ['168', '7 days'],
+] as const
+
+export function Screen({ params }: ScreenProps) {
+  const topic = params['topic']!
+  return (
+    <TopicPage topic={topic}>
+      <Loaded query={useTopic(topic)}>
+        {(details) => (
+          <>
+            <Figures {...details} />
+            <Partitions {...details} />
+          </>
+        )}
+      </Loaded>
+    </TopicPage>
+  )
+}
+
+function Figures({
+  topic,
+  recordsMax,
+  sizeBytes,
+  endOffsetSum,
+  sampledAtMs,
+  partitions,
+}: TopicDetails) {
+  const live = useRates(sampledAtMs, [['', endOffsetSum]])('')
+  const sizes = useSamples(sampledAtMs, [['', sizeBytes]])('')
+  const [range] = ranges.find(([value]) => value === queryParam('range')) ?? ranges[1]
+  const history = useQuery(
+    'topics.history',
+    range === 'live' ? undefined : { topic, durationMs: Number(range) * 3_600_000 },
+    { pollMs: 30_000 },
+  )
+  const points = range === 'live' ? live : history.data?.rates
+  return (
+    <>
+      <Stats>
+        <RecordCount topic={topic} recordsMax={recordsMax} />
+        <Stat label="Writes" note="Offsets per second, now">
+          {live.length === 0 ? <Unknown reason="Measuring" /> : formatRate(live.at(-1)![1])}
+        </Stat>
+        <Stat label="Size on disk" note="With all replicas">
+          <Bytes value={sizeBytes} />
+        </Stat>
+        <Stat label="Replication factor">{partitions[0]?.replicas.length}</Stat>
+      </Stats>
+      <div class="columns">
+        <Card
+          title="Writes"
+          isPadded
+          actions={
+            <Segmented
+              label="Time range"
+              value={range}
+              options={ranges}
+              onChange={(value) => setQuery({ range: value })}
+            />
+          }
+        >
+          {points === null || history.problem ? (
+            <p class="chart-empty">The brokers did not report the history. Choose Live.</p>
+          ) : (
+            <LineChart
+              label="Writes"
+              format={formatRate}
+              series={[
+                {
+                  label: range === 'live' ? 'Offsets' : 'Retained offsets, by timestamp',
+                  points: points ?? [],
+                },
+              ]}
+            />
+          )}
+        </Card>
+        <Card title="Size on disk" isPadded>
+          {sizeBytes === null ? (
+            <p class="chart-empty">Not permitted, or not reported by a broker.</p>
+          ) : (
+            <LineChart
+              label="Size on disk"
+              isBinary
+              format={formatBytes}
+              series={[{ label: 'All replicas', points: sizes }]}
+            />
+          )}
+        </Card>
+      </div>
+    </>
+  )
+}
+
+function RecordCount({ topic, recordsMax }: Pick<TopicDetails, 'topic' | 'recordsMax'>) {
+  const [startedAtMs, setStartedAtMs] = useState<number>()
+  const [progress, setProgress] = useState<CountEvent & { isDone?: true }>()
+  const [failure, setFailure] = useState<string>()
+  useEffect(() => {
+    if (startedAtMs === undefined) return undefined
+    const abort = new AbortController()
+    stream('records.count', { topic }, setProgress, abort.signal).then(
+      () => abort.signal.aborted || setProgress((last) => last && { ...last, isDone: true }),
+      (error: unknown) => setFailure(problemOf(error).message),
+    )
+    return () => abort.abort()
+  }, [startedAtMs])
+  const restart = (label: string, isStopping = false) => (
+    <button
+      type="button"
+      class="link-button"
+      onClick={() => {
+        setProgress(undefined)
+        setFailure(undefined)
+        setStartedAtMs(isStopping ? undefined : Date.now())
+      }}
+    >
+      {label}
+    </button>
+  )
+  // A scan that had to skip a partition or a batch is not exact.
+  const problem = failure ?? (progress?.isDone && progress.progress.warnings[0])
+  if (progress?.isDone && problem === undefined)
+    return (
+      <Stat
+        label="Records"
+        note={
+          <>
+            Committed, at {formatTime(startedAtMs!).slice(11, 19)}. {restart('Count again')}
+          </>
+        }
+      >
+        {formatCount(progress.records)}
+      </Stat>
+    )
+  const note =
+    problem !== undefined ? (
+      <>
+        {problem} {restart('Retry')}
+      </>
+    ) : startedAtMs === undefined ? (
+      <>An upper limit. {restart('Count exactly')}</>
+    ) : (
+      <>
+        Counted {formatCount(progress?.records ?? 0)} so far. {restart('Stop', true)}
+      </>
+    )
+  return (
+    <Stat label="Records" note={note}>
+      {Number(recordsMax) > 0 && '≤ '}
+      <Count value={recordsMax} />
+    </Stat>
+  )
+}
+
+function Partitions(details: TopicDetails) {
+  const { topic, partitions, isSystem, sampledAtMs } = details
+  const [isAdding, setAdding] = useState(false)
+  const page = takeRows(partitions)
+  const ratesOf = useRates(
+    sampledAtMs,
+    page.rows.map(({ partition, endOffset }) => [String(partition), endOffset]),
+  )
+  const columns: readonly Column<PartitionRow>[] = [
+    {
+      label: 'Partition',
+      cell: ({ partition }) => (
+        <Link class="row-link" to={`${pathTo('topics', topic)}?partition=${partition}`}>
+          {partition}
+        </Link>
+      ),
+    },
+    {
+      label: 'Leader',
+      cell: ({ leaderId }) =>
+        leaderId === null ? (
+          <Badge tone="danger" hasDot>
+            Offline
+          </Badge>
+        ) : (
+          <Link to={pathTo('brokers', leaderId)}>{leaderId}</Link>
+        ),
+    },
+    {
+      label: 'Replicas',
+      isSecondary: true,
+      cell: ({ replicas, inSyncReplicas }) => (
+        <span class="row">
+          {replicas.map((id) =>
+            inSyncReplicas.includes(id) ? (
+              <Badge key={id}>{id}</Badge>
+            ) : (
+              <Badge key={id} tone="warning">
+                {id} not in sync
+              </Badge>
+            ),
+          )}
+        </span>
+      ),
+    },
+    {
+      label: 'Start offset',
+      isNumeric: true,
+      isSecondary: true,
+      cell: (row) => <Count value={row.startOffset} />,
+    },
+    { label: 'End offset', isNumeric: true, cell: (row) => <Count value={row.endOffset} /> },
+    {
+      label: 'Records',
+      isNumeric: true,
+      isSecondary: true,
+      hint: 'An upper limit: the end offset minus the start offset',
+      cell: (row) => <Count value={row.recordsMax} />,
+    },
+    {
+      label: 'Writes',
+      isNumeric: true,
+      isSecondary: true,
+      cell({ partition }) {
+        const rate = ratesOf(String(partition)).at(-1)?.[1]
+        return rate === undefined ? (
+          <Unknown reason="Measuring" />
+        ) : (
+          <span class={rate === 0 ? 'number muted' : 'number'}>{formatRate(rate)}</span>
+        )
+      },
+    },
+    {
+      label: 'Size',
+      isNumeric: true,
+      hint: "The leader's replica",
+      cell: (row) => <Bytes value={row.sizeBytes} />,
+    },
+  ]
+  return (
+    <Card
+      title="Partitions"
+      actions={
+        !isSystem && (
+          <Button writes icon="plus" onClick={() => setAdding(true)}>
+            Add partitions
+          </Button>
+        )
+      }
+    >
+      <Table
+        label="Partitions"
+        columns={columns}
+        rows={page.rows}
+        keyOf={({ partition }) => partition}
+        empty={null}
+      />
+      <Pager page={page}>
+        Record counts include transaction markers, aborted records and offsets that compaction has
+        removed.
+      </Pager>
+      {isAdding && <AddPartitionsDialog shown={details} onClose={() => setAdding(false)} />}
+    </Card>
+  )
+}

@@ -1,0 +1,255 @@
+import {
+  Admin,
+  allOf,
+  Consumer,
+  Producer,
+  type ProducerOptions,
+  ProtocolMember,
+  ShareConsumer,
+  type ShareRecord,
+} from '@samsa/client'
+import type { Browser } from 'playwright-core'
+import { startKafka, type TestKafka } from 'samsa/testing'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { launchBrowser, Tab } from './support/browser.ts'
+import { createClientOptions } from './support/clients.ts'
+import { startConsole, type TestConsole } from './support/start-console.ts'
+
+let browser: Browser
+let kafka: TestKafka
+let service: TestConsole
+let client: ProducerOptions
+let admin: Admin
+
+beforeAll(async () => {
+  const configs = {
+    'group.share.min.heartbeat.interval.ms': 50,
+    'group.share.heartbeat.interval.ms': 50,
+  }
+  ;[browser, kafka] = await Promise.all([
+    launchBrowser(),
+    startKafka({ storage: 'memory', configs }),
+  ])
+  service = await startConsole(kafka.brokers)
+  client = createClientOptions(kafka.brokers)
+  admin = new Admin(client)
+})
+
+afterAll(async () => {
+  admin.close()
+  await Promise.all([browser.close(), service[Symbol.asyncDispose]()])
+  await kafka.stop()
+})
+
+async function readOffsets(groupId: string): Promise<readonly number[]> {
+  return allOf(await admin.listGroupOffsets([groupId]))
+    .get(groupId)!
+    .map(({ offset }) => offset)
+}
+
+/** A page of a group that the console's cached list does not have yet finds it at its next poll. */
+async function openGroup(path: string): Promise<Tab> {
+  const tab = await Tab.open(browser, `${service.url}/groups/${path}`)
+  tab.allowErrors(/404/)
+  return tab
+}
+
+test('a group that has only a transaction marker left has no lag, and one with records left shows their age', async () => {
+  const topic = 'payments'
+  await kafka.createTopic(topic, 3)
+  const producer = new Producer({ ...client, transactionalId: topic })
+  onTestFinished(() => producer.abort())
+  await producer.initTransactions()
+  producer.beginTransaction()
+  await producer.send({ topic, partition: 0, value: 'read' })
+  await producer.commitTransaction()
+  producer.beginTransaction()
+  await producer.send({ topic, partition: 2, value: 'open' })
+  await kafka.produce(
+    topic,
+    [3, 2, 1].map((hours) => ({
+      partition: 1,
+      value: 'x',
+      timestamp: Date.now() - hours * 3_600_000,
+    })),
+  )
+  await admin.alterGroupOffsets(
+    'billing',
+    [1, 1, 0].map((offset, partition) => ({ topic, partition, offset })),
+  )
+  await admin.alterGroupOffsets('done', [{ topic, partition: 0, offset: 1 }])
+
+  await using tab = await openGroup('billing')
+  await expect
+    .poll(() => tab.readTable('Partitions'))
+    .toEqual([
+      ['payments-0', expect.stringContaining('Nothing left to read'), '1', '2', '0', '0 s'],
+      ['payments-1', 'No consumer', '1', '3', '2', '2 h'],
+      ['payments-2', 'Open transaction', '0', '1', '1', '–'],
+    ])
+  await tab.check('group-lag')
+  await tab.page.goto(`${service.url}/topics/payments/groups`)
+  await expect
+    .poll(() => tab.readTable('Groups'))
+    .toEqual([
+      ['billing', 'Classic', 'Empty', '0', '3', '≥ 2 h'],
+      ['done', 'Classic', 'Empty', '0', '0', '0 s'],
+    ])
+})
+
+test('a reset commits exactly its preview, spares repartition topics, and rejects a stale preview', async () => {
+  const topics = ['app-counts-repartition', 'words']
+  for (const topic of topics) {
+    await kafka.createTopic(topic, 1)
+    await kafka.produce(topic, ['a', 'b', 'c'])
+    await admin.alterGroupOffsets('app', [{ topic, partition: 0, offset: 2 }])
+  }
+  await using tab = await openGroup('app')
+  const { page } = tab
+  await page.getByRole('button', { name: 'Reset offsets' }).click()
+  await expect.poll(() => tab.readTable('Preview')).toEqual([['words-0', '2', '0', 'Repeats 2']])
+  await page.getByText('Not resetting app-counts-repartition').waitFor()
+  await tab.check('group-reset')
+  expect(await readOffsets('app')).toEqual([2, 2])
+
+  tab.allowErrors(/409/)
+  await admin.alterGroupOffsets('app', [{ topic: 'words', partition: 0, offset: 1 }])
+  await page.getByRole('button', { name: 'Reset 1 offset' }).click()
+  await page.getByText('have changed since the preview').waitFor()
+  expect(await readOffsets('app')).toEqual([2, 1])
+
+  await page.getByLabel('Reset to').selectOption('The end')
+  await expect
+    .poll(async () => (await tab.readTable('Preview'))[1])
+    .toEqual(['words-0', '1', '3', 'Skips 2'])
+  await kafka.produce('words', 'after the preview')
+  await page.getByRole('button', { name: 'Reset 2 offsets' }).click()
+  await page.getByText('Reset 2 offsets of app').waitFor()
+  expect(await readOffsets('app')).toEqual([3, 3])
+
+  await page.getByRole('button', { name: 'Delete', exact: true }).click()
+  await page.getByLabel('Type app to confirm').fill('app')
+  await page.getByRole('button', { name: 'Delete the group' }).click()
+  await page.getByText('Deleted group app').waitFor()
+  expect(await readOffsets('app')).toEqual([])
+})
+
+test('an assignment that cannot be decoded is shown as bytes, and a group with members cannot be reset', async () => {
+  const timeouts = {
+    sessionTimeoutMs: 30_000,
+    heartbeatIntervalMs: 3000,
+    rebalanceTimeoutMs: 30_000,
+  }
+  const member = new ProtocolMember({
+    ...client,
+    ...timeouts,
+    groupId: 'odd',
+    protocolType: 'consumer',
+    onRebalance() {},
+    onLost() {},
+  })
+  onTestFinished(() => member.close())
+  const bytes = Uint8Array.of(0, 1, 0x7f, 0xff, 0xff, 0xff)
+  await expect
+    .poll(() =>
+      member.join(new Map([['range', bytes]]), async () => new Map([[member.memberId, bytes]])),
+    )
+    .toBeDefined()
+  await kafka.createTopic('clicks', 2)
+  await using consumer = new Consumer({
+    ...client,
+    groupId: 'modern',
+    groupProtocol: 'consumer',
+    offsetReset: 'earliest',
+  })
+  consumer.subscribe(['clicks'])
+  await kafka.produce('clicks', 'a')
+  await expect.poll(() => consumer.poll(1000)).toHaveLength(1)
+
+  await using tab = await openGroup('odd/members')
+  await expect
+    .poll(async () => (await tab.readTable('Members'))[0]?.[2])
+    .toMatch(/^00 01 7f ff ff ff6 bytes\. The assignment cannot be decoded: \w/)
+  await tab.page.getByRole('button', { name: 'Reset offsets' }).click()
+  await tab.page.getByText('Stop its consumers first').waitFor()
+  expect(await tab.page.getByRole('button', { name: 'Reset', exact: true }).isDisabled()).toBe(true)
+  await tab.page.goto(`${service.url}/groups/modern/members`)
+  await expect.poll(async () => (await tab.readTable('Members'))[0]?.[2]).toBe('clicks 0, 1')
+})
+
+test('dead letters are sent back one at a time or all together, and each only once', async () => {
+  await kafka.createTopic('jobs', 1)
+  await kafka.createTopic('dlq.workers', {
+    partitions: 1,
+    configs: { 'errors.deadletterqueue.group.enable': 'true' },
+  })
+  await kafka.produce('jobs', ['a', 'b', 'c'])
+  await admin.alterShareGroupOffsets('workers', [{ topic: 'jobs', partition: 0, offset: 0 }])
+  await admin.alterConfigs([
+    { type: 'group', name: 'workers', set: { 'errors.deadletterqueue.topic.name': 'dlq.workers' } },
+  ])
+  const consumer = new ShareConsumer({ ...client, groupId: 'workers', fetchWaitMsMax: 20 })
+  consumer.subscribe(['jobs'])
+  const records: ShareRecord[] = []
+  while (records.length < 3) records.push(...(await consumer.poll(1000)))
+  await consumer.acknowledge(records, 'reject')
+  await consumer.close()
+  await kafka.read('dlq.workers', { count: 3 })
+
+  await using tab = await openGroup('workers/dead-letters')
+  const { page } = tab
+  await page
+    .getByRole('row', { name: 'jobs-0 at 1' })
+    .getByRole('button', { name: 'Send back' })
+    .click()
+  await page.getByText('Every other group that reads jobs').waitFor()
+  expect((await admin.listTopics()).map(({ name }) => name)).not.toContain('dlq.workers.redriven')
+  await page.getByRole('button', { name: 'Send 1 record' }).click()
+  await page.getByRole('row', { name: 'jobs-0 at 1' }).getByText('Sent back').waitFor()
+  await tab.check('dead-letters')
+  await page.getByRole('button', { name: 'Send all back' }).click()
+  await page.getByRole('button', { name: 'Send 2 records' }).click()
+  await page.getByText('Sent 2 records back').waitFor()
+  expect((await kafka.read('jobs')).map(({ value }) => value).join('')).toBe('abcbac')
+  await page.getByRole('link', { name: 'Lag' }).click()
+  await expect
+    .poll(async () => (await tab.readTable('Partitions'))[0]?.slice(2, 5))
+    .toEqual(['3', '6', '3'])
+})
+
+test('with 700 topics and 1,000 groups, the list appears before its lag, and requests are batched', async () => {
+  const names = Array.from({ length: 700 }, (_, index) => `many-${index}`)
+  allOf(await admin.createTopics(names.map((name) => ({ name, partitions: 1 }))))
+  await kafka.produce('many-699', ['a', 'b'])
+  await Promise.all(
+    Array.from({ length: 1000 }, (_, index) =>
+      admin.alterGroupOffsets(`many-${index}`, [
+        { topic: names[index % 700]!, partition: 0, offset: 0 },
+      ]),
+    ),
+  )
+  await using fresh = await startConsole(kafka.brokers, { 'kafka.client.id': 'counted' })
+  await using tab = await Tab.open(browser, `${fresh.url}/clients`)
+  const counters = ['OffsetFetch', 'DescribeGroups', 'ListOffsets'].map((api) =>
+    kafka.delay(api, 1),
+  )
+  const lagRequested = Promise.withResolvers<() => Promise<void>>()
+  await tab.page.route('**/groups.lags', (route) => lagRequested.resolve(() => route.continue()), {
+    times: 1,
+  })
+  await tab.page.goto(`${fresh.url}/groups?q=many`)
+  await tab.page.getByText('1–50 of 1,000').waitFor()
+  expect(counters.map(({ hits }) => hits)).toEqual([0, 0, 0])
+  await (
+    await lagRequested.promise
+  )()
+  await expect
+    .poll(async () => (await tab.readTable('Groups'))[0])
+    .toEqual(['many-0', 'Classic', 'Empty', 'many-0', '0', '0', '0 s'])
+  await tab.page.getByRole('button', { name: 'Lag' }).click()
+  await expect
+    .poll(async () => (await tab.readTable('Groups'))[0]?.slice(0, 6))
+    .toEqual(['many-699', 'Classic', 'Empty', 'many-699', '0', '2'])
+  for (const { hits } of counters) expect(hits).toBeGreaterThan(0)
+  for (const { hits } of counters) expect(hits).toBeLessThan(30)
+})
