@@ -604,6 +604,9 @@ importers:
       '@samsa/bridge':
         specifier: workspace:*
         version: link:../bridge
+      '@samsa/console':
+        specifier: workspace:*
+        version: link:../console
       '@samsa/exporter':
         specifier: workspace:*
         version: link:../exporter

@@ -1,5 +1,5 @@
 # Runs one Samsa node as a combined broker and controller; see docs/docker.md. The same image runs the operator,
-# the HTTP Bridge, the exporter, Kafka Connect, the schema registry and the balancer.
+# the HTTP Bridge, the exporter, Kafka Connect, the schema registry, the web console and the balancer.
 #   docker build -f docker/Dockerfile -t samsa .
 
 FROM node:24-slim AS build

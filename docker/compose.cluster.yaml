@@ -65,6 +65,17 @@ services:
     healthcheck: *healthcheck
     volumes:
       - data-3:/var/lib/kafka/data
+  # Add `--profile console` before `up` for the web console at http://localhost:9080.
+  console:
+    image: samsa
+    profiles: [console]
+    depends_on: [samsa-1]
+    # The console has no login here, so its port is published only on the host's loopback interface.
+    command: >-
+      console -b samsa-1:29092,samsa-2:29092,samsa-3:29092 -o http.host=0.0.0.0
+      -o samsa.console.allow.anonymous=true --ready-file /dev/shm/samsa.json
+    ports:
+      - '127.0.0.1:${SAMSA_CONSOLE_PORT:-9080}:9080'
 volumes:
   data-1:
   data-2:

@@ -89,6 +89,17 @@ services:
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://${SAMSA_HOST:-127.0.0.1}:${SAMSA_PORT_3:-9094},NETWORK://broker-3:29092
     volumes:
       - broker-3:/var/lib/kafka/data
+  # Add `--profile console` before `up` for the web console at http://localhost:9080.
+  console:
+    image: samsa
+    profiles: [console]
+    depends_on: [broker-1]
+    # The console has no login here, so its port is published only on the host's loopback interface.
+    command: >-
+      console -b broker-1:29092,broker-2:29092,broker-3:29092 -o http.host=0.0.0.0
+      -o samsa.console.allow.anonymous=true --ready-file /dev/shm/samsa.json
+    ports:
+      - '127.0.0.1:${SAMSA_CONSOLE_PORT:-9080}:9080'
 volumes:
   controller-1:
   controller-2:

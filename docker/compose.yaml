@@ -24,5 +24,16 @@ services:
       retries: 100
     volumes:
       - data:/var/lib/kafka/data
+  # Add `--profile console` before `up` for the web console at http://localhost:9080.
+  console:
+    image: samsa
+    profiles: [console]
+    depends_on: [samsa]
+    # The console has no login here, so its port is published only on the host's loopback interface.
+    command: >-
+      console -b samsa:29092 -o http.host=0.0.0.0
+      -o samsa.console.allow.anonymous=true --ready-file /dev/shm/samsa.json
+    ports:
+      - '127.0.0.1:${SAMSA_CONSOLE_PORT:-9080}:9080'
 volumes:
   data:

@@ -14,7 +14,7 @@ import {
 } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import { packedDefinitions } from './definitions.table.ts'
-import { buildRegistryDefinition } from './registry-definition.ts'
+import { buildOwnDefinitions } from './own-definitions.ts'
 import type { CrdDefinition, Schema } from './schema.ts'
 
 type Reference = NonNullable<Schema['type']> | number
@@ -29,7 +29,7 @@ interface Packed {
 /** Returns Strimzi's CRDs, and then Samsa's own. */
 export function unpackDefinitions(): CrdDefinition[] {
   const strimzis = unpackStrimziDefinitions()
-  return [...strimzis, buildRegistryDefinition(strimzis.find(({ kind }) => kind === bridgeKind)!)]
+  return [...strimzis, ...buildOwnDefinitions(strimzis.find(({ kind }) => kind === bridgeKind)!)]
 }
 
 export function unpackStrimziDefinitions(): CrdDefinition[] {

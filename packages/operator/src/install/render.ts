@@ -9,13 +9,17 @@ import { kafkaMirrorMaker } from '../mirrors/kafka-mirror-maker.ts'
 import { listLoggingConfigMaps, resolveLogging } from '../model/external-logging.ts'
 import { defaultModelSettings, type ModelSettings } from '../model/settings.ts'
 import { planRebalance, warnOfIgnoredFields } from '../rebalances/plan-rebalance.ts'
+import { connectConsole } from '../consoles/console-config.ts'
+import { kafkaConsole } from '../consoles/kafka-console.ts'
 import { planAccess } from '../registries/cluster-access.ts'
 import { kafkaSchemaRegistry } from '../registries/kafka-schema-registry.ts'
 import { usesConnectorResources } from '../resources/connect.ts'
+import type { KafkaConsole } from '../resources/console.ts'
 import type { Kafka } from '../resources/kafka.ts'
 import {
   connectKind,
   connectorKind,
+  consoleKind,
   kafkaKind,
   nodePoolKind,
   podSetKind,
@@ -142,6 +146,8 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
       add(title, object, () => checkRebalance(resource, object, kafkas))
     if (kind === registryKind.name)
       add(title, object, (resolved) => renderRegistry(resolved, kafkas, model))
+    if (kind === consoleKind.name)
+      add(title, object, (resolved) => renderConsole(resolved, kafkas, model))
   }
   return rendering
 }
@@ -195,8 +201,7 @@ function renderRegistry(
   settings: ModelSettings,
 ): RenderedResource {
   const name = registry.spec?.cluster
-  const key = name && keyOf({ ...registry.metadata, name })
-  const kafka = kafkas.find(({ cluster }) => cluster === key)?.object as Kafka | undefined
+  const kafka = findKafka(registry, kafkas)
   if (kafka === undefined) {
     const { objects, warnings } = renderComponent(kafkaSchemaRegistry, registry, settings)
     const message = `Kafka ${name} is not in these files, so the connection and the KafkaUser are left out.`
@@ -209,6 +214,29 @@ function renderRegistry(
   const connected = access.connect(access.user?.metadata.name ?? '')
   const { objects, warnings } = renderComponent(kafkaSchemaRegistry, connected, settings)
   return { objects: [...(access.user ? [access.user] : []), ...objects], warnings }
+}
+
+function renderConsole(
+  resource: KafkaConsole,
+  kafkas: readonly Resource[],
+  settings: ModelSettings,
+): RenderedResource {
+  const name = resource.spec?.cluster
+  const kafka = findKafka(resource, kafkas)
+  const connected = kafka === undefined ? resource : connectConsole(resource, kafka)
+  const { objects, warnings } = renderComponent(kafkaConsole, connected, settings)
+  if (name === undefined || kafka !== undefined) return { objects, warnings }
+  const message = `Kafka ${name} is not in these files, so the connection and the login are left out.`
+  return { objects, warnings: [...warnings, { message, isNote: true }] }
+}
+
+function findKafka(
+  { metadata, spec }: KafkaConsole,
+  kafkas: readonly Resource[],
+): Kafka | undefined {
+  if (!spec?.cluster) return undefined
+  const key = keyOf({ ...metadata, name: spec.cluster })
+  return kafkas.find(({ cluster }) => cluster === key)?.object
 }
 
 function renderComponent(

@@ -28,6 +28,7 @@ import {
   bridgeKind,
   connectKind,
   connectorKind,
+  consoleKind,
   kafkaKind,
   mirrorMakerKind,
   nodePoolKind,
@@ -68,10 +69,11 @@ function namespacedRules(): Fields[] {
     rebalanceKind,
     podSetKind,
     registryKind,
+    consoleKind,
   ]
   return [
     ...rules([...read, 'patch'], [kafkaKind, nodePoolKind, connectorKind, mirrorMakerKind]),
-    ...rules(read, [bridgeKind, connectKind, registryKind]),
+    ...rules(read, [bridgeKind, connectKind, registryKind, consoleKind]),
     ...rules(manage, [rebalanceKind]),
     ...rules([...manage, 'update'], [topicKind, userKind, secretKind]),
     ...rules(['get', 'patch', 'update'], withStatus, '/status'),

@@ -13,6 +13,7 @@ export type ComponentType =
   | 'kafka-connect'
   | 'kafka-mirror-maker-2'
   | 'schema-registry'
+  | 'console'
   | 'certificate-authority'
 
 const LABEL_LENGTH_MAX = 63

@@ -8,6 +8,7 @@ import type { Pod } from '../kube/objects.ts'
 import { startMirrorOperator } from '../mirrors/mirror-operator.ts'
 import { startPodSetController } from '../pod-sets/pod-set-controller.ts'
 import { startRebalanceOperator } from '../rebalances/rebalance-operator.ts'
+import { kafkaConsole } from '../consoles/kafka-console.ts'
 import { kafkaSchemaRegistry } from '../registries/kafka-schema-registry.ts'
 import type { ResourceController } from '../runtime/context.ts'
 import { readClusterSettings } from '../runtime/settings-cluster.ts'
@@ -61,6 +62,7 @@ export function startClusterProcess(
           startEvictionGuard(context, { ...shared, connect }),
           startComponentOperator(context, shared, kafkaBridge),
           startComponentOperator(context, shared, kafkaSchemaRegistry),
+          startComponentOperator(context, shared, kafkaConsole),
           ...startConnectOperators(context, { ...shared, sendHttp: sendRestRequest }),
           startMirrorOperator(context, { ...shared, sendHttp: sendRestRequest }),
           startRebalanceOperator(context, { ...shared, sendHttp: sendRestRequest }),

@@ -4,11 +4,12 @@ import { typeOf } from '../kube/kinds.ts'
 import { componentName, metadataOf } from '../model/metadata.ts'
 import { bootstrapServiceName, caCertSecretName, listenerBootstrapName } from '../model/names.ts'
 import { configText } from '../resources/config-text.ts'
-import type { ClientAuthentication } from '../resources/kafka-client.ts'
+import type { ClientAuthentication, KafkaClientSpec } from '../resources/kafka-client.ts'
 import type { Kafka, KafkaListener } from '../resources/kafka.ts'
 import { userKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import {
+  type ClusterServiceSpec,
   type KafkaSchemaRegistry,
   type SchemaRegistrySpec,
   storeNamesOf,
@@ -30,7 +31,11 @@ export interface ClusterAccess {
 }
 
 /** Throws `InvalidResourceError` unless the spec names its cluster in exactly one way. */
-export function requireSpec({ spec }: KafkaSchemaRegistry): SchemaRegistrySpec {
+export function requireSpec<Spec extends ClusterServiceSpec>({
+  spec,
+}: {
+  readonly spec?: Spec
+}): Spec {
   if (
     spec === undefined ||
     (spec.cluster === undefined) === (spec.bootstrapServers === undefined)
@@ -49,14 +54,6 @@ export function planAccess(owner: Owner<KafkaSchemaRegistry>, kafka: Kafka): Clu
   const spec = requireSpec(owner.resource)
   const cluster = kafka.metadata.name
   const listener = chooseListener(spec, kafka)
-  const service =
-    listener.type === 'internal'
-      ? bootstrapServiceName(cluster)
-      : listenerBootstrapName(cluster, listener)
-  // The cluster CA has not signed a listener's own certificate, which the system's CAs may have.
-  const trustedCertificates = listener.configuration?.brokerCertChainAndKey
-    ? []
-    : [{ secretName: caCertSecretName(cluster, 'cluster'), pattern: '*.crt' }]
   const type = spec.authentication === undefined ? userTypeOf(listener) : undefined
   const user = type && buildUser(owner, spec, kafka, type)
   const { cluster: _, listener: __, ...others } = spec
@@ -65,13 +62,32 @@ export function planAccess(owner: Owner<KafkaSchemaRegistry>, kafka: Kafka): Clu
     connect: (secretName) => ({
       ...owner.resource,
       spec: {
-        bootstrapServers: `${service}.${owner.namespace}.svc:${listener.port}`,
-        ...(listener.tls && { tls: { trustedCertificates } }),
+        ...connectTo(cluster, owner.namespace, listener),
         ...(user && { authentication: buildLogin(user, secretName) }),
         ...others,
         ...(isReplicated(kafka) && { config: { [FACTOR_KEY]: FULL_FACTOR, ...spec.config } }),
       },
     }),
+  }
+}
+
+/** Returns the address and the trusted certificates of a listener inside Kubernetes. */
+export function connectTo(
+  cluster: string,
+  namespace: string,
+  listener: KafkaListener,
+): KafkaClientSpec {
+  const service =
+    listener.type === 'internal'
+      ? bootstrapServiceName(cluster)
+      : listenerBootstrapName(cluster, listener)
+  // The cluster CA has not signed a listener's own certificate, which the system's CAs may have.
+  const trustedCertificates = listener.configuration?.brokerCertChainAndKey
+    ? []
+    : [{ secretName: caCertSecretName(cluster, 'cluster'), pattern: '*.crt' }]
+  return {
+    bootstrapServers: `${service}.${namespace}.svc:${listener.port}`,
+    ...(listener.tls && { tls: { trustedCertificates } }),
   }
 }
 

@@ -6,6 +6,7 @@ import type { KafkaMirrorMaker2 } from './mirror-maker.ts'
 import type { KafkaNodePool } from './node-pool.ts'
 import type { StrimziPodSet } from './pod-set.ts'
 import type { KafkaRebalance } from './rebalance.ts'
+import type { KafkaConsole } from './console.ts'
 import type { KafkaSchemaRegistry } from './schema-registry.ts'
 import type { KafkaTopic } from './topic.ts'
 import type { KafkaUser } from './user.ts'
@@ -49,11 +50,16 @@ export const rebalanceKind: Kind<KafkaRebalance> = defineKind(
   'kafkarebalances',
   both,
 )
-/** Strimzi has no such resource, so it is in an API group of Samsa's. */
+/** Strimzi has no registry and no console, so these are in an API group of Samsa's. */
 export const registryKind: Kind<KafkaSchemaRegistry> = defineKind(
   'kafka.samsa.io',
   'KafkaSchemaRegistry',
   'kafkaschemaregistries',
+)
+export const consoleKind: Kind<KafkaConsole> = defineKind(
+  'kafka.samsa.io',
+  'KafkaConsole',
+  'kafkaconsoles',
 )
 export const podSetKind: Kind<StrimziPodSet> = defineKind(
   'core.strimzi.io',

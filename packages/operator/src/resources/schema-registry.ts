@@ -8,14 +8,17 @@ export interface KafkaSchemaRegistry extends KubeObject {
   readonly status?: ComponentStatus
 }
 
-/** Has either `cluster` or `bootstrapServers`. */
-export interface SchemaRegistrySpec extends Partial<KafkaClientSpec>, Fields {
+export interface SchemaRegistrySpec extends ClusterServiceSpec {
+  readonly topic?: string
+  readonly groupId?: string
+}
+
+/** The fields that a registry and a console share. Has either `cluster` or `bootstrapServers`. */
+export interface ClusterServiceSpec extends Partial<KafkaClientSpec>, Fields {
   /** The name of a `Kafka` in the same namespace. */
   readonly cluster?: string
   /** The name of one of that cluster's listeners. */
   readonly listener?: string
-  readonly topic?: string
-  readonly groupId?: string
   readonly replicas?: number
   readonly image?: string
   readonly http?: { readonly tls?: { readonly certificateAndKey: CertificateAndKey } }

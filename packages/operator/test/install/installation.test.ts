@@ -58,7 +58,20 @@ test('the operator is applied once the CRDs are established, and the storage ver
     const { versions } = spec as { versions: { name: string; storage: boolean }[] }
     return versions.find(({ storage }) => storage)?.name
   })
-  expect(stored).toEqual(['v1', 'v1', 'v1', 'v1', 'v1', 'v1', 'v1', 'v1', 'v1beta2', 'v1', 'v1'])
+  expect(stored).toEqual([
+    'v1',
+    'v1',
+    'v1',
+    'v1',
+    'v1',
+    'v1',
+    'v1',
+    'v1',
+    'v1',
+    'v1beta2',
+    'v1',
+    'v1',
+  ])
 })
 
 test('waiting for a CRD that is never established times out and names it', async () => {

@@ -7,6 +7,7 @@ import { mirrorFieldSupport } from '../../src/mirrors/mirror-fields.table.ts'
 import type { FieldSupport } from '../../src/model/field-support.ts'
 import { kafkaFieldSupport, nodePoolFieldSupport } from '../../src/model/field-support.table.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
+import { consoleFieldSupport } from '../../src/consoles/console-fields.table.ts'
 import { registryFieldSupport } from '../../src/registries/registry-fields.table.ts'
 import { annotation } from '../../src/resources/labels.ts'
 import { InvalidResourceError } from '../../src/runtime/invalid-resource-error.ts'
@@ -60,6 +61,7 @@ test.for([
   ['KafkaConnect', connectFieldSupport],
   ['KafkaMirrorMaker2', mirrorFieldSupport],
   ['KafkaSchemaRegistry', registryFieldSupport],
+  ['KafkaConsole', consoleFieldSupport],
 ] as const)('the %s schema and its support table have the same fields', ([name, support]) => {
   const { schema } = unpackDefinitions().find(({ kind }) => kind.name === name)!
   const ofKind = fieldsOf({

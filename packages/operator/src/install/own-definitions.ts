@@ -1,4 +1,5 @@
-import { registryKind } from '../resources/kinds.ts'
+import type { Kind } from '../kube/kinds.ts'
+import { consoleKind, registryKind } from '../resources/kinds.ts'
 import type { CrdDefinition, Schema } from './schema.ts'
 
 const text: Schema = { type: 'string' }
@@ -17,30 +18,52 @@ function pick(schema: Schema, names: string, more: Record<string, Schema> = {}):
   return { type: 'object', properties: { ...more, ...Object.fromEntries(picked) } }
 }
 
-/** Builds the CRD of `KafkaSchemaRegistry`. The fields that `KafkaBridge` has too take their schemas from its CRD. */
-export function buildRegistryDefinition(bridge: CrdDefinition): CrdDefinition {
-  const { name, plural, versions } = registryKind
+/** Builds the CRDs of Samsa's own resources. The fields that `KafkaBridge` has too take their schemas from its CRD. */
+export function buildOwnDefinitions(bridge: CrdDefinition): CrdDefinition[] {
+  return [
+    buildDefinition(bridge, registryKind, {
+      shortName: 'ksr',
+      container: 'registryContainer',
+      fields: { topic: kafkaName, groupId: kafkaName },
+    }),
+    buildDefinition(bridge, consoleKind, {
+      shortName: 'kcon',
+      container: 'consoleContainer',
+      fields: {},
+    }),
+  ]
+}
+
+function buildDefinition(
+  bridge: CrdDefinition,
+  kind: Kind,
+  {
+    shortName,
+    container,
+    fields,
+  }: { shortName: string; container: string; fields: Record<string, Schema> },
+): CrdDefinition {
+  const { name, plural, versions } = kind
   const bridgeSpec = fieldOf(bridge.schema, 'spec')
   const template = fieldOf(bridgeSpec, 'template')
   const tls = pick(fieldOf(fieldOf(bridgeSpec, 'http'), 'tls'), 'certificateAndKey')
   const spec = pick(bridgeSpec, SPEC_FIELDS, {
     cluster: objectName,
     listener: text,
-    topic: kafkaName,
-    groupId: kafkaName,
+    ...fields,
     http: { type: 'object', properties: { tls: { ...tls, required: ['certificateAndKey'] } } },
     template: pick(template, TEMPLATE_FIELDS, {
-      registryContainer: fieldOf(template, 'bridgeContainer'),
+      [container]: fieldOf(template, 'bridgeContainer'),
     }),
   })
   return {
-    kind: registryKind,
+    kind,
     names: {
       kind: name,
       listKind: `${name}List`,
       singular: name.toLowerCase(),
       plural,
-      shortNames: ['ksr'],
+      shortNames: [shortName],
       categories: bridge.names['categories'],
     },
     versions,

@@ -1,0 +1,98 @@
+/** Derives the console's connection and login from its `Kafka`, and builds its properties. No I/O. */
+import { connectTo, requireSpec } from '../registries/cluster-access.ts'
+import { configText } from '../resources/config-text.ts'
+import type { KafkaConsole } from '../resources/console.ts'
+import type { KafkaClientSpec } from '../resources/kafka-client.ts'
+import type { Kafka, KafkaListener } from '../resources/kafka.ts'
+import type { ClusterServiceSpec } from '../resources/schema-registry.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
+import type { GivenSecrets } from '../services/given-secrets.ts'
+import { configureConnection } from '../services/kafka-connection.ts'
+import { listProperties, ServiceConfig } from '../services/service-config.ts'
+
+export const CONSOLE_PORT = 9080
+
+const LOGIN_KEY = 'samsa.console.login.mechanisms'
+const ANONYMOUS_KEY = 'samsa.console.allow.anonymous'
+const ANONYMOUS_ADVICE = `To let everyone who reaches the Service use the cluster, set ${ANONYMOUS_KEY} to true in spec.config.`
+
+const mechanisms = new Map([
+  ['scram-sha-512', 'SCRAM-SHA-512'],
+  ['oauth', 'OAUTHBEARER'],
+])
+
+const hasLogin = ({ config }: ClusterServiceSpec): boolean =>
+  Boolean(configText(config?.[LOGIN_KEY])?.trim())
+const isAnonymous = (spec: ClusterServiceSpec): boolean =>
+  !hasLogin(spec) && configText(spec.config?.[ANONYMOUS_KEY])?.toLowerCase() === 'true'
+
+/** Whether `spec.config` may set this key: it is not one that the operator derives from other fields. */
+export function isConsoleKey(key: string): boolean {
+  return !/^http\.(port|ssl\.)|^kafka\.(\w+\.)?(bootstrap\.|security\.|sasl\.|ssl\.(key|trust))/.test(key)
+}
+
+/** Replaces `spec.cluster` by a listener's address and login mechanism. Throws `InvalidResourceError`. */
+export function connectConsole(resource: KafkaConsole, kafka: Kafka): KafkaConsole {
+  const { cluster: _, listener: wanted, ...spec } = requireSpec(resource)
+  const { name: cluster, namespace } = kafka.metadata
+  const canLogIn = ({ authentication }: KafkaListener): boolean => {
+    const [needed, given] = [authentication?.type, spec.authentication?.type]
+    if (isAnonymous(spec))
+      return needed === given || (needed && given ? [needed, given].includes('custom') : false)
+    return mechanisms.has(needed ?? '') || (needed === 'custom' && hasLogin(spec))
+  }
+  const rank = ({ authentication, tls }: KafkaListener): number =>
+    2 * Number(tls) + Number(authentication?.type === 'scram-sha-512')
+  const [listener] = (kafka.spec?.kafka.listeners ?? [])
+    .filter((each) => ['internal', 'cluster-ip'].includes(each.type) && canLogIn(each))
+    .filter(({ name }) => name === (wanted ?? name))
+    .sort((one, other) => rank(other) - rank(one))
+  if (listener === undefined) {
+    const login = isAnonymous(spec)
+      ? `${spec.authentication?.type ?? 'no'} authentication, which spec.authentication decides. Add one.`
+      : `scram-sha-512 or oauth authentication, at which users could log in. Add one. ${ANONYMOUS_ADVICE}`
+    throw new InvalidResourceError(
+      `Kafka ${cluster} has no listener ${wanted === undefined ? '' : `${wanted} `}of type internal or cluster-ip with ${login}`,
+    )
+  }
+  const isLoginDerived = !isAnonymous(spec) && !hasLogin(spec)
+  const config = {
+    'samsa.console.cluster.name': cluster,
+    ...spec.config,
+    ...(isLoginDerived && { [LOGIN_KEY]: mechanisms.get(listener.authentication!.type) }),
+  }
+  return { ...resource, spec: { ...connectTo(cluster, namespace!, listener), ...spec, config } }
+}
+
+/** Throws `InvalidResourceError`. */
+export function buildConsoleConfig(
+  spec: ClusterServiceSpec & KafkaClientSpec,
+  secrets: GivenSecrets,
+): ServiceConfig {
+  // A spec that still has `cluster` is only rendered, and gets its login once its Kafka is known.
+  if (!hasLogin(spec) && !isAnonymous(spec) && spec.cluster === undefined)
+    throw new InvalidResourceError(
+      `Set ${LOGIN_KEY} in spec.config, so that users log in. ${ANONYMOUS_ADVICE}`,
+    )
+  if (hasLogin(spec) && spec.authentication !== undefined)
+    throw new InvalidResourceError(
+      'spec.authentication is for a console without a login. Here each user logs in to Kafka, so remove it.',
+    )
+  const config = new ServiceConfig()
+  config.set('http.host', '0.0.0.0')
+  config.set('http.port', CONSOLE_PORT)
+  if (spec.http?.tls !== undefined) {
+    const { chain, key } = secrets.readIdentity(
+      'spec.http.tls.certificateAndKey',
+      spec.http.tls.certificateAndKey,
+    )
+    config.set('http.ssl.enable', true)
+    config.set('http.ssl.certificate.location', config.addSecretFile('http.crt', chain.join('')))
+    config.set('http.ssl.key.location', config.addSecretFile('http.key', key))
+  }
+  configureConnection(config, secrets, spec)
+  if (hasLogin(spec))
+    config.set('kafka.security.protocol', spec.tls ? 'SASL_SSL' : 'SASL_PLAINTEXT')
+  config.setGiven('', listProperties(spec.config, isConsoleKey))
+  return config
+}
