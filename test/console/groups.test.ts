@@ -1,6 +1,7 @@
 import {
   Admin,
   allOf,
+  ClientConnection,
   Consumer,
   Producer,
   type ProducerOptions,
@@ -8,6 +9,12 @@ import {
   ShareConsumer,
   type ShareRecord,
 } from '@samsa/client'
+import {
+  streamsGroupHeartbeatApi,
+  streamsGroupHeartbeatRequest,
+  streamsGroupHeartbeatRequestTopology,
+  streamsGroupHeartbeatRequestTopologySubtopology,
+} from '@samsa/protocol'
 import type { Browser } from 'playwright-core'
 import { startKafka, type TestKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
@@ -175,6 +182,35 @@ test('an assignment that cannot be decoded is shown as bytes, and a group with m
   expect(await tab.page.getByRole('button', { name: 'Reset', exact: true }).isDisabled()).toBe(true)
   await tab.page.goto(`${service.url}/groups/modern/members`)
   await expect.poll(async () => (await tab.readTable('Members'))[0]?.[2]).toBe('clicks 0, 1')
+})
+
+test('a streams group whose input topic is missing says why it runs no tasks', async () => {
+  const limits = { requestMsMax: 30_000, responseBytesMax: 4096 }
+  const connection = await ClientConnection.open(client.bootstrap[0]!, { ...client, ...limits })
+  onTestFinished(() => connection.close())
+  await admin.findGroupCoordinators(['counter'])
+  const subtopologies = [
+    streamsGroupHeartbeatRequestTopologySubtopology({
+      subtopologyId: '0',
+      sourceTopics: ['absent'],
+    }),
+  ]
+  const request = streamsGroupHeartbeatRequest({
+    groupId: 'counter',
+    memberId: 'thread',
+    processId: 'process',
+    rebalanceTimeoutMs: 30_000,
+    topology: streamsGroupHeartbeatRequestTopology({ subtopologies }),
+    activeTasks: [],
+    standbyTasks: [],
+    warmupTasks: [],
+  })
+  await expect
+    .poll(() => connection.send(streamsGroupHeartbeatApi, 0, request))
+    .toMatchObject({ errorCode: 0 })
+  await using tab = await openGroup('counter/members')
+  await tab.page.getByText('Streams group counter runs no tasks').waitFor()
+  expect(await tab.readTable('Members')).toHaveLength(1)
 })
 
 test('dead letters are sent back one at a time or all together, and each only once', async () => {

@@ -63,7 +63,7 @@ test('creating and editing a topic sends only the keys that were touched, with e
     .toEqual(['retention.bytes=9223372036854775807', 'retention.ms=86400000'])
   await expect
     .poll(async () => (await tab.readTable('Configs'))[0])
-    .toEqual(['retention.bytes', '9223372036854775807 no limit', 'This topic', ''])
+    .toEqual(['retention.bytes', '9223372036854775807 (no limit)', 'This topic', ''])
   await tab.check('topic-configs')
 })
 

@@ -121,7 +121,7 @@ export function describePartition(facts: PartitionFacts, nowMs: number): GroupPa
     lagMs: lag === 0 ? 0 : timeMs === undefined || timeMs < 0 ? null : Math.max(0, nowMs - timeMs),
     nextRecordOffset: timeMs === undefined ? null : String(next!.offset),
     clientIds: position.members.map(({ clientId, memberId }) => clientId || memberId),
-    hold: explainDelivery(facts.delivery) ?? explainOffset(facts, lag),
+    hold: explainDelivery(facts) ?? explainOffset(facts, lag),
   }
 }
 
@@ -129,9 +129,12 @@ function hold(tone: Hold['tone'], label: string, explanation: string): Hold {
   return { tone, label, explanation }
 }
 
-function explainDelivery(delivery: ActiveSharePartition | undefined): Hold | undefined {
+function explainDelivery({ delivery, position }: PartitionFacts): Hold | undefined {
   if (delivery === undefined) return undefined
-  const oldest = `The record at ${describeOldestRecord(delivery)}, and has been the oldest for ${formatDuration(delivery.oldest.ageMs)}.`
+  // A share group's member IDs are random, so the client ID says more.
+  const holder = position.members.find(({ memberId }) => memberId === delivery.oldest.memberId)
+  const named = { ...delivery.oldest, memberId: holder?.clientId || delivery.oldest.memberId }
+  const oldest = `The record at ${describeOldestRecord({ ...delivery, oldest: named })}, and has been the oldest for ${formatDuration(delivery.oldest.ageMs)}.`
   if (delivery.deadLetterFailure !== null)
     return hold(
       'danger',

@@ -62,7 +62,8 @@ interface LineChartProps {
 export function LineChart({ label, series, format = formatCompact, isBinary }: LineChartProps) {
   const [pointer, setPointer] = useState<number>()
   const drawn = series.filter(({ points }) => points.length > 1)
-  if (drawn.length === 0) return <p class="chart-empty">Collecting samples…</p>
+  if (drawn.length === 0)
+    return <p class="chart-empty">Measuring. The chart begins in a few seconds.</p>
   const fromMs = Math.min(...drawn.map(({ points }) => points[0]![0]))
   const toMs = Math.max(...drawn.map(({ points }) => points.at(-1)![0]))
   const highest = Math.max(...drawn.flatMap(({ points }) => points.map(([, value]) => value)))

@@ -46,9 +46,10 @@ function Value({ row: { name, value, isSensitive } }: { row: ConfigRow }) {
     return (
       <span class="muted">{isSensitive ? 'Hidden' : value === null ? 'Not set' : 'Empty'}</span>
     )
+  const words = explain(name, value)
   return (
     <span class="row">
-      <code class="config-text">{value}</code> <small>{explain(name, value)}</small>
+      <code class="config-text">{value}</code> {words && <small>({words})</small>}
     </span>
   )
 }

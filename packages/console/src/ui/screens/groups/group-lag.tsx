@@ -78,10 +78,10 @@ function Lag(group: GroupDetails) {
         <Stat label="Behind" note="Age of the oldest of them">
           <LagTime {...group} />
         </Stat>
-        <Stat label="Committed" note="By this group">
+        <Stat label="Committed" note="By this group, recent average">
           {rateOf(committed)}
         </Stat>
-        <Stat label="Written" note="To its partitions">
+        <Stat label="Written" note="To its partitions, recent average">
           {rateOf(written)}
         </Stat>
       </Stats>

@@ -33,7 +33,12 @@ export const groupColumns: readonly Column<LagRow, GroupColumn>[] = [
     ),
   },
   { label: 'Type', sort: 'type', isSecondary: true, cell: formatType },
-  { label: 'State', sort: 'state', cell: ({ state }) => <StateBadge state={state} /> },
+  {
+    label: 'State',
+    sort: 'state',
+    isSecondary: true,
+    cell: ({ state }) => <StateBadge state={state} />,
+  },
   {
     label: 'Topics',
     isSecondary: true,
@@ -52,10 +57,8 @@ export const groupColumns: readonly Column<LagRow, GroupColumn>[] = [
     hint: 'Records that the group has not committed yet',
     cell: ({ figures, points }) =>
       figures && (
-        <span class="trend">
-          <span class="secondary">
-            <Sparkline points={points} />
-          </span>
+        <span class="trend group-trend">
+          <Sparkline points={points} />
           <span>
             <LagRecords {...figures} />
           </span>

@@ -130,7 +130,6 @@ export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: 
   return (
     <FormDialog
       title={`Reset the offsets of ${groupId}`}
-      size="wide"
       action={moves.length === 0 ? 'Reset' : `Reset ${formatPlural(moves.length, 'offset')}`}
       command={input && buildCommand(input)}
       isDestructive
