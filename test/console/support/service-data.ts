@@ -1,20 +1,16 @@
 /** Fills a cluster, its registry and its Connect worker, for the tests of their screens and of authorization. */
-import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
-import type { ClusterOptions } from '@samsa/client'
+import type { ProducerOptions } from '@samsa/client'
 import { passwordLogin } from '@samsa/security'
+import { createClientOptions } from './clients.ts'
 
 export function clientOptionsOf(
   brokers: readonly string[],
   user: string,
   password: string,
-): ClusterOptions {
-  const random = new NodeRandom()
-  const bootstrap = brokers.map((each) => ({
-    host: each.split(':')[0]!,
-    port: Number(each.split(':')[1]),
-  }))
-  const sasl = passwordLogin('SCRAM-SHA-512', user, password, random)
-  return { clock: new NodeClock(), net: new NodeNet(), random, bootstrap, clientId: 'test', sasl }
+): ProducerOptions {
+  const options = createClientOptions(brokers)
+  const login = passwordLogin('SCRAM-SHA-512', user, password, options.random)
+  return { ...options, security: { login } }
 }
 
 /** Sends a request to the registry or Connect, and throws unless it succeeds. */
