@@ -258,7 +258,7 @@ test('records are decoded, searched and produced with the registry, and one that
   await poll(tab, 'offset').toHaveLength(4)
   await page.getByRole('searchbox').fill('value.name = Ada')
   await poll(tab, 'value').toEqual([`{"id":${INT64_MAX},"name":"Ada"}`, '{"id":7,"name":"Ada"}'])
-  await page.getByText('Some records were searched as bytes').waitFor()
+  expect(await page.getByRole('alert').textContent()).toContain('searched as bytes')
 })
 
 test('a list starts at an offset or a time, and its CSV has no formulas', async () => {
@@ -297,7 +297,7 @@ test('a live tail keeps a bounded number of rows, and pausing keeps them', async
   await page.getByText('arrived too fast to list').waitFor()
   await click(tab, 'Pause')
   await page.getByText('Paused').waitFor()
-  await poll(tab, 'value').toHaveLength(200)
+  expect(await tab.readTable('Records')).toHaveLength(200)
 })
 
 test('looking creates no topic and no group', async () => {

@@ -76,12 +76,12 @@ export class SchemaCodec {
 
   /** Returns undefined if the part names no schema. Never throws, and is synchronous once the schema is loaded. */
   decode(record: RecordParts, part: Part): Awaitable<Decoded> | undefined {
-    const bytes = record[part]
+    const bytes = part === 'key' ? record.key : record.value
+    const headerName = part === 'key' ? headerNames.key : headerNames.value
     if (bytes === null) return undefined
     let header: Uint8Array | undefined
     for (const { key, value } of record.headers)
-      if (key.length === headerNames[part].length && headerNames[part].equals(key))
-        header = value ?? undefined
+      if (key.length === headerName.length && headerName.equals(key)) header = value ?? undefined
     const schemaId = header === undefined ? schemaIdOf(bytes) : undefined
     const name = schemaId ?? (header && schemaNameOf(header))
     if (name === undefined) return undefined

@@ -17,9 +17,11 @@ import {
   CONTROL_ABORT,
   CONTROL_COMMIT,
   controlTypeOf,
+  DECOMPRESSED_BYTES_MAX,
+  decompressPayload,
   ensureValid,
   ErrorCode,
-  openRecords,
+  RecordCursor,
 } from '@samsa/protocol'
 import {
   compileFilter,
@@ -91,7 +93,13 @@ export interface ScanVisitor<Of extends Span> {
 }
 
 function createReader({ options }: UserClients): PartitionReader {
-  return new PartitionReader({ ...options.consumer, isolationLevel: 'read_committed' })
+  return new PartitionReader({
+    ...options.consumer,
+    isolationLevel: 'read_committed',
+    // By default a large response grows in steps, and each step costs a copy and more garbage.
+    takeFetchBuffer: (sizeBytes) =>
+      sizeBytes <= 2 * RESPONSE_BYTES_MAX ? Buffer.allocUnsafeSlow(sizeBytes) : undefined,
+  })
 }
 
 export async function describeTopic(
@@ -233,7 +241,7 @@ export class TopicScan {
     bytesMax: number = FETCH_BYTES_MAX,
   ): Promise<boolean> {
     const { clock } = this.#context.service.doors
-    const { name: topic, topicId, partitions } = this.topic
+    const { name: topic, partitions } = this.topic
     const isUnstable = ({ partition, from }: Span): boolean =>
       from >= (this.#stableEnds.get(partition) ?? Infinity)
     const groups = Map.groupBy(
@@ -243,33 +251,7 @@ export class TopicScan {
     const fetched = await Promise.all(
       [...groups.values()].map(async (group) => {
         const isOpen = isUnstable(group[0]!)
-        const { leaderId, partition } = partitions[group[0]!.partition]!
-        const targets = group.map((span) => ({
-          topic,
-          topicId,
-          partition: span.partition,
-          offset: span.from,
-          lastEpoch: -1,
-        }))
-        const isolationLevel = isOpen ? 'read_uncommitted' : 'read_committed'
-        const options = {
-          isolationLevel,
-          partitionBytesMax: bytesMax,
-          responseBytesMax: RESPONSE_BYTES_MAX,
-        } as const
-        const fetching =
-          leaderId < 0
-            ? Promise.reject(
-                new ClientError(
-                  'CLIENT_TIMED_OUT',
-                  `partition ${topic}-${partition} has no leader.`,
-                ),
-              )
-            : this.#reader.fetch(leaderId, targets, 0, options)
-        const results = await fetching.catch((error: unknown) => {
-          if (!isRetriable(error)) throw error
-          return group.map((): ReadResult => ({ error }))
-        })
+        const results = await this.#fetch(group, isOpen, bytesMax)
         return group.map((span, index) => ({ span, isOpen, result: results[index] }))
       }),
     )
@@ -316,6 +298,36 @@ export class TopicScan {
         await this.step([span], visitor)
         if (!(await afterStep())) return
       }
+    }
+  }
+
+  /** The spans have one leader. A failure that a retry may fix is returned as each span's result. */
+  async #fetch(
+    spans: readonly Span[],
+    isOpen: boolean,
+    partitionBytesMax: number,
+  ): Promise<readonly (ReadResult | undefined)[]> {
+    const { name: topic, topicId, partitions } = this.topic
+    const { leaderId, partition } = partitions[spans[0]!.partition]!
+    const targets = spans.map((span) => ({
+      topic,
+      topicId,
+      partition: span.partition,
+      offset: span.from,
+      lastEpoch: -1,
+    }))
+    try {
+      if (leaderId < 0)
+        throw new ClientError('CLIENT_TIMED_OUT', `partition ${topic}-${partition} has no leader.`)
+      // Any wait selects the connection for fetching, so that offset lookups do not queue behind large responses.
+      return await this.#reader.fetch(leaderId, targets, 1, {
+        isolationLevel: isOpen ? 'read_uncommitted' : 'read_committed',
+        partitionBytesMax,
+        responseBytesMax: RESPONSE_BYTES_MAX,
+      })
+    } catch (error) {
+      if (!isRetriable(error)) throw error
+      return spans.map(() => ({ error }))
     }
   }
 
@@ -373,7 +385,13 @@ export class TopicScan {
     const producerId = batch.isTransactional ? batch.producerIdWide : undefined
     try {
       ensureValid(batch, tools.checksum)
-      const cursor = openRecords(batch, tools.compression)
+      const { buffer, byteOffset, length } = decompressPayload(
+        batch,
+        tools.compression,
+        DECOMPRESSED_BYTES_MAX,
+      )
+      // A record needs several views, and those of a plain array cost less than those of a Buffer.
+      const cursor = new RecordCursor().begin(batch, new Uint8Array(buffer, byteOffset, length))
       while (cursor.next()) {
         const { offset } = cursor
         if (offset < span.from) continue

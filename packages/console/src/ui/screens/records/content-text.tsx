@@ -6,7 +6,15 @@ import { navigate, withQuery } from '../../frame/router.ts'
 const MARKS_MAX = 200
 
 export function searchFor(filter: string): void {
-  navigate(withQuery({ q: filter, record: undefined, offset: undefined, time: undefined }))
+  navigate(
+    withQuery({
+      q: filter,
+      record: undefined,
+      live: undefined,
+      offset: undefined,
+      time: undefined,
+    }),
+  )
 }
 
 /** Writes text as a literal of a filter. */

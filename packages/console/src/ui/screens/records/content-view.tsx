@@ -21,6 +21,11 @@ import { JsonNode } from './json-tree.tsx'
 const SECTION_LENGTH = 96 * 1024
 const HEX_SECTION_LENGTH = 16 * 1024
 
+const views = [
+  ['tree', 'Tree'],
+  ['text', 'Text'],
+] as const
+
 interface ContentViewProps {
   part: 'key' | 'value'
   content: Content | null
@@ -55,7 +60,7 @@ export function ContentView({
         )}
       </section>
     )
-  const { encoding, isTruncated, problem, schemaId, sizeBytes, text } = content
+  const { isTruncated, sizeBytes, text } = content
   return (
     <section class="record-part" aria-label={title}>
       <div class="row">
@@ -63,52 +68,19 @@ export function ContentView({
         <small>
           <Bytes value={sizeBytes} />
         </small>
-        {encoding === 'schema' && (
-          <Badge tone="info">
-            {schemaId === undefined ? 'Schema from header' : `Schema ID ${schemaId}`}
-          </Badge>
-        )}
-        {encoding === 'base64' && <Badge>Binary</Badge>}
+        <EncodingBadge content={content} />
         <span class="record-spacer" />
         {root && (
-          <Segmented
-            label={`${title} view`}
-            value={view}
-            onChange={setView}
-            options={[
-              ['tree', 'Tree'],
-              ['text', 'Text'],
-            ]}
-          />
+          <Segmented label={`${title} view`} value={view} onChange={setView} options={views} />
         )}
-        {part === 'key' && encoding === 'text' && text.length < 500 && (
-          <Button
-            variant="quiet"
-            icon="search"
-            onClick={() => searchFor(`key = ${quoteFilter(text)}`)}
-          >
-            Records with this key
-          </Button>
-        )}
-        {!isTruncated && (
-          <CopyButton
-            text={text}
-            label={`Copy the ${part}${encoding === 'base64' ? ' as Base64' : ''}`}
-          />
-        )}
+        <TextButtons part={part} content={content} />
         <IconButton
           icon="download"
           label={`Download the ${part}'s original bytes`}
           onClick={onDownload}
         />
       </div>
-      {problem !== undefined && (
-        <Notice tone="warning">
-          <strong>Shown as bytes.</strong> The {part} seems to use{' '}
-          {schemaId === undefined ? 'a schema' : `schema ID ${schemaId}`}, but was not decoded.{' '}
-          {problem}
-        </Notice>
-      )}
+      <DecodingProblem part={part} content={content} />
       {isTruncated && (
         <div class="row">
           <Button isBusy={isLoading} onClick={onLoadWhole}>
@@ -125,6 +97,57 @@ export function ContentView({
         <Sections content={content} texts={texts} />
       )}
     </section>
+  )
+}
+
+interface PartProps {
+  part: 'key' | 'value'
+  content: Content
+}
+
+function EncodingBadge({ content: { encoding, schemaId } }: { content: Content }) {
+  return (
+    <>
+      {encoding === 'schema' && (
+        <Badge tone="info">
+          {schemaId === undefined ? 'Schema from header' : `Schema ID ${schemaId}`}
+        </Badge>
+      )}
+      {encoding === 'base64' && <Badge>Binary</Badge>}
+    </>
+  )
+}
+
+function TextButtons({ part, content: { encoding, isTruncated, text } }: PartProps) {
+  return (
+    <>
+      {part === 'key' && encoding === 'text' && text.length < 500 && (
+        <Button
+          variant="quiet"
+          icon="search"
+          onClick={() => searchFor(`key = ${quoteFilter(text)}`)}
+        >
+          Same key
+        </Button>
+      )}
+      {!isTruncated && (
+        <CopyButton
+          text={text}
+          label={`Copy the ${part}${encoding === 'base64' ? ' as Base64' : ''}`}
+        />
+      )}
+    </>
+  )
+}
+
+function DecodingProblem({ part, content: { problem, schemaId } }: PartProps) {
+  if (problem === undefined) return null
+  return (
+    <Notice tone="warning">
+      <strong>Shown as bytes.</strong> The {part} seems to use{' '}
+      {schemaId === undefined ? 'a schema' : `schema ID ${schemaId}`}, but was not decoded.{' '}
+      {problem}
+    </Notice>
   )
 }
 

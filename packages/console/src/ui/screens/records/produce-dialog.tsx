@@ -42,7 +42,9 @@ function entryOf(payload: Payload | null): Entry {
 }
 
 function payloadOf({ format, text, schemaId }: Entry): Payload | null {
-  return format === 'null' ? null : { encoding: format, text, schemaId }
+  return format === 'null'
+    ? null
+    : { encoding: format, text, schemaId: format === 'schema' ? schemaId : undefined }
 }
 
 /** Typing into a null field means that it should be text. */
@@ -146,22 +148,7 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
         />
         <FormatSelect label="Key format" entry={key} hasSchemas={hasSchemas} onChange={setKey} />
       </div>
-      <div class="produce-row">
-        <TextArea
-          label="Value"
-          rows={7}
-          value={shownText(value)}
-          placeholder={value.format === 'null' ? 'Null' : 'Empty'}
-          hint={describeValue(value)}
-          onChange={(text) => setValue(withText(value, text))}
-        />
-        <FormatSelect
-          label="Value format"
-          entry={value}
-          hasSchemas={hasSchemas}
-          onChange={setValue}
-        />
-      </div>
+      <ValueFields value={value} hasSchemas={hasSchemas} onChange={setValue} />
       <HeaderFields headers={headers} onChange={setHeaders} />
       <PartitionSelect
         choice={choice}
@@ -175,6 +162,35 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
 
 function isJson(text: string): boolean {
   return findRoot(`[${text}]`) !== undefined && text.trim() !== ''
+}
+
+function ValueFields({
+  value,
+  hasSchemas,
+  onChange,
+}: {
+  value: Entry
+  hasSchemas: boolean
+  onChange: (value: Entry) => void
+}) {
+  return (
+    <div class="produce-row">
+      <TextArea
+        label="Value"
+        rows={7}
+        value={shownText(value)}
+        placeholder={value.format === 'null' ? 'Null' : 'Empty'}
+        hint={describeValue(value)}
+        onChange={(text) => onChange(withText(value, text))}
+      />
+      <FormatSelect
+        label="Value format"
+        entry={value}
+        hasSchemas={hasSchemas}
+        onChange={onChange}
+      />
+    </div>
+  )
 }
 
 function HeaderFields({

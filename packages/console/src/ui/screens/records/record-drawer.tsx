@@ -75,7 +75,8 @@ function Details({
   const { isBusy, problem, run } = useAction()
   const record = whole ?? preview
   const { topic, partition, offset } = address
-  const { kind, producerId, timestamp } = record
+  const { kind } = record
+  const position = ['-p', partition, '--from', offset, '-c', 1, '-o', 'json']
   const download = async (part: 'key' | 'value'): Promise<void> => {
     const original = await call('records.get', { ...address, form: 'original' })
     saveFile(`${topic}-${partition}-${offset}-${part}.bin`, [decodeBase64(original[part]!.text)])
@@ -95,21 +96,9 @@ function Details({
   return (
     <div class="stack">
       <div class="row">
-        <div>
-          <span class="number" title={timestamp}>
-            {formatTimestamp(timestamp)}
-          </span>{' '}
-          <KindBadge kind={kind} />
-          <br />
-          <small>
-            {Number(timestamp) >= 0 && `${formatAge(Number(timestamp))} · `}
-            {record.isLogAppendTime ? 'LogAppendTime' : 'CreateTime'}
-            {producerId !== null && ` · transaction of producer ID ${producerId}`}
-          </small>
-        </div>
-        <span class="record-spacer" />
+        <Origin record={record} />
         {!isMarker(kind) && (
-          <>
+          <span class="record-actions">
             <Button writes icon="send" onClick={() => onResend(record)}>
               Send again
             </Button>
@@ -120,10 +109,40 @@ function Details({
             >
               Edit a copy
             </Button>
-          </>
+          </span>
         )}
       </div>
       {problem && <Notice tone="danger">{problem.message}</Notice>}
+      <KindNotice kind={kind} />
+      {viewOf('key')}
+      {viewOf('value')}
+      <Headers record={record} texts={texts} onLoadWhole={loadWhole} />
+      {!isMarker(kind) && <Command text={samsaCommand('consume', topic, ...position)} />}
+    </div>
+  )
+}
+
+function Origin({ record }: { record: RecordView }) {
+  const { kind, producerId, timestamp } = record
+  return (
+    <div>
+      <span class="number" title={timestamp}>
+        {formatTimestamp(timestamp)}
+      </span>{' '}
+      <KindBadge kind={kind} />
+      <br />
+      <small>
+        {Number(timestamp) >= 0 && `${formatAge(Number(timestamp))} · `}
+        {record.isLogAppendTime ? 'LogAppendTime' : 'CreateTime'}
+        {producerId !== null && ` · transaction of producer ID ${producerId}`}
+      </small>
+    </div>
+  )
+}
+
+function KindNotice({ kind }: Pick<RecordView, 'kind'>) {
+  return (
+    <>
       {kind === 'aborted' && (
         <Notice tone="warning">
           This record's transaction was aborted, so read_committed consumers skip it.
@@ -138,26 +157,7 @@ function Details({
       {isMarker(kind) && (
         <Notice>The broker wrote this marker. It takes an offset, but no consumer gets it.</Notice>
       )}
-      {viewOf('key')}
-      {viewOf('value')}
-      <Headers record={record} texts={texts} onLoadWhole={loadWhole} />
-      {!isMarker(kind) && (
-        <Command
-          text={samsaCommand(
-            'consume',
-            topic,
-            '-p',
-            partition,
-            '--from',
-            offset,
-            '-c',
-            1,
-            '-o',
-            'json',
-          )}
-        />
-      )}
-    </div>
+    </>
   )
 }
 

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact'
-import type { RecordView } from '../../../api/records/types.ts'
+import type { Content, RecordView } from '../../../api/records/types.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Link } from '../../components/link.tsx'
 import { type Column, Table } from '../../components/table.tsx'
@@ -10,6 +10,20 @@ import { ContentText, formatTimestamp, isMarker, KindBadge } from './content-tex
 /** The record's name in a URL. */
 export function idOf({ partition, offset }: Pick<RecordView, 'partition' | 'offset'>): string {
   return `${partition}-${offset}`
+}
+
+/** About this many characters of a value fit into its cell on a laptop. */
+const VISIBLE_LENGTH = 60
+const LEAD_LENGTH = 20
+
+/** Starts a value shortly before the searched text, if that would be cut off. */
+function skipToMatch(content: Content, texts: readonly string[]): Content {
+  if (content.encoding === 'base64' || texts.length === 0) return content
+  const lower = content.text.toLowerCase()
+  const positions = texts.map((text) => lower.indexOf(text.toLowerCase())).filter((at) => at >= 0)
+  const first = Math.min(...positions)
+  if (positions.length === 0 || first < VISIBLE_LENGTH) return content
+  return { ...content, text: `…${content.text.slice(first - LEAD_LENGTH)}` }
 }
 
 interface RecordTableProps {
@@ -58,7 +72,7 @@ export function RecordTable({ texts, ...table }: RecordTableProps) {
           {isMarker(kind) ? (
             <small>producer ID {producerId}</small>
           ) : (
-            <ContentText content={value} texts={texts} />
+            <ContentText content={value && skipToMatch(value, texts)} texts={texts} />
           )}
         </div>
       ),

@@ -66,7 +66,7 @@ export function RecordToolbar({
     <>
       <div class="toolbar record-toolbar">
         <SearchField
-          label="Search keys, values and headers"
+          label="Search keys, values, headers"
           value={queryParam('q') ?? ''}
           onChange={(q) => setQuery({ q })}
         />
@@ -88,18 +88,7 @@ export function RecordToolbar({
           </Button>
         </span>
       </div>
-      {showsHelp && (
-        <div class="record-help">
-          {examples.map(([filter, meaning]) => (
-            <div key={filter}>
-              <button type="button" class="mono" onClick={() => setQuery({ q: filter })}>
-                {filter}
-              </button>
-              <span class="muted">{meaning}</span>
-            </div>
-          ))}
-        </div>
-      )}
+      {showsHelp && <SearchHelp />}
       <div class="toolbar record-toolbar">
         <StartFields selection={selection} order={order} />
         <select
@@ -123,6 +112,21 @@ export function RecordToolbar({
         {order !== 'live' && <IconButton icon="refresh" label="Refresh" onClick={onRefresh} />}
       </div>
     </>
+  )
+}
+
+function SearchHelp() {
+  return (
+    <div class="record-help">
+      {examples.map(([filter, meaning]) => (
+        <div key={filter}>
+          <button type="button" class="mono" onClick={() => setQuery({ q: filter })}>
+            {filter}
+          </button>
+          <span class="muted">{meaning}</span>
+        </div>
+      ))}
+    </div>
   )
 }
 
