@@ -171,6 +171,7 @@ test(
     await tab.check('connector-review')
     await press('Cancel')
     await page.getByLabel('tasks.max', { exact: true }).fill('2')
+    await page.keyboard.press('Enter')
     await press('Review 1 change')
     await press('Save and restart')
     await page.getByRole('button', { name: 'Restart task 1' }).click()
@@ -239,9 +240,9 @@ test(
     await using tab = await Tab.open(browser, `${url}/acls`)
     const { page } = tab
     await poll(() => tab.readTable('ACLs')).toEqual([
-      ['User:billing', 'Allow', 'Read', 'Groups starting with billing-', 'any'],
-      ['User:billing', 'Allow', 'DescribeConfigs, Read', 'Topic orders', 'any'],
-      ['User:intern', 'Deny', 'Write', 'All topics', '10.0.0.7'],
+      ['User:billing', 'Groups starting with billing-', 'Allow Read'],
+      ['User:billing', 'Topic orders', 'Allow DescribeConfigs, Read'],
+      ['User:intern from 10.0.0.7', 'All topics', 'Deny Write'],
     ])
     await tab.check('acls')
     await page.getByLabel('Search ACLs').fill('billing-eu')
@@ -279,7 +280,7 @@ test(
       'settlement-1',
       'Ongoing',
       expect.stringContaining('of 1 min'),
-      'payments 1',
+      'payments [1]',
     ])
     await tab.check('transactions')
 

@@ -70,7 +70,9 @@ export const alterConnectorConfig: Operation<ConnectorContract['connectors.alter
     } catch (error) {
       if (!(error instanceof ServiceError)) throw error
       // A validation error can quote a stored value, such as a URL with its password.
-      const message = hide(error.message).replace(/\nYou can also find the above list.*/s, '')
+      const message = hide(error.message)
+        .replace(/^Connector configuration is invalid and .*\n/, 'Nothing was saved. ')
+        .replace(/\nYou can also find the above list.*/s, '')
       throw new ProblemError(error.problem.kind, message)
     }
     return {}

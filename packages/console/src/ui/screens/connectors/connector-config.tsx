@@ -154,6 +154,10 @@ function ValueEditor({ name, stored, changed, onChange }: ValueEditorProps) {
     value,
     'aria-label': name,
     class: changed === undefined ? 'mono' : 'mono changed',
+    // In a value of one line, Enter would add an invisible line break. Shift+Enter adds one on purpose.
+    onKeyDown: (event: KeyboardEvent) => {
+      if (event.key === 'Enter' && !event.shiftKey && !value.includes('\n')) event.preventDefault()
+    },
     onInput: ({ currentTarget }: { currentTarget: { value: string } }) =>
       onChange(currentTarget.value === unchanged ? undefined : currentTarget.value),
   }

@@ -16,19 +16,24 @@ const typeNames: Readonly<Record<string, string>> = {
 const capitalize = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1)
 
 const columns: readonly Column<AclRow, 'principal' | 'resource'>[] = [
-  { label: 'Principal', sort: 'principal', cell: ({ principal }) => <strong>{principal}</strong> },
   {
-    label: 'Permission',
-    cell: ({ permission }) => (
-      <Badge tone={permission === 'deny' ? 'danger' : 'good'}>{capitalize(permission)}</Badge>
+    label: 'Principal',
+    sort: 'principal',
+    cell: ({ host, principal }) => (
+      <>
+        <strong>{principal}</strong> {host !== '*' && <span class="muted">from {host}</span>}
+      </>
     ),
   },
-  { label: 'Operations', cell: ({ operations }) => operations.map(capitalize).join(', ') },
   { label: 'Resource', sort: 'resource', cell: (row) => <Resource row={row} /> },
   {
-    label: 'Host',
-    cell: ({ host }) =>
-      host === '*' ? <span class="muted">any</span> : <span class="mono">{host}</span>,
+    label: 'Operations',
+    cell: ({ operations, permission }) => (
+      <>
+        <Badge tone={permission === 'deny' ? 'danger' : 'good'}>{capitalize(permission)}</Badge>{' '}
+        {operations.map(capitalize).join(', ')}
+      </>
+    ),
   },
 ]
 

@@ -34,6 +34,7 @@ const columns: readonly Column<TransactionRow, TransactionColumn>[] = [
   },
   {
     label: 'State',
+    isSecondary: true,
     cell: ({ open, state }) => (
       <Badge hasDot tone={open ? 'info' : state === 'CompleteAbort' ? 'warning' : 'neutral'}>
         {state}
@@ -48,7 +49,7 @@ const columns: readonly Column<TransactionRow, TransactionColumn>[] = [
       open?.topics.map(({ topic, partitions }) => (
         <div key={topic}>
           <Link to={pathTo('topics', topic)}>{topic}</Link>{' '}
-          <span class="muted">{partitions.join(', ')}</span>
+          <span class="muted">[{partitions.join(', ')}]</span>
         </div>
       )),
   },
