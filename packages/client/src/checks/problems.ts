@@ -4,6 +4,7 @@ import {
   formatCount,
   formatDuration,
   formatSize,
+  isoTime,
   partitionName,
   partitionNameOf,
 } from '@samsa/base'
@@ -194,7 +195,7 @@ function truncationProblems(truncations: readonly Truncation[]): readonly string
         : `To read the removed records, run "samsa dump --records ${path}" on that broker; deleting the file clears this problem`
     return (
       `broker ${nodeId} truncated offsets ${firstOffset} to ${endOffset - 1} of ${partition} at ` +
-      `${new Date(timeMs).toISOString()}, which may have been acknowledged${others}. ${advice}`
+      `${isoTime(timeMs)}, which may have been acknowledged${others}. ${advice}`
     )
   })
 }

@@ -84,17 +84,7 @@ function Sentences({
 }
 
 function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boolean }) {
-  const {
-    problems,
-    warnings,
-    brokers,
-    controllerId,
-    voters,
-    onlineVoters,
-    topics,
-    partitions,
-    groups,
-  } = status
+  const { problems, warnings, brokers, topics, partitions, groups } = status
   const online = brokers.filter(({ address }) => address !== null).length
   const [tone, health] = !isCurrent
     ? (['warning', 'Unknown'] as const)
@@ -124,19 +114,7 @@ function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boole
         >
           {online} of {brokers.length}
         </Stat>
-        <Stat
-          label="Controller"
-          tone={controllerId === null ? 'danger' : undefined}
-          note={
-            <Link to="/brokers/quorum">
-              {controllerId === null
-                ? 'Quorum'
-                : `${onlineVoters} of ${formatPlural(voters, 'voter')} online`}
-            </Link>
-          }
-        >
-          {controllerId === null ? 'None' : `Node ${controllerId}`}
-        </Stat>
+        <Controller {...status} />
         <Stat
           label="Topics"
           note={<Link to="/topics">{formatPlural(partitions, 'partition')}</Link>}
@@ -159,6 +137,24 @@ function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boole
         <BrokerTable rows={brokers} />
       </Card>
     </>
+  )
+}
+
+function Controller({ controllerId, voters, onlineVoters }: ClusterStatus) {
+  return (
+    <Stat
+      label="Controller"
+      tone={controllerId === null ? 'danger' : undefined}
+      note={
+        <Link to="/brokers/quorum">
+          {controllerId === null
+            ? 'Quorum'
+            : `${onlineVoters} of ${formatPlural(voters, 'voter')} online`}
+        </Link>
+      }
+    >
+      {controllerId === null ? 'None' : `Node ${controllerId}`}
+    </Stat>
   )
 }
 

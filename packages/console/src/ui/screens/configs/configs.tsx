@@ -72,18 +72,8 @@ function Source({ row: { source, isOwn, inherited } }: { row: ConfigRow }) {
   )
 }
 
-/** The configs of a topic, a group or a broker. Those that are not defaults come first. */
-export function Configs(owner: ConfigOwner) {
-  const query = useQuery('configs.get', { type: owner.type, name: owner.name })
-  const [edited, setEdited] = useState<ConfigRow>()
-  const search = (queryParam('q') ?? '').toLowerCase()
-  const hidesDefaults = queryParam('changed') === 'true'
-  const rankOf = ({ isOwn, source }: ConfigRow): number =>
-    isOwn ? 0 : source === 'DEFAULT_CONFIG' ? 2 : 1
-  const isShown = (row: ConfigRow): boolean =>
-    `${row.name}=${row.value ?? ''}`.toLowerCase().includes(search) &&
-    !(hidesDefaults && rankOf(row) === 2)
-  const columns: readonly Column<ConfigRow>[] = [
+function listColumns(setEdited: (row: ConfigRow) => void): readonly Column<ConfigRow>[] {
+  return [
     { label: 'Key', cell: ({ name }) => <span class="config-text">{name}</span> },
     { label: 'Value', cell: (row) => <Value row={row} /> },
     { label: 'Source', isSecondary: true, cell: (row) => <Source row={row} /> },
@@ -103,6 +93,20 @@ export function Configs(owner: ConfigOwner) {
         ),
     },
   ]
+}
+
+/** The configs of a topic, a group or a broker. Those that are not defaults come first. */
+export function Configs(owner: ConfigOwner) {
+  const query = useQuery('configs.get', { type: owner.type, name: owner.name })
+  const [edited, setEdited] = useState<ConfigRow>()
+  const search = (queryParam('q') ?? '').toLowerCase()
+  const hidesDefaults = queryParam('changed') === 'true'
+  const rankOf = ({ isOwn, source }: ConfigRow): number =>
+    isOwn ? 0 : source === 'DEFAULT_CONFIG' ? 2 : 1
+  const isShown = (row: ConfigRow): boolean =>
+    `${row.name}=${row.value ?? ''}`.toLowerCase().includes(search) &&
+    !(hidesDefaults && rankOf(row) === 2)
+  const columns = listColumns(setEdited)
   return (
     <Loaded query={query}>
       {({ rows }) => {

@@ -86,15 +86,8 @@ function NoTopic({ groupId }: { groupId: string }) {
   )
 }
 
-function Letters({
-  list: { topic, rows, isPartial },
-  onSend,
-}: {
-  list: DeadLetterList
-  onSend: (only?: RecordRef) => void
-}) {
-  const page = takeRows(rows, 50)
-  const columns: readonly Column<DeadLetterRow>[] = [
+function listColumns(onSend: (only: RecordRef) => void): readonly Column<DeadLetterRow>[] {
+  return [
     {
       label: 'Original record',
       cell: ({ original }) => (
@@ -131,6 +124,17 @@ function Letters({
         ),
     },
   ]
+}
+
+function Letters({
+  list: { topic, rows, isPartial },
+  onSend,
+}: {
+  list: DeadLetterList
+  onSend: (only?: RecordRef) => void
+}) {
+  const page = takeRows(rows, 50)
+  const columns = listColumns(onSend)
   const hasUnsent = isPartial || rows.some(({ isSent }) => !isSent)
   return (
     <Card

@@ -93,8 +93,46 @@ function buildCommand({ groupId, topic, partition, to, value = '' }: ResetQuery)
   return samsaCommand('group', 'reset', groupId, ...selection, ...target)
 }
 
+/** The empty string selects all topics, or all partitions. */
+interface Scope {
+  readonly topic: string
+  readonly partition: string
+}
+
+function ScopeFields({
+  group: { topics, partitions },
+  scope,
+  setScope,
+}: {
+  group: GroupDetails
+  scope: Scope
+  setScope: (scope: Scope) => void
+}) {
+  const ofTopic = partitions
+    .filter(({ topic }) => topic === scope.topic)
+    .map(({ partition }) => String(partition))
+  return (
+    <div class="field-row">
+      <Select
+        label="Topic"
+        value={scope.topic}
+        onChange={(topic) => setScope({ topic, partition: '' })}
+        options={[['', 'All topics'], ...topics.map((it) => [it, it] as const)]}
+      />
+      {scope.topic && (
+        <Select
+          label="Partition"
+          value={scope.partition}
+          onChange={(partition) => setScope({ ...scope, partition })}
+          options={[['', 'All partitions'], ...ofTopic.map((it) => [it, it] as const)]}
+        />
+      )}
+    </div>
+  )
+}
+
 export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: () => void }) {
-  const { groupId, members, topics, partitions } = group
+  const { groupId, members } = group
   const [scope, setScope] = useState({ topic: '', partition: '' })
   const [target, setTarget] = useState<{ to: ResetKind; text: string }>({
     to: 'earliest',
@@ -119,9 +157,6 @@ export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: 
     { pollMs: 0 },
   )
   const moves = plan?.moves ?? []
-  const ofTopic = partitions
-    .filter(({ topic }) => topic === scope.topic)
-    .map(({ partition }) => String(partition))
   const chooseKind = (kind: ResetKind): void =>
     setTarget({
       to: kind,
@@ -142,22 +177,7 @@ export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: 
       }
     >
       <StopMembers group={group} />
-      <div class="field-row">
-        <Select
-          label="Topic"
-          value={scope.topic}
-          onChange={(topic) => setScope({ topic, partition: '' })}
-          options={[['', 'All topics'], ...topics.map((it) => [it, it] as const)]}
-        />
-        {scope.topic && (
-          <Select
-            label="Partition"
-            value={scope.partition}
-            onChange={(partition) => setScope({ ...scope, partition })}
-            options={[['', 'All partitions'], ...ofTopic.map((it) => [it, it] as const)]}
-          />
-        )}
-      </div>
+      <ScopeFields group={group} scope={scope} setScope={setScope} />
       <div class="field-row">
         <Select label="Reset to" value={to} options={kinds} onChange={chooseKind} />
         {field && (

@@ -56,7 +56,7 @@ function collectConfigs(policy: string, retention: string, more: string) {
 const checkCount = (text: string): string | undefined =>
   /^([1-9]\d*)?$/.test(text) ? undefined : 'Enter a whole number from 1.'
 
-function CreateTopicDialog({ onClose }: { onClose: () => void }) {
+function useForm() {
   const [form, setForm] = useState({
     topic: '',
     partitions: '',
@@ -69,6 +69,11 @@ function CreateTopicDialog({ onClose }: { onClose: () => void }) {
     value: form[name],
     onChange: (value: string) => setForm((old) => ({ ...old, [name]: value })),
   })
+  return { form, bind }
+}
+
+function CreateTopicDialog({ onClose }: { onClose: () => void }) {
+  const { form, bind } = useForm()
   const { topic, partitions, replicas } = form
   const { configs, error } = collectConfigs(form.policy, form.retention, form.more)
   const nameError = /^[\w.-]{0,249}$/.test(topic)

@@ -52,7 +52,6 @@ function Figures({
   partitions,
 }: TopicDetails) {
   const live = useRates(sampledAtMs, [['', endOffsetSum]])('')
-  const sizes = useSamples(sampledAtMs, [['', sizeBytes]])('')
   const [range] = ranges.find(([value]) => value === queryParam('range')) ?? ranges[1]
   const history = useQuery(
     'topics.history',
@@ -100,20 +99,27 @@ function Figures({
             />
           )}
         </Card>
-        <Card title="Size on disk" isPadded>
-          {sizeBytes === null ? (
-            <p class="chart-empty">Not permitted, or not reported by a broker.</p>
-          ) : (
-            <LineChart
-              label="Size on disk"
-              isBinary
-              format={formatBytes}
-              series={[{ label: 'All replicas', points: sizes }]}
-            />
-          )}
-        </Card>
+        <SizeChart sizeBytes={sizeBytes} sampledAtMs={sampledAtMs} />
       </div>
     </>
+  )
+}
+
+function SizeChart({ sizeBytes, sampledAtMs }: Pick<TopicDetails, 'sizeBytes' | 'sampledAtMs'>) {
+  const sizes = useSamples(sampledAtMs, [['', sizeBytes]])('')
+  return (
+    <Card title="Size on disk" isPadded>
+      {sizeBytes === null ? (
+        <p class="chart-empty">Not permitted, or not reported by a broker.</p>
+      ) : (
+        <LineChart
+          label="Size on disk"
+          isBinary
+          format={formatBytes}
+          series={[{ label: 'All replicas', points: sizes }]}
+        />
+      )}
+    </Card>
   )
 }
 
@@ -178,15 +184,35 @@ function RecordCount({ topic, recordsMax }: Pick<TopicDetails, 'topic' | 'record
   )
 }
 
-function Partitions(details: TopicDetails) {
-  const { topic, partitions, isSystem, sampledAtMs } = details
-  const [isAdding, setAdding] = useState(false)
-  const page = takeRows(partitions)
-  const ratesOf = useRates(
-    sampledAtMs,
-    page.rows.map(({ partition, endOffset }) => [String(partition), endOffset]),
+function Replicas({ replicas, inSyncReplicas }: PartitionRow) {
+  return (
+    <span class="row">
+      {replicas.map((id) =>
+        inSyncReplicas.includes(id) ? (
+          <Badge key={id}>{id}</Badge>
+        ) : (
+          <Badge key={id} tone="warning">
+            {id} not in sync
+          </Badge>
+        ),
+      )}
+    </span>
   )
-  const columns: readonly Column<PartitionRow>[] = [
+}
+
+function Rate({ rate }: { rate: number | undefined }) {
+  return rate === undefined ? (
+    <Unknown reason="Measuring" />
+  ) : (
+    <span class={rate === 0 ? 'number muted' : 'number'}>{formatRate(rate)}</span>
+  )
+}
+
+function listColumns(
+  topic: string,
+  ratesOf: ReturnType<typeof useRates>,
+): readonly Column<PartitionRow>[] {
+  return [
     {
       label: 'Partition',
       cell: ({ partition }) => (
@@ -206,23 +232,7 @@ function Partitions(details: TopicDetails) {
           <Link to={pathTo('brokers', leaderId)}>{leaderId}</Link>
         ),
     },
-    {
-      label: 'Replicas',
-      isSecondary: true,
-      cell: ({ replicas, inSyncReplicas }) => (
-        <span class="row">
-          {replicas.map((id) =>
-            inSyncReplicas.includes(id) ? (
-              <Badge key={id}>{id}</Badge>
-            ) : (
-              <Badge key={id} tone="warning">
-                {id} not in sync
-              </Badge>
-            ),
-          )}
-        </span>
-      ),
-    },
+    { label: 'Replicas', isSecondary: true, cell: (row) => <Replicas {...row} /> },
     {
       label: 'Start offset',
       isNumeric: true,
@@ -241,14 +251,7 @@ function Partitions(details: TopicDetails) {
       label: 'Writes',
       isNumeric: true,
       isSecondary: true,
-      cell({ partition }) {
-        const rate = ratesOf(String(partition)).at(-1)?.[1]
-        return rate === undefined ? (
-          <Unknown reason="Measuring" />
-        ) : (
-          <span class={rate === 0 ? 'number muted' : 'number'}>{formatRate(rate)}</span>
-        )
-      },
+      cell: ({ partition }) => <Rate rate={ratesOf(String(partition)).at(-1)?.[1]} />,
     },
     {
       label: 'Size',
@@ -257,6 +260,17 @@ function Partitions(details: TopicDetails) {
       cell: (row) => <Bytes value={row.sizeBytes} />,
     },
   ]
+}
+
+function Partitions(details: TopicDetails) {
+  const { topic, partitions, isSystem, sampledAtMs } = details
+  const [isAdding, setAdding] = useState(false)
+  const page = takeRows(partitions)
+  const ratesOf = useRates(
+    sampledAtMs,
+    page.rows.map(({ partition, endOffset }) => [String(partition), endOffset]),
+  )
+  const columns = listColumns(topic, ratesOf)
   return (
     <Card
       title="Partitions"
