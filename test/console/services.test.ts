@@ -260,6 +260,7 @@ test(
       ['User billingClient ID etl', '', '5.0 MiB/s'],
       ['User default', '1.0 MiB/s', ''],
     ])
+    expect(page.url()).toBe(`${url}/quotas`)
     await tab.check('quotas')
   },
   TEST_MS,
@@ -309,7 +310,7 @@ test(
     tab.allowErrors(/503|404/)
     await tab.page.getByText(`Kafka Connect is not reachable at ${stopped.url}`).waitFor()
     await tab.page.goto(`${service.url}/schemas`)
-    await tab.page.getByText('Set schema.registry.url').waitFor()
+    expect(await tab.page.getByRole('alert').textContent()).toContain('Set schema.registry.url')
   },
   TEST_MS,
 )

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
-import { get, type IncomingMessage } from 'node:http'
+import { createServer, get, type IncomingMessage } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { entryLogger } from '@samsa/base'
 import { sendHttp } from '@samsa/base/node'
 import { ClientError } from '@samsa/client'
@@ -90,6 +91,25 @@ test('a request without a session cannot have a large body', async () => {
   expect(await (await post('session.get', `{${' '.repeat(40_000)}}`)).text()).toContain(
     'larger than',
   )
+})
+
+test("Connect gets the console's credentials, and their rejection does not end the user's session", async () => {
+  await using worker = createServer(({ headers }, response) =>
+    response
+      .writeHead(headers.authorization === `Basic ${btoa('console:right')}` ? 200 : 401)
+      .end('{}'),
+  )
+  await once(worker.listen(0, '127.0.0.1'), 'listening')
+  const listAs = async (login: string) => {
+    const url = `http://127.0.0.1:${(worker.address() as AddressInfo).port}`
+    const { post } = await start({ 'connect.url': url, 'connect.basic.auth.user.info': login })
+    return (await post('connectors.list')).json()
+  }
+  expect(await listAs('console:right')).toMatchObject({ rows: [] })
+  expect(await listAs('console:wrong')).toMatchObject({
+    kind: 'unavailable',
+    message: expect.stringContaining('connect.basic.auth.user.info'),
+  })
 })
 
 test('64-bit numbers keep their digits or are rejected, as are unknown fields', async () => {
