@@ -5,8 +5,9 @@ import type { TextFile, TidyRule, Tree } from './tree.ts'
 /** Files that are loaded by listing their directory instead of by an import. */
 const foundByListing = /^packages\/protocol\/src\/schema\//
 
-/** Files that are run directly. They are entry points, in addition to the exports of packages. */
-const directlyRun = /^(packages\/[^/]+\/bin\/|scripts\/[^/]+\.ts$|bench\/|[^/]+\.config\.ts$)/
+/** Files that Node.js or a browser runs directly. They are entry points, in addition to the exports of packages. */
+const directlyRun =
+  /^(packages\/[^/]+\/(bin\/|src\/ui\/main\.tsx$)|scripts\/[^/]+\.ts$|bench\/|[^/]+\.config\.ts$)/
 
 /** Module names in `import`, `export … from`, `import()` and a table's `module:`, and files in `new URL('…', import.meta.url)`. */
 function findReferences(text: string): string[] {
@@ -53,7 +54,7 @@ export const deadFileRule: TidyRule = {
   check(tree) {
     const reachable = findReachableFiles(tree)
     return tree.files
-      .filter(({ path }) => /^packages\/[^/]+\/src\/.+(?<!\.d)\.ts$/.test(path))
+      .filter(({ path }) => /^packages\/[^/]+\/src\/.+(?<!\.d)\.tsx?$/.test(path))
       .filter(({ path }) => !reachable.has(path) && !foundByListing.test(path))
       .map(({ path }) => ({
         path,

@@ -11,11 +11,11 @@ const INDEX = 'docs/README.md'
 const wordBudgets: Readonly<Record<string, number>> = {
   'Start and develop': 11_900,
   'Operate and secure': 24_800,
-  Kubernetes: 17_300,
-  Services: 26_000,
+  Kubernetes: 17_500,
+  Services: 27_400,
   Performance: 2950,
-  Reference: 51_200,
-  Contributors: 44_400,
+  Reference: 52_600,
+  Contributors: 44_900,
 }
 
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0

@@ -10,7 +10,7 @@ interface WordRule {
   readonly message: string
 }
 
-const code = /\.(ts|mts|cts|js|mjs|cjs)$/
+const code = /\.(ts|tsx|mts|cts|js|mjs|cjs)$/
 
 const words: readonly WordRule[] = [
   {

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { Admin, Producer } from '@samsa/client'
 import type { Browser } from 'playwright-core'
-import { startKafka, type TestKafka } from 'samsa/testing'
+import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { createClientOptions } from '../chaos/support/client-options.ts'
 import { launchBrowser, Tab } from './support/browser.ts'
@@ -10,7 +10,7 @@ const INT64_MAX = '9223372036854775807'
 const patiently = { timeout: 20_000 }
 
 let browser: Browser
-let kafka: TestKafka
+let kafka: Awaited<ReturnType<typeof startKafka>>
 beforeAll(async () => {
   const configs = { 'message.max.bytes': 32 * 1024 * 1024 }
   ;[browser, kafka] = await Promise.all([

@@ -1,13 +1,13 @@
 import { Admin, Producer, type ProducerOptions, valueOf } from '@samsa/client'
 import type { Browser } from 'playwright-core'
-import { startKafka, type TestKafka } from 'samsa/testing'
+import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { launchBrowser, Tab } from './support/browser.ts'
 import { createClientOptions } from './support/clients.ts'
 import { startConsole, type TestConsole } from './support/start-console.ts'
 
 let browser: Browser
-let kafka: TestKafka
+let kafka: Awaited<ReturnType<typeof startKafka>>
 let service: TestConsole
 let client: ProducerOptions
 let admin: Admin

@@ -14,7 +14,9 @@ import { run } from './support/run.ts'
 const folder = mkdtempSync(join(tmpdir(), 'samsa-dev-options-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-async function startDev(flags: string): Promise<{ greeting: string; stop: () => Promise<unknown> }> {
+async function startDev(
+  flags: string,
+): Promise<{ greeting: string; stop: () => Promise<unknown> }> {
   const bin = join(import.meta.dirname, '../bin/samsa.mjs')
   const child = spawn(process.execPath, [bin, 'dev', '--port', '0', ...flags.split(' ')], {
     cwd: folder,

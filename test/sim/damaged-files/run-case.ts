@@ -1,5 +1,5 @@
 import { BrokerError, createMemoryPool, createMetrics, silentLogger } from '@samsa/base'
-import { listProblems } from '@samsa/cli/health'
+import { listProblems } from '@samsa/client/checks'
 import { Producer } from '@samsa/client'
 import { fetchHealthReport } from '@samsa/client/health'
 import { type Finding, partitionsIn, repairPartition, verifyDirectory } from '@samsa/log/inspect'

@@ -1,5 +1,5 @@
 import { entryLogger, type LogEntry } from '@samsa/base'
-import { listProblems } from '@samsa/cli/health'
+import { listProblems } from '@samsa/client/checks'
 import { fetchHealthReport } from '@samsa/client/health'
 import { expect, test } from 'vitest'
 import { inShareWorld } from './share-world.ts'

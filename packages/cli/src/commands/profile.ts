@@ -136,7 +136,7 @@ export const profileListCommand: Command = command({
 })
 
 const describeJson = object('', {
-  path: string("the profile's file", '/home/ada/.config/samsa/profiles/staging.properties'),
+  path: string("the profile's file", '/srv/app/.config/samsa/profiles/staging.properties'),
   properties: list(
     '',
     object('', {

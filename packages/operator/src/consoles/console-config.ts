@@ -28,7 +28,9 @@ const isAnonymous = (spec: ClusterServiceSpec): boolean =>
 
 /** Whether `spec.config` may set this key: it is not one that the operator derives from other fields. */
 export function isConsoleKey(key: string): boolean {
-  return !/^http\.(port|ssl\.)|^kafka\.(\w+\.)?(bootstrap\.|security\.|sasl\.|ssl\.(key|trust))/.test(key)
+  return !/^http\.(port|ssl\.)|^kafka\.(\w+\.)?(bootstrap\.|security\.|sasl\.|ssl\.(key|trust))/.test(
+    key,
+  )
 }
 
 /** Replaces `spec.cluster` by a listener's address and login mechanism. Throws `InvalidResourceError`. */

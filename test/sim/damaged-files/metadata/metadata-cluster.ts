@@ -1,7 +1,7 @@
 import { BrokerError, type Disk } from '@samsa/base'
 import type { RunningNode } from '@samsa/broker'
 import { verifyMetadata } from '@samsa/broker/inspect'
-import { listProblems } from '@samsa/cli/health'
+import { listProblems } from '@samsa/client/checks'
 import { Admin, Consumer, Producer, type ProducerOptions, valueOf } from '@samsa/client'
 import { fetchHealthReport } from '@samsa/client/health'
 import { type Finding, partitionsIn, verifyDirectory } from '@samsa/log/inspect'

@@ -35,23 +35,21 @@ function useDestinations(
   )
 }
 
+interface GoToProps {
+  readonly entries: readonly NavigationEntry[]
+  readonly onClose: () => void
+}
+
 /** Finds pages, topics and whatever else has a `SearchSource` by name. */
-export function GoTo({
-  entries,
-  onClose,
-}: {
-  entries: readonly NavigationEntry[]
-  onClose: () => void
-}) {
+export function GoTo({ entries, onClose }: GoToProps) {
   const modal = useModal()
   const [text, setText] = useState('')
   const [wanted, setWanted] = useState(0)
   const destinations = useDestinations(text, entries)
   const selected = Math.max(0, Math.min(wanted, destinations.length - 1))
-  useEffect(
-    () => void document.getElementById(`go-to-${selected}`)?.scrollIntoView({ block: 'nearest' }),
-    [selected],
-  )
+  useEffect(() => {
+    document.getElementById(`go-to-${selected}`)?.scrollIntoView({ block: 'nearest' })
+  }, [selected])
   const open = ({ path }: Destination): void => {
     onClose()
     navigate(path)
