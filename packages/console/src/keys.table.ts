@@ -48,7 +48,11 @@ export const consoleKeys: readonly ServiceKey[] = [
     'The interface to listen on. Any other than loopback needs a login, or `samsa.console.allow.anonymous`.',
   ),
   key('http.port', 'int', '9080', 'The port. 0 picks a free port.', range(0, 65_535)),
-  allowedHostsKey,
+  {
+    ...allowedHostsKey,
+    about:
+      "The console's host names, besides localhost, IP addresses and names without a dot. If empty, other names work only over HTTPS, on a port that is not on loopback.",
+  },
   key('http.ssl.enable', 'boolean', 'false', 'Serves the console over TLS.'),
   key('http.ssl.certificate.location', 'string', null, 'The PEM file with the certificate chain.'),
   key('http.ssl.key.location', 'string', null, 'The PEM file with the unencrypted private key.'),
