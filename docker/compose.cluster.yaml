@@ -73,6 +73,7 @@ services:
     # The console has no login here, so its port is published only on the host's loopback interface.
     command: >-
       console -b samsa-1:29092,samsa-2:29092,samsa-3:29092 -o http.host=0.0.0.0
+      -o samsa.console.command.bootstrap.servers=${SAMSA_HOST:-127.0.0.1}:${SAMSA_PORT_1:-9092}
       -o samsa.console.allow.anonymous=true --ready-file /dev/shm/samsa.json
     ports:
       - '127.0.0.1:${SAMSA_CONSOLE_PORT:-9080}:9080'

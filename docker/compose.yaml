@@ -32,6 +32,7 @@ services:
     # The console has no login here, so its port is published only on the host's loopback interface.
     command: >-
       console -b samsa:29092 -o http.host=0.0.0.0
+      -o samsa.console.command.bootstrap.servers=${SAMSA_HOST:-127.0.0.1}:${SAMSA_PORT:-9092}
       -o samsa.console.allow.anonymous=true --ready-file /dev/shm/samsa.json
     ports:
       - '127.0.0.1:${SAMSA_CONSOLE_PORT:-9080}:9080'

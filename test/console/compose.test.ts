@@ -13,6 +13,7 @@ test.for(['compose.yaml', 'compose.cluster.yaml', 'compose.separate.yaml'])(
     expect(ports).toEqual([expect.stringMatching(/^127\.0\.0\.1:.*:9080$/)])
     for (const broker of /-b (\S+)/.exec(command)![1]!.split(','))
       expect(text).toContain(`NETWORK://${broker}`)
+    expect(text).toContain(`PLAINTEXT://${/command\.bootstrap\.servers=(\S+)/.exec(command)![1]},`)
     const keys = [...command.matchAll(/-o ([^=]+)/g)].map(([, key]) => key)
     expect(consoleKeys.map(({ name }) => name)).toEqual(expect.arrayContaining(keys))
   },

@@ -18,6 +18,7 @@ export interface ConsoleConfig {
   /** Empty, or a path such as `/kafka`. */
   readonly basePath: string
   readonly clusterName: string
+  readonly commandBootstrap: string | undefined
   readonly isReadOnly: boolean
   readonly login: LoginSettings | undefined
   readonly sessionMs: number
@@ -57,6 +58,7 @@ export async function readConsoleConfig(context: ServiceContext): Promise<Consol
     allowedHosts: settings.list('samsa.http.allowed.hosts'),
     tls: settings.boolean('http.ssl.enable') ? await readTls(context) : undefined,
     basePath: readBasePath(settings),
+    commandBootstrap: settings.text('samsa.console.command.bootstrap.servers') || undefined,
     clusterName:
       settings.text('samsa.console.cluster.name') || addressText(kafka.admin.bootstrap[0]!),
     isReadOnly: settings.boolean('samsa.console.read.only'),

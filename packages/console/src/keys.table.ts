@@ -73,6 +73,12 @@ export const consoleKeys: readonly ServiceKey[] = [
     'The name that the pages show for the cluster. Defaults to the first bootstrap server.',
   ),
   key(
+    'samsa.console.command.bootstrap.servers',
+    'string',
+    null,
+    'The brokers in the commands that the pages show, if users reach them at another address than the console does.',
+  ),
+  key(
     'samsa.console.base.path',
     'string',
     null,

@@ -29,9 +29,10 @@ const STREAMS_PER_USER_MAX = 32
 /** Without a login, a caller must not be able to use up the memory that all request bodies share. */
 const PUBLIC_BODY_BYTES_MAX = 32 * 1024
 const LOG_INTERVAL_MS = 10_000
-const TARGET_FIELD = /^(topic|toTopic|group|groupId|connector|name)$/
+const TARGET_FIELD = /^(topic|toTopic|partitions?|toPartition|offset|groupId|connector|task|name)$/
 
 const serviceKeys = { registry: 'schema.registry.url', connect: 'connect.url' } as const
+const stopping: Problem = { kind: 'unavailable', message: 'The console is stopping.' }
 const loginEnded: Problem = {
   kind: 'unauthenticated',
   message: 'The session has ended. Log in again.',
@@ -52,6 +53,8 @@ export class ConsoleApi {
   /** The clients that everyone uses if the console has no login, or else each user's own. */
   readonly #clients: UserClients | Pick<LoginCache<UserClients>, 'authenticate' | 'close'>
   readonly #streams = new Map<EventStream, Caller>()
+  readonly #writes = new Set<Promise<unknown>>()
+  readonly #shutdown = new AbortController()
   readonly #logThrottle: LogThrottle
 
   constructor(context: ConsoleContext, table: OperationTable) {
@@ -119,12 +122,17 @@ export class ConsoleApi {
     return jsonResponse(problemStatuses[problem.kind], problem)
   }
 
-  endStreams(): void {
-    this.#endStreamsOf(() => true, { kind: 'unavailable', message: 'The console is stopping.' })
+  /** Ends the streams, rejects further writes, and asks the running ones to stop after their current step. */
+  beginShutdown(): void {
+    this.#shutdown.abort(new ProblemError(stopping.kind, stopping.message))
+    this.#endStreamsOf(() => true, stopping)
   }
 
-  close(): Promise<void> {
-    return this.#clients.close(0)
+  /** Waits for the running writes, because a redrive that ends between two steps would repeat records. */
+  async close(): Promise<void> {
+    await Promise.allSettled(this.#writes)
+    this.#sessions.close()
+    await this.#clients.close(0)
   }
 
   async #run(name: string, operation: AnyOperation, request: HttpRequest): Promise<HttpResponse> {
@@ -141,7 +149,12 @@ export class ConsoleApi {
         `Set ${serviceKeys[operation.uses]} in the console's config.`,
       )
     if (operation.kind === 'stream') return this.#openStream(operation, input, caller)
-    if (operation.kind === 'write') return this.#write(name, operation, input, caller)
+    if (operation.kind === 'write') {
+      this.#shutdown.signal.throwIfAborted()
+      const writing = this.#write(name, operation, input, caller)
+      this.#writes.add(writing)
+      return writing.finally(() => this.#writes.delete(writing))
+    }
     const abort = new AbortController()
     const forget = request.onAbort(() => abort.abort())
     if (request.isAborted()) abort.abort()
@@ -166,7 +179,7 @@ export class ConsoleApi {
     try {
       const output = await operation.run(
         input,
-        this.#contextOf(caller, new AbortController().signal),
+        this.#contextOf(caller, this.#shutdown.signal),
       )
       outcome = 'done'
       return jsonResponse(200, output)
@@ -176,6 +189,7 @@ export class ConsoleApi {
       this.#context.service.logger.log('info', 'console action', {
         operation: name,
         ...pickTargets(input),
+        ...operation.describeChange?.(input),
         user: caller.session?.user.name,
         outcome,
       })
@@ -254,11 +268,16 @@ export class ConsoleApi {
   }
 
   #describeSession(user: ConsoleUser | undefined): SessionInfo {
-    const { clusterName, isReadOnly, login, urls } = this.#context.config
+    const { clusterName, commandBootstrap, isReadOnly, login, urls } = this.#context.config
+    const { security } = this.#context.service.kafka.admin
     const access = {
       userName: user?.name ?? null,
       clusterName,
-      bootstrap: this.#bootstrap,
+      commandTarget: {
+        bootstrap: commandBootstrap ?? this.#bootstrap,
+        needsConfigFile: (login ?? security?.tls ?? security?.login) !== undefined,
+        urls: { registry: urls.registry[0] ?? null, connect: urls.connect[0] ?? null },
+      },
       isReadOnly,
       services: (['registry', 'connect'] as const).filter((name) => urls[name].length > 0),
       version: this.#context.service.version,
@@ -286,11 +305,11 @@ export class ConsoleApi {
   }
 }
 
-/** Returns the names that an input refers to. The other fields may hold records or secrets, and are never logged. */
-function pickTargets(input: unknown): Record<string, string> {
+/** Returns the names and positions that an input refers to. The other fields may hold records or secrets, and are never logged. */
+function pickTargets(input: unknown): Record<string, string | number> {
   return Object.fromEntries(
     Object.entries(input as object).filter(
-      ([key, value]) => typeof value === 'string' && TARGET_FIELD.test(key),
+      ([key, value]) => typeof value !== 'object' && TARGET_FIELD.test(key),
     ),
   )
 }

@@ -72,12 +72,20 @@ export interface SessionInfo {
   readonly access: Access | null
 }
 
+/** What a shown command needs to reach the console's cluster. */
+export interface CommandTarget {
+  /** The brokers as `--bootstrap-server` takes them. */
+  readonly bootstrap: string
+  /** Whether Kafka requires TLS or a login. */
+  readonly needsConfigFile: boolean
+  readonly urls: Readonly<Record<OtherService, string | null>>
+}
+
 export interface Access {
   /** Null if the console has no login. */
   readonly userName: string | null
   readonly clusterName: string
-  /** The brokers as `--bootstrap-server` takes them. */
-  readonly bootstrap: string
+  readonly commandTarget: CommandTarget
   readonly isReadOnly: boolean
   readonly services: readonly OtherService[]
   readonly version: string

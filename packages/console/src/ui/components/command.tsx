@@ -1,22 +1,22 @@
+import { shownCommands } from '../../commands/commands.table.ts'
+import { formatCommand, type Invocation } from '../../commands/format-command.ts'
 import { access } from '../frame/api.ts'
 import { CopyButton } from './button.tsx'
 import { Icon } from './icon.tsx'
 
-/** Quotes a word for a POSIX shell, so that a name from the cluster cannot become a command of its own. */
-export function quoteWord(word: string | number): string {
-  const text = String(word)
-  return /^[\w@%+:,./-][\w@%+=:,./-]*$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
+type Commands = typeof shownCommands
+
+/** Writes a `samsa` command for the console's cluster. Returns undefined if it would not be safe to paste. */
+export function samsaCommand<Name extends keyof Commands>(
+  name: Name,
+  ...values: Parameters<Commands[Name]>
+): string | undefined {
+  const describe = shownCommands[name] as (...given: readonly unknown[]) => Invocation
+  return formatCommand(access.value.commandTarget, describe(...values))
 }
 
-/** Builds a `samsa` command that connects to the console's cluster. */
-export function samsaCommand(...words: readonly (string | number)[]): string {
-  const { bootstrap } = access.value
-  return ['samsa', ...words, ...(bootstrap === 'localhost:9092' ? [] : ['-b', bootstrap])]
-    .map(quoteWord)
-    .join(' ')
-}
-
-export function Command({ text }: { text: string }) {
+export function Command({ text }: { text: string | undefined }) {
+  if (text === undefined) return null
   return (
     <div class="command">
       <Icon name="terminal" />

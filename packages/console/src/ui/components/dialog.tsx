@@ -1,10 +1,12 @@
 import type { ComponentChildren } from 'preact'
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { problemOf } from '../frame/api.ts'
 import { useAction } from '../frame/query.ts'
 import { Button, IconButton } from './button.tsx'
 import { Command } from './command.tsx'
 import { TextField } from './fields.tsx'
 import { Notice } from './states.tsx'
+import { showToast } from './toast.tsx'
 
 /** Opens a `<dialog>` while its component is shown. The browser traps and restores the focus. */
 export function useModal() {
@@ -26,13 +28,22 @@ interface DialogProps {
   children: ComponentChildren
 }
 
-export function Dialog({ title, size = 'normal', onClose, children }: DialogProps) {
+export function Dialog({
+  title,
+  size = 'normal',
+  isLocked = false,
+  onClose,
+  children,
+}: DialogProps & { isLocked?: boolean }) {
   const id = useId()
+  const ref = useModal()
+  // Browsers let a page prevent only the first Escape, so a locked dialog opens again instead.
+  const onClosed = (): void => (isLocked ? ref.current?.showModal() : onClose())
   return (
-    <dialog ref={useModal()} class={`dialog ${size}`} aria-labelledby={id} onClose={onClose}>
+    <dialog ref={ref} class={`dialog ${size}`} aria-labelledby={id} onClose={onClosed}>
       <div class="dialog-head">
         <h2 id={id}>{title}</h2>
-        <IconButton icon="close" label="Close" onClick={onClose} />
+        <IconButton icon="close" label="Close" disabled={isLocked} onClick={onClose} />
       </div>
       {children}
     </dialog>
@@ -44,6 +55,10 @@ interface FormDialogProps extends DialogProps {
   action: string
   /** The `samsa` command that does the same. */
   command: string | undefined
+  /** How the command differs from the button. */
+  commandNote?: string
+  /** Whether closing stops the work. A write goes on, so its dialog stays until the outcome is known. */
+  isCancellable?: boolean
   isDestructive?: boolean
   isReady?: boolean
   /** The dialog closes if this resolves, and shows the problem if it rejects. */
@@ -53,6 +68,8 @@ interface FormDialogProps extends DialogProps {
 export function FormDialog({
   action,
   command,
+  commandNote,
+  isCancellable = false,
   isDestructive,
   isReady = true,
   onSubmit,
@@ -60,18 +77,33 @@ export function FormDialog({
   ...dialog
 }: FormDialogProps) {
   const { isBusy, problem, run } = useAction()
+  const isLocked = isBusy && !isCancellable
+  const form = useRef<HTMLFormElement>(null)
+  // The browser's Back button can remove even a locked dialog.
+  const finish = async (): Promise<void> => {
+    try {
+      await onSubmit()
+      if (form.current) dialog.onClose()
+    } catch (error) {
+      if (form.current) throw error
+      showToast(`${dialog.title}: ${problemOf(error).message}`, 'danger')
+    }
+  }
   const submit = (event: Event): void => {
     event.preventDefault()
-    if (isReady) run(() => onSubmit().then(dialog.onClose))
+    if (isReady) run(finish)
   }
   return (
-    <Dialog {...dialog}>
-      <form class="stack" onSubmit={submit}>
+    <Dialog {...dialog} isLocked={isLocked}>
+      <form ref={form} class="stack" onSubmit={submit}>
         {children}
-        {command !== undefined && <Command text={command} />}
+        <Command text={command} />
+        {command !== undefined && commandNote !== undefined && <small>{commandNote}</small>}
         {problem && <Notice tone="danger">{problem.message}</Notice>}
         <div class="dialog-actions">
-          <Button onClick={dialog.onClose}>Cancel</Button>
+          <Button disabled={isLocked} onClick={dialog.onClose}>
+            Cancel
+          </Button>
           <Button
             type="submit"
             variant={isDestructive ? 'danger' : 'primary'}

@@ -5,7 +5,7 @@ const exact = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact', maximumSignificantDigits: 3 })
 
 /** Every digit, in groups: 1,234,567. */
-export function formatCount(value: Integer): string {
+export function formatInteger(value: Integer): string {
   return exact.format(typeof value === 'string' ? BigInt(value) : value)
 }
 
@@ -16,7 +16,7 @@ export function formatCompact(value: number): string {
 
 /** Such as `1 topic` and `1,200 topics`. */
 export function formatPlural(count: Integer, noun: string, plural = `${noun}s`): string {
-  return `${formatCount(count)} ${String(count) === '1' ? noun : plural}`
+  return `${formatInteger(count)} ${String(count) === '1' ? noun : plural}`
 }
 
 export function formatBytes(bytes: number): string {

@@ -3,7 +3,7 @@ import type { Page, PageQuery } from '../../api/frame/types.ts'
 import { navigate, queryParam, setQuery, withQuery } from '../frame/router.ts'
 import { IconButton } from './button.tsx'
 import { SearchField } from './fields.tsx'
-import { formatCount } from './format.ts'
+import { formatInteger } from './format.ts'
 import { Icon } from './icon.tsx'
 
 export interface Column<Row, Sort extends string = never> {
@@ -158,7 +158,7 @@ export function Pager({
     <div class="pager">
       <small>{children}</small>
       <span class="number" role="status">
-        {formatCount(first)}–{formatCount(first + rows.length - 1)} of {formatCount(total)}
+        {formatInteger(first)}–{formatInteger(first + rows.length - 1)} of {formatInteger(total)}
       </span>
       {total > pageSize && (
         <span class="row">

@@ -2,7 +2,7 @@
 import {
   formatAge,
   formatBytes,
-  formatCount,
+  formatInteger,
   formatDuration,
   formatPlural,
   formatTime,
@@ -23,7 +23,9 @@ export function Unknown({
 
 export function Count({ value }: { value: Integer | null }) {
   if (value === null) return <Unknown />
-  return <span class={String(value) === '0' ? 'number muted' : 'number'}>{formatCount(value)}</span>
+  return (
+    <span class={String(value) === '0' ? 'number muted' : 'number'}>{formatInteger(value)}</span>
+  )
 }
 
 export function Bytes({ value }: { value: number | null }) {
@@ -38,7 +40,7 @@ export function Bytes({ value }: { value: number | null }) {
 export function Duration({ ms }: { ms: Integer | null }) {
   if (ms === null) return <Unknown />
   return (
-    <span class="number" title={`${formatCount(ms)} ms`}>
+    <span class="number" title={`${formatInteger(ms)} ms`}>
       {formatDuration(Number(ms))}
     </span>
   )

@@ -39,11 +39,17 @@ function rejectWith(problem: Problem): never {
   throw new ApiError(problem)
 }
 
+/** No response of the console arrived, so it may or may not have received the request. */
+export class NoResponseError extends ApiError {
+  constructor(message: string) {
+    super({ kind: 'unavailable', message })
+  }
+}
+
 function rejectAsUnreachable(): never {
-  rejectWith({
-    kind: 'unavailable',
-    message: `The console at ${location.host} does not respond. Check that it is still running.`,
-  })
+  throw new NoResponseError(
+    `The console at ${location.host} does not respond. Check that it is still running.`,
+  )
 }
 
 async function post(
@@ -60,7 +66,10 @@ async function post(
   if (response.ok) return response
   // A proxy sends errors in a format of its own.
   const problem = (await response.json().catch(() => null)) as Problem | null
-  return problem?.kind === undefined ? rejectAsUnreachable() : rejectWith(problem)
+  if (problem?.kind !== undefined) rejectWith(problem)
+  throw new NoResponseError(
+    `A proxy at ${location.host} responded with HTTP ${response.status} instead of the console. Check the proxy's log.`,
+  )
 }
 
 /** Runs an operation once. Rejects with `ApiError`. Screens use `useQuery` to read and `write` to change. */

@@ -1,11 +1,22 @@
 /** The request cache. A view shows its last result at once, and then refreshes it. */
 import { effect, signal } from '@preact/signals'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { Problem } from '../../api/frame/types.ts'
-import { call, type InputOf, type NameOf, type OutputOf, problemOf, session } from './api.ts'
+import type { Problem, ProblemKind } from '../../api/frame/types.ts'
+import {
+  ApiError,
+  call,
+  type InputOf,
+  type NameOf,
+  NoResponseError,
+  type OutputOf,
+  problemOf,
+  session,
+} from './api.ts'
 
 const POLL_MS_DEFAULT = 5000
 const ENTRIES_MAX = 50
+/** After any other failure the last data stays, and so do the dialogs and edits that are shown with it. */
+const kindsWithoutData = new Set<ProblemKind>(['notFound', 'forbidden', 'unauthenticated'])
 
 export interface Query<Data> {
   /** The last result. It stays when a refresh fails. */
@@ -21,6 +32,8 @@ export interface QueryOptions {
   readonly pollMs?: number
   /** Shows the previous input's data until the new data arrives, as for the pages of a list. */
   readonly keepsPrevious?: boolean
+  /** A plan that the user confirms is read anew whenever it is shown, and is not polled. */
+  readonly isPreview?: boolean
 }
 
 class Entry {
@@ -57,8 +70,7 @@ class Entry {
       (data) => ({ data }),
       (error: unknown) => {
         const problem = problemOf(error)
-        // Old data is useful during an outage, but not once it is deleted or forbidden.
-        return problem.kind === 'unavailable' ? { ...this.state.peek(), problem } : { problem }
+        return kindsWithoutData.has(problem.kind) ? { problem } : { ...this.state.peek(), problem }
       },
     )
     if (abort.aborted) return
@@ -98,10 +110,17 @@ function entryOf(key: string, load: (abort: AbortSignal) => Promise<unknown>): E
 export function useQuery<Name extends NameOf<'read'>>(
   name: Name,
   input: InputOf<Name> | undefined,
-  { pollMs = POLL_MS_DEFAULT, keepsPrevious = false }: QueryOptions = {},
+  {
+    isPreview = false,
+    pollMs = isPreview ? 0 : POLL_MS_DEFAULT,
+    keepsPrevious = false,
+  }: QueryOptions = {},
 ): Query<OutputOf<Name>> {
   const key = JSON.stringify([name, input])
-  const entry = useMemo(() => input && entryOf(key, (abort) => call(name, input, abort)), [key])
+  const entry = useMemo(() => {
+    if (isPreview) entries.delete(key)
+    return input && entryOf(key, (abort) => call(name, input, abort))
+  }, [key])
   useEffect(() => entry?.watch(pollMs), [entry, pollMs])
   const { data, problem } = entry?.state.value ?? {}
   const shown = useRef(data)
@@ -128,6 +147,10 @@ export async function write<Name extends NameOf<'write'>>(
     if (leave !== undefined) entries.clear()
     leave?.()
     return output
+  } catch (error) {
+    if (!(error instanceof NoResponseError)) throw error
+    const message = `${error.message} The request may have taken effect: check before you repeat it.`
+    throw new ApiError({ ...error.problem, message })
   } finally {
     for (const [key, entry] of entries) {
       if (entry.isWatched) void entry.refresh()

@@ -1,6 +1,6 @@
 import type { BrokerRow } from '../../../api/cluster/types.ts'
 import { Badge } from '../../components/badge.tsx'
-import { formatCount } from '../../components/format.ts'
+import { formatInteger } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { Card } from '../../components/page.tsx'
 import { Loaded } from '../../components/states.tsx'
@@ -36,7 +36,7 @@ export function BrokerState({ address, outOfSyncReplicas, directories }: BrokerR
   if (outOfSyncReplicas > 0)
     return (
       <Badge tone="warning" hasDot>
-        {formatCount(outOfSyncReplicas)} not in sync
+        {formatInteger(outOfSyncReplicas)} not in sync
       </Badge>
     )
   return (

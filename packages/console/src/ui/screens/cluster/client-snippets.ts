@@ -1,5 +1,5 @@
 import type { Connection } from '../../../api/cluster/types.ts'
-import { quoteWord } from '../../components/command.tsx'
+import { quoteWord } from '../../../commands/format-command.ts'
 
 type Lines = readonly (string | false | null)[]
 
@@ -90,12 +90,7 @@ function writeGo({ brokers, usesTls, saslMechanism: mechanism }: Connection): Li
 function writeSamsa(connection: Connection): Lines {
   const command = `samsa topic list -b ${quoteWord(connection.brokers.join(','))}`
   if (protocolOf(connection) === 'PLAINTEXT') return [command]
-  return [
-    "cat > client.properties <<'EOF'",
-    ...listJava(connection).slice(1),
-    'EOF',
-    `${command} --command-config client.properties`,
-  ]
+  return [`${command} --command-config client.properties`]
 }
 
 /** Each client's settings. Credentials are placeholders in capitals. */

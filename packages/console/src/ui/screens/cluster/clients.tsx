@@ -61,6 +61,9 @@ function Settings(connection: Connection) {
         actions={<CopyButton text={text} label="Copy the settings" />}
       >
         <pre>{text}</pre>
+        {client.id === 'samsa' && (usesTls || saslMechanism !== null) && (
+          <small>The file client.properties is the one shown under Java.</small>
+        )}
         {saslMechanism !== null && (
           <small>Replace the placeholders in capitals with your credentials.</small>
         )}

@@ -1,10 +1,10 @@
 import type { ClusterStatus } from '../../../api/cluster/types.ts'
 import { LineChart } from '../../components/charts.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
-import { formatCount, formatPlural, formatRate } from '../../components/format.ts'
+import { formatInteger, formatPlural, formatRate } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { Card, Page, Stat, Stats } from '../../components/page.tsx'
-import { useRates } from '../../components/rates.ts'
+import { trackRates } from '../../components/rates.ts'
 import { EmptyState, Loaded, Notice } from '../../components/states.tsx'
 import { Table } from '../../components/table.tsx'
 import { useQuery } from '../../frame/query.ts'
@@ -17,7 +17,7 @@ const SENTENCES_MAX = 12
 const GROUPS_MAX = 5
 
 const lagColumns = groupColumns
-  .filter(({ label }) => ['Group', 'Lag', 'Behind'].includes(label))
+  .filter(({ label }) => ['Group', 'Lag', 'Time lag'].includes(label))
   .map(({ label, cell, isNumeric = false }) => ({ label, cell, isNumeric }))
 
 export function Screen() {
@@ -119,10 +119,10 @@ function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boole
           label="Topics"
           note={<Link to="/topics">{formatPlural(partitions, 'partition')}</Link>}
         >
-          {formatCount(topics)}
+          {formatInteger(topics)}
         </Stat>
         <Stat label="Groups" note={<Link to="/groups">All groups</Link>}>
-          {formatCount(groups)}
+          {formatInteger(groups)}
         </Stat>
       </Stats>
       {topics === 0 ? (
@@ -166,7 +166,7 @@ function NoTopics() {
           Create one here or in a terminal, or <Link to="/clients">connect your application</Link>.
         </p>
         <CreateTopicButton />
-        <Command text={samsaCommand('topic', 'create', 'orders')} />
+        <Command text={samsaCommand('createTopic', 'orders')} />
       </EmptyState>
     </Card>
   )
@@ -175,7 +175,9 @@ function NoTopics() {
 function Writes() {
   const { data } = useQuery('cluster.traffic', {}, { pollMs: 2000 })
   const key = String(data?.partitions)
-  const points = useRates(data?.sampledAtMs ?? 0, [[key, data?.endOffsetSum ?? null]])(key)
+  const points = trackRates('cluster', data?.sampledAtMs ?? 0, [[key, data?.endOffsetSum ?? null]])(
+    key,
+  )
   return (
     <Card title="Writes" isPadded>
       {data?.endOffsetSum === null ? (

@@ -29,6 +29,14 @@ const sourceLabels: Readonly<Record<string, string>> = {
 /** Keys whose change can make the brokers delete records. */
 const DELETING_KEYS = /(^|\.)(retention\.(ms|bytes|minutes|hours)|cleanup\.policy)$/
 
+/** Whether a new value may keep fewer records. Only a limit that certainly does not fall is harmless. */
+function mayDelete({ name, value }: ConfigRow, next: string | null | undefined): boolean {
+  if (!DELETING_KEYS.test(name) || next === value || next === '-1' || next === INT64_MAX)
+    return false
+  const isLimit = (text: string | null | undefined): text is string => /^\d+$/.test(text ?? '')
+  return !(isLimit(value) && isLimit(next) && BigInt(next) >= BigInt(value))
+}
+
 /** Puts a number of milliseconds or bytes in words. */
 function explain(name: string, value: string | null): string | undefined {
   if (value === INT64_MAX || (value === '-1' && /^(log\.)?retention\./.test(name)))
@@ -168,18 +176,21 @@ function EditDialog({
 }) {
   const key = row.name
   const [text, setText] = useState(row.value ?? '')
+  const [typed, setTyped] = useState('')
   const [isReset, setReset] = useState(false)
   const value = isReset ? null : row.isSensitive ? text : text.trim()
   // An empty field is never sent: it must not become 0, or overwrite a hidden value.
   const isReady = value === null || (value !== '' && value !== row.value)
-  const words =
-    value === null ? ['--delete-config', key] : [`${key}=${row.isSensitive ? 'SECRET' : value}`]
+  // A command would show the secret, or set a placeholder in its place.
+  const hasCommand = value === null || (value !== '' && !row.isSensitive)
+  const isDeleting = isReady && mayDelete(row, value ?? row.inherited?.value)
   return (
     <FormDialog
       title={`Edit ${key}`}
       action="Save"
-      command={samsaCommand('config', 'alter', `--${type}`, name, ...words)}
-      isReady={isReady}
+      command={hasCommand ? samsaCommand('alterConfig', { type, name }, key, value) : undefined}
+      isDestructive={isDeleting}
+      isReady={isReady && (!isDeleting || typed === name)}
       onClose={onClose}
       onSubmit={() =>
         write('configs.alter', { type, name, key, value }).then(() =>
@@ -199,11 +210,14 @@ function EditDialog({
       {row.isOwn && (
         <Checkbox label={describeInherited(row.inherited)} value={isReset} onChange={setReset} />
       )}
-      {isReady && DELETING_KEYS.test(key) && (
-        <Notice tone="warning">
-          The brokers delete the records that the new setting does not keep. Changing it back does
-          not restore them.
-        </Notice>
+      {isDeleting && (
+        <>
+          <Notice tone="danger">
+            The brokers delete the records that the new setting does not keep. Changing it back does
+            not restore them. It is now {explain(key, row.value) ?? row.value ?? 'not set'}.
+          </Notice>
+          <TextField label={`Type ${name} to confirm`} value={typed} onChange={setTyped} />
+        </>
       )}
     </FormDialog>
   )

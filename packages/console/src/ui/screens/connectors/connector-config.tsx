@@ -2,7 +2,6 @@ import { useState } from 'preact/hooks'
 import type { ConfigProperty, Connector } from '../../../api/connectors/types.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
-import { samsaCommand } from '../../components/command.tsx'
 import { FormDialog } from '../../components/dialog.tsx'
 import { TextField } from '../../components/fields.tsx'
 import { formatPlural } from '../../components/format.ts'
@@ -256,7 +255,8 @@ function ReviewDialog({
       title={`Change the config of ${name}?`}
       size="wide"
       action="Save and restart"
-      command={samsaCommand('connector', 'create', 'connector.json', '--replace')}
+      // No command changes single keys and keeps the stored secrets.
+      command={undefined}
       onSubmit={submit}
       onClose={onClose}
     >

@@ -1,6 +1,6 @@
 import type { ConnectorColumn, ConnectorRow } from '../../../api/connectors/types.ts'
 import { Command, samsaCommand } from '../../components/command.tsx'
-import { formatCount } from '../../components/format.ts'
+import { formatInteger } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { ListCard } from '../../components/list-card.tsx'
 import { Page, Stat, Stats } from '../../components/page.tsx'
@@ -56,7 +56,7 @@ export function Screen() {
   const empty = (
     <EmptyState icon="connectors" title="No connectors yet">
       <p>A connector copies records between Kafka and a database, S3 or another system.</p>
-      <Command text={samsaCommand('connector', 'create', 'orders.json')} />
+      <Command text={samsaCommand('createConnector')} />
     </EmptyState>
   )
   return (
@@ -66,12 +66,12 @@ export function Screen() {
           <>
             {summary.connectors > 0 && (
               <Stats>
-                <Stat label="Connectors">{formatCount(summary.connectors)}</Stat>
+                <Stat label="Connectors">{formatInteger(summary.connectors)}</Stat>
                 <Stat label="With failures" tone={summary.failed > 0 ? 'danger' : 'good'}>
-                  {summary.failed > 0 ? formatCount(summary.failed) : 'None'}
+                  {summary.failed > 0 ? formatInteger(summary.failed) : 'None'}
                 </Stat>
                 <Stat label="Tasks running">
-                  {formatCount(summary.runningTasks)} of {formatCount(summary.tasks)}
+                  {formatInteger(summary.runningTasks)} of {formatInteger(summary.tasks)}
                 </Stat>
               </Stats>
             )}

@@ -106,7 +106,7 @@ function StateDialog({
     <FormDialog
       title={`${verb} ${name}?`}
       action={verb}
-      command={samsaCommand('connector', action, name)}
+      command={samsaCommand('changeConnector', action, name)}
       onSubmit={submit}
       onClose={onClose}
     >
@@ -117,12 +117,12 @@ function StateDialog({
 
 export function RestartDialog({ input, onClose }: { input: RestartInput; onClose: () => void }) {
   const { connector, isOnlyFailed, task } = input
-  const [what, flags] =
+  const what =
     task !== undefined
-      ? [`task ${task} of ${connector}`, ['--task', task]]
+      ? `task ${task} of ${connector}`
       : isOnlyFailed
-        ? [`the failed tasks of ${connector}`, ['--failed']]
-        : [`${connector} and all its tasks`, []]
+        ? `the failed tasks of ${connector}`
+        : `${connector} and all its tasks`
   const submit = async (): Promise<void> => {
     await write('connectors.restart', input)
     showToast(`Restarting ${what}`)
@@ -131,7 +131,7 @@ export function RestartDialog({ input, onClose }: { input: RestartInput; onClose
     <FormDialog
       title={`Restart ${what}?`}
       action="Restart"
-      command={samsaCommand('connector', 'restart', connector, ...flags)}
+      command={samsaCommand('restartConnector', connector, task, Boolean(isOnlyFailed))}
       onSubmit={submit}
       onClose={onClose}
     >

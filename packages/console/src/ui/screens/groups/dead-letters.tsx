@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import type {
   DeadLetterList,
   DeadLetterRow,
+  LetterValue,
   RecordRef,
   RedrivePlan,
   RedriveQuery,
@@ -17,7 +18,7 @@ import { Card } from '../../components/page.tsx'
 import { EmptyState, Loaded, Notice } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
 import { showToast } from '../../components/toast.tsx'
-import { Time } from '../../components/values.tsx'
+import { Time, Unknown } from '../../components/values.tsx'
 import { useQuery, write } from '../../frame/query.ts'
 import { pathTo } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
@@ -46,7 +47,11 @@ function DeadLetters({ groupId }: { groupId: string }) {
           list.topic === null ? (
             <NoTopic groupId={groupId} />
           ) : (
-            <Letters list={list} onSend={(only) => setSelection({ groupId, only })} />
+            <Letters
+              groupId={groupId}
+              list={list}
+              onSend={(only) => setSelection({ groupId, only })}
+            />
           )
         }
       </Loaded>
@@ -64,21 +69,16 @@ function NoTopic({ groupId }: { groupId: string }) {
           them:
         </p>
         <Command
-          text={samsaCommand(
-            'topic',
-            'create',
-            `dlq.${groupId}`,
-            '-c',
+          text={samsaCommand('createTopic', `dlq.${groupId}`, '', '', [
             'errors.deadletterqueue.group.enable=true',
-          )}
+          ])}
         />
         <Command
           text={samsaCommand(
-            'config',
-            'alter',
-            '--group',
-            groupId,
-            `errors.deadletterqueue.topic.name=dlq.${groupId}`,
+            'alterConfig',
+            { type: 'group', name: groupId },
+            'errors.deadletterqueue.topic.name',
+            `dlq.${groupId}`,
           )}
         />
       </EmptyState>
@@ -86,7 +86,28 @@ function NoTopic({ groupId }: { groupId: string }) {
   )
 }
 
-function listColumns(onSend: (only: RecordRef) => void): readonly Column<DeadLetterRow>[] {
+function Value({ row, values }: { row: DeadLetterRow; values: readonly LetterValue[] }) {
+  const found = values.find(
+    ({ partition, offset }) => partition === row.letter.partition && offset === row.letter.offset,
+  )
+  if (found === undefined) return <Unknown />
+  const { value } = found
+  if (value?.encoding === 'text' && value.text !== '')
+    return (
+      <span class="mono group-hold">
+        {value.text}
+        {value.isTruncated && '…'}
+      </span>
+    )
+  return (
+    <span class="muted">{value === null ? 'null' : value.text === '' ? 'empty' : 'binary'}</span>
+  )
+}
+
+function listColumns(
+  values: readonly LetterValue[] | undefined,
+  onSend: (only: RecordRef) => void,
+): readonly Column<DeadLetterRow>[] {
   return [
     {
       label: 'Original record',
@@ -96,6 +117,7 @@ function listColumns(onSend: (only: RecordRef) => void): readonly Column<DeadLet
         </Link>
       ),
     },
+    { label: 'Value', cell: (row) => values && <Value row={row} values={values} /> },
     {
       label: 'Cause',
       isSecondary: true,
@@ -112,14 +134,14 @@ function listColumns(onSend: (only: RecordRef) => void): readonly Column<DeadLet
       ),
     },
     {
-      label: 'Replay',
+      label: 'Redrive',
       isNumeric: true,
       cell: ({ isSent, original }) =>
         isSent ? (
-          <Badge tone="good">Sent back</Badge>
+          <Badge tone="good">Redriven</Badge>
         ) : (
           <Button writes onClick={() => onSend(original)}>
-            Send back
+            Redrive
           </Button>
         ),
     },
@@ -127,14 +149,25 @@ function listColumns(onSend: (only: RecordRef) => void): readonly Column<DeadLet
 }
 
 function Letters({
+  groupId,
   list: { topic, rows, isPartial },
   onSend,
 }: {
+  groupId: string
   list: DeadLetterList
   onSend: (only?: RecordRef) => void
 }) {
   const page = takeRows(rows, 50)
-  const columns = listColumns(onSend)
+  const letters = page.rows.map(({ letter: { partition, offset } }) => ({ partition, offset }))
+  const values = useQuery(
+    'deadLetters.values',
+    letters.length === 0 ? undefined : { groupId, letters },
+    {
+      pollMs: 0,
+      keepsPrevious: true,
+    },
+  )
+  const columns = listColumns(values.problem ? [] : values.data?.rows, onSend)
   const hasUnsent = isPartial || rows.some(({ isSent }) => !isSent)
   return (
     <Card
@@ -142,7 +175,7 @@ function Letters({
       actions={
         hasUnsent && (
           <Button writes variant="primary" icon="send" onClick={() => onSend()}>
-            Send all back
+            Redrive all
           </Button>
         )
       }
@@ -159,8 +192,8 @@ function Letters({
         }
       />
       <Pager page={page}>
-        {isPartial && 'Only the newest are listed; “Send all back” includes the older ones. '}A
-        record is sent back only once.
+        {isPartial && 'Only the newest are listed; “Redrive all” includes the older ones. '}A
+        redrive sends a record back to its topic, and only once.
       </Pager>
     </Card>
   )
@@ -168,26 +201,21 @@ function Letters({
 
 function RedriveDialog({ selection, onClose }: { selection: RedriveQuery; onClose: () => void }) {
   const { groupId, only } = selection
-  const query = useQuery('deadLetters.preview', selection, { pollMs: 0 })
+  const query = useQuery('deadLetters.preview', selection, { isPreview: true })
   const plan = query.data
   const submit = async (): Promise<void> => {
     const { sent } = await write('deadLetters.redrive', { ...selection, ...plan!.limits })
-    showToast(`Sent ${formatPlural(sent, 'record')} back`)
+    showToast(`Redrove ${formatPlural(sent, 'record')}`)
   }
   return (
     <FormDialog
       title={
         only
-          ? `Send back ${only.topic}-${only.partition} at ${only.offset}`
-          : 'Send all dead letters back'
+          ? `Redrive ${only.topic}-${only.partition} at ${only.offset}`
+          : 'Redrive all dead letters'
       }
-      action={plan?.sent ? `Send ${formatPlural(plan.sent, 'record')}` : 'Send'}
-      command={samsaCommand(
-        'group',
-        'redrive',
-        groupId,
-        ...(only ? ['--topic', `${only.topic}:${only.partition}`, '--offset', only.offset] : []),
-      )}
+      action={plan?.sent ? `Redrive ${formatPlural(plan.sent, 'record')}` : 'Redrive'}
+      command={samsaCommand('redrive', groupId, only)}
       isReady={Boolean(plan?.sent) && query.problem === undefined}
       onClose={onClose}
       onSubmit={submit}

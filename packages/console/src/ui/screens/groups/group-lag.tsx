@@ -1,11 +1,11 @@
 import type { GroupDetails, GroupPartition } from '../../../api/groups/types.ts'
 import { Badge } from '../../components/badge.tsx'
 import { LineChart, type Point } from '../../components/charts.tsx'
-import { formatCount, formatDuration, formatPlural, formatRate } from '../../components/format.ts'
+import { formatInteger, formatDuration, formatPlural, formatRate } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { takeRows } from '../../components/local-page.ts'
 import { Card, Stat, Stats } from '../../components/page.tsx'
-import { useRates, useSamples } from '../../components/rates.ts'
+import { trackRates, trackSamples } from '../../components/rates.ts'
 import { EmptyState, Notice } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
 import { Count, Unknown } from '../../components/values.tsx'
@@ -43,11 +43,13 @@ function average(points: readonly Point[]): number | undefined {
 }
 
 function Lag(group: GroupDetails) {
-  const { partitions, sampledAtMs, lag, offsetSum, endOffsetSum } = group
-  const lags = useSamples(sampledAtMs, [['', lag === null ? null : Number(lag)]])('')
+  const { groupId, partitions, sampledAtMs, lag, offsetSum, endOffsetSum } = group
+  const lags = trackSamples('lag', sampledAtMs, [[groupId, lag === null ? null : Number(lag)]])(
+    groupId,
+  )
   // The keys change with the set of partitions, so that the jump of a sum is not taken for a rate.
   const keys = [`written ${partitions.length}`, `committed ${partitions.length}`] as const
-  const ratesOf = useRates(sampledAtMs, [
+  const ratesOf = trackRates(`group ${groupId}`, sampledAtMs, [
     [keys[0], endOffsetSum],
     [keys[1], offsetSum],
   ])
@@ -75,7 +77,7 @@ function Lag(group: GroupDetails) {
         <Stat label="Lag" note={describeTrend(lags, committed) ?? 'Records to process'}>
           <LagRecords {...group} />
         </Stat>
-        <Stat label="Behind" note="Age of the oldest of them">
+        <Stat label="Time lag" note="Age of the oldest of them">
           <LagTime {...group} />
         </Stat>
         <Stat label="Committed" note="By this group, recent average">
@@ -151,7 +153,7 @@ function Offset({ topic, partition, offset, nextRecordOffset }: GroupPartition) 
       <Link
         to={`${pathTo('topics', topic)}?partition=${partition}&offset=${nextRecordOffset}&record=${partition}-${nextRecordOffset}`}
       >
-        {formatCount(offset)}
+        {formatInteger(offset)}
       </Link>
     </span>
   )
@@ -182,7 +184,7 @@ function Partitions({ type, partitions }: GroupDetails) {
       cell: ({ endOffset }) => <Count value={endOffset} />,
     },
     { label: 'Lag', isNumeric: true, cell: ({ lag }) => <Count value={lag} /> },
-    { label: 'Behind', isNumeric: true, cell: ({ lagMs }) => <LagTime lagMs={lagMs} /> },
+    { label: 'Time lag', isNumeric: true, cell: ({ lagMs }) => <LagTime lagMs={lagMs} /> },
   ]
   return (
     <Card title="Partitions">

@@ -5,7 +5,7 @@ import { type Point, Sparkline } from '../../components/charts.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { Link } from '../../components/link.tsx'
 import { Card, Page } from '../../components/page.tsx'
-import { useSamples } from '../../components/rates.ts'
+import { trackSamples } from '../../components/rates.ts'
 import { EmptyState, Loaded, Notice } from '../../components/states.tsx'
 import { type Column, Pager, readPageQuery, Table, TableSearch } from '../../components/table.tsx'
 import { Count } from '../../components/values.tsx'
@@ -66,7 +66,7 @@ export const groupColumns: readonly Column<LagRow, GroupColumn>[] = [
       ),
   },
   {
-    label: 'Behind',
+    label: 'Time lag',
     isNumeric: true,
     hint: 'The age of the oldest record that the group has not committed',
     cell: ({ figures }) => figures && <LagTime {...figures} />,
@@ -92,7 +92,8 @@ export function useLagRows(groups: readonly GroupRow[], topic?: string) {
     { keepsPrevious: true },
   )
   const lags = new Map(data?.rows.map((row) => [row.groupId, row]))
-  const pointsOf = useSamples(
+  const pointsOf = trackSamples(
+    topic === undefined ? 'lag' : `lag in ${topic}`,
     data?.sampledAtMs ?? 0,
     [...lags].map(([groupId, { lag }]) => [groupId, lag === null ? null : Number(lag)]),
   )
@@ -138,8 +139,8 @@ export function GroupList({ topic }: { topic?: string }) {
               empty={<NoGroups topic={topic} />}
             />
             <Pager page={page}>
-              {topic !== undefined && 'The lag is that of this topic only. '}“Behind” is the age of
-              the oldest record that is not committed.
+              {topic !== undefined && 'The lag is that of this topic only. '}The time lag is the age
+              of the oldest record that is not committed.
             </Pager>
           </Card>
         </>
@@ -166,7 +167,7 @@ function NoGroups({ topic }: { topic: string | undefined }) {
         {userName !== null && `Only groups that ${userName} may describe are listed. `}A group
         appears here when a consumer joins it or commits an offset.
       </p>
-      <Command text={samsaCommand('consume', topic ?? 'orders', '--group', 'my-group')} />
+      <Command text={samsaCommand('consumeInGroup', topic ?? 'orders')} />
     </EmptyState>
   )
 }

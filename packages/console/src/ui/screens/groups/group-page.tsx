@@ -93,7 +93,7 @@ function DeleteDialog({ group, onClose }: { group: GroupDetails; onClose: () => 
     <ConfirmDialog
       title={`Delete ${groupId}`}
       action="Delete the group"
-      command={samsaCommand('group', 'delete', groupId)}
+      command={samsaCommand('deleteGroup', groupId)}
       destroys={`This deletes the group and its ${offsets} for good. Consumers that join it later start from ${type === 'share' ? 'share.' : ''}auto.offset.reset, and may skip or repeat records.`}
       typedName={groupId}
       isReady={members.length === 0}

@@ -9,7 +9,7 @@ import type {
 import { samsaCommand } from '../../components/command.tsx'
 import { FormDialog } from '../../components/dialog.tsx'
 import { Select, TextField } from '../../components/fields.tsx'
-import { formatCount, formatPlural, formatTime } from '../../components/format.ts'
+import { formatInteger, formatPlural, formatTime } from '../../components/format.ts'
 import { Loading, Notice } from '../../components/states.tsx'
 import { type Column, Table } from '../../components/table.tsx'
 import { showToast } from '../../components/toast.tsx'
@@ -55,7 +55,7 @@ const columns: readonly Column<ResetMove>[] = [
 function describeEffect(move: ResetMove): string {
   const change = changeOf(move)
   if (change === 0n) return move.before === null ? 'Starts here' : 'None'
-  return change < 0n ? `Repeats ${formatCount(-change)}` : `Skips ${formatCount(change)}`
+  return change < 0n ? `Repeats ${formatInteger(-change)}` : `Skips ${formatInteger(change)}`
 }
 
 export function StopMembers({ group: { members } }: { group: GroupDetails }) {
@@ -75,22 +75,6 @@ function parseValue(to: ResetKind, text: string): string | undefined {
   const ms = new Date(text.replace(' ', 'T')).getTime()
   // `Date` turns 31 February into a day of March, and reads a date without a time as UTC.
   return text.length >= 16 && ms >= 0 && formatTime(ms).startsWith(text) ? String(ms) : undefined
-}
-
-function buildCommand({ groupId, topic, partition, to, value = '' }: ResetQuery): string {
-  const selection =
-    topic === undefined
-      ? []
-      : ['--topic', partition === undefined ? topic : `${topic}:${partition}`]
-  const target =
-    to === 'time'
-      ? ['--to-datetime', new Date(Number(value)).toISOString()]
-      : to === 'offset'
-        ? ['--to-offset', value]
-        : to === 'shift'
-          ? [`--shift-by=${value}`]
-          : [`--to-${to}`]
-  return samsaCommand('group', 'reset', groupId, ...selection, ...target)
 }
 
 /** The empty string selects all topics, or all partitions. */
@@ -154,7 +138,7 @@ export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: 
   const { data: plan, problem } = useQuery(
     'groups.previewReset',
     members.length === 0 ? input : undefined,
-    { pollMs: 0 },
+    { isPreview: true },
   )
   const moves = plan?.moves ?? []
   const chooseKind = (kind: ResetKind): void =>
@@ -166,7 +150,7 @@ export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: 
     <FormDialog
       title={`Reset the offsets of ${groupId}`}
       action={moves.length === 0 ? 'Reset' : `Reset ${formatPlural(moves.length, 'offset')}`}
-      command={input && buildCommand(input)}
+      command={input && samsaCommand('resetGroup', input)}
       isDestructive
       isReady={moves.length > 0 && problem === undefined}
       onClose={onClose}

@@ -2,10 +2,10 @@ import type { ComponentChildren } from 'preact'
 import type { BrokerLoad, ClusterLoad } from '../../../api/load/types.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
-import { formatBytes, formatCompact, formatCount } from '../../components/format.ts'
+import { formatBytes, formatCompact, formatInteger } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { Card } from '../../components/page.tsx'
-import { useRates } from '../../components/rates.ts'
+import { trackRates } from '../../components/rates.ts'
 import { Loaded } from '../../components/states.tsx'
 import { type Column, Table } from '../../components/table.tsx'
 import { Unknown } from '../../components/values.tsx'
@@ -27,7 +27,8 @@ export function Screen() {
 
 function Load({ load: { brokers, sampledAtMs } }: { load: ClusterLoad }) {
   const counterOf = ({ id, leadershipHash }: BrokerLoad): string => `${id} ${leadershipHash}`
-  const ratesOf = useRates(
+  const ratesOf = trackRates(
+    'brokers',
     sampledAtMs,
     brokers.map((broker) => [counterOf(broker), broker.endOffsetSum]),
   )
@@ -48,8 +49,8 @@ function Load({ load: { brokers, sampledAtMs } }: { load: ClusterLoad }) {
   }
   const columns: Column<Row>[] = [
     { label: 'Broker', cell: (row) => <Name row={row} /> },
-    barColumn('Leaders', 'leaders', formatCount),
-    { ...barColumn('Replicas', 'replicas', formatCount), isSecondary: true },
+    barColumn('Leaders', 'leaders', formatInteger),
+    { ...barColumn('Replicas', 'replicas', formatInteger), isSecondary: true },
     {
       ...barColumn('Writes', 'rate', (rate) => `${formatCompact(rate)}/s`),
       hint: 'Offsets per second in the partitions that the broker leads',
@@ -80,7 +81,7 @@ function Load({ load: { brokers, sampledAtMs } }: { load: ClusterLoad }) {
           <p class="muted">
             This command shows which replicas the balancer would reassign. It changes nothing.
           </p>
-          <Command text={samsaCommand('balance', '--dry-run', '--moves')} />
+          <Command text={samsaCommand('planBalance')} />
         </Card>
       )}
     </>

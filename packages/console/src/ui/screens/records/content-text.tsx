@@ -39,14 +39,6 @@ export function formatTimestamp(timestamp: string): string {
   return Math.abs(Number(timestamp)) < 8e15 ? formatTime(Number(timestamp)) : timestamp
 }
 
-export function saveFile(name: string, parts: BlobPart[]): void {
-  const link = document.createElement('a')
-  link.href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }))
-  link.download = name
-  link.click()
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
-}
-
 export function Highlighted({ text, texts }: { text: string; texts: readonly string[] }) {
   if (texts.length === 0) return <>{text}</>
   const literals = texts.map((each) => each.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'))

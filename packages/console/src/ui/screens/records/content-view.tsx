@@ -3,7 +3,7 @@ import type { Content } from '../../../api/records/types.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Button, CopyButton, IconButton } from '../../components/button.tsx'
 import { Segmented } from '../../components/fields.tsx'
-import { formatBytes, formatCount } from '../../components/format.ts'
+import { formatBytes, formatInteger } from '../../components/format.ts'
 import { Notice } from '../../components/states.tsx'
 import { Bytes } from '../../components/values.tsx'
 import {
@@ -173,7 +173,7 @@ function Sections({
             onClick={() => setIndex(index - 1)}
           />
           <small role="status">
-            Section {formatCount(index + 1)} of {formatCount(count)}
+            Section {formatInteger(index + 1)} of {formatInteger(count)}
           </small>
           <IconButton
             icon="chevronRight"

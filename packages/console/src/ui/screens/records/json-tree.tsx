@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'preact/hooks'
 import { IconButton } from '../../components/button.tsx'
-import { formatCount, formatPlural } from '../../components/format.ts'
+import { formatInteger, formatPlural } from '../../components/format.ts'
 import { Icon } from '../../components/icon.tsx'
 import { Highlighted, searchFor } from './content-text.tsx'
 import { isContainer, type JsonSpan, listChildren } from './json-tokens.ts'
@@ -42,7 +42,7 @@ function Leaf({ text, span, path, texts }: NodeProps) {
       </span>
       {token.length > shown && (
         <button type="button" class="json-more" onClick={() => setShown(shown * 8)}>
-          {formatCount(token.length - shown)} more characters
+          {formatInteger(token.length - shown)} more characters
         </button>
       )}
       {isSearchable && (
@@ -110,7 +110,7 @@ function Branch({ text, span, path, texts, depth = 0 }: NodeProps) {
                 class="json-more"
                 onClick={() => setShown(shown + 5 * CHILDREN_STEP)}
               >
-                {formatCount(count - shown)} more
+                {formatInteger(count - shown)} more
               </button>
             )}
           </div>

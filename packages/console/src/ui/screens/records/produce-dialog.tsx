@@ -8,8 +8,9 @@ import type {
   RecordDraft,
   RecordView,
 } from '../../../api/records/types.ts'
+import { joinPipeline, quoteWord } from '../../../commands/format-command.ts'
 import { Button, IconButton } from '../../components/button.tsx'
-import { quoteWord, samsaCommand } from '../../components/command.tsx'
+import { samsaCommand } from '../../components/command.tsx'
 import { FormDialog } from '../../components/dialog.tsx'
 import { Select, TextArea, TextField } from '../../components/fields.tsx'
 import { Notice } from '../../components/states.tsx'
@@ -301,12 +302,11 @@ function formatProduce(
         : headers.map((each) => ({ key: toJson(each.key), value: toJson(each.value) })),
   })
   if (line.length > COMMAND_LENGTH_MAX) return undefined
-  const options = [
-    ...(partition === undefined ? [] : ['-p', partition]),
-    ...(key?.encoding === 'schema' ? ['--key-format', 'auto'] : []),
-    ...(value?.encoding === 'schema' ? ['--value-format', 'auto'] : []),
-  ]
-  return `printf '%s\\n' ${quoteWord(line)} | ${samsaCommand('produce', topic, '-f', 'json', ...options)}`
+  const parts = { key: key?.encoding === 'schema', value: value?.encoding === 'schema' }
+  return joinPipeline(
+    `printf '%s\\n' ${quoteWord(line)}`,
+    samsaCommand('produceJson', topic, partition, parts),
+  )
 }
 
 interface ResendProps extends Omit<ProduceProps, 'copy'> {
@@ -315,41 +315,21 @@ interface ResendProps extends Omit<ProduceProps, 'copy'> {
 
 export function ResendDialog({
   topic,
-  record: { kind, offset, partition, value },
+  record: { fingerprint, kind, offset, partition, value },
   onClose,
   onProduced,
 }: ResendProps) {
   const [toTopic, setToTopic] = useState(topic)
   const isSame = toTopic === topic
-  const consume = samsaCommand(
-    'consume',
-    topic,
-    '-p',
-    partition,
-    '--from',
-    offset,
-    '-c',
-    1,
-    '-o',
-    'json',
-  )
-  const produce = samsaCommand(
-    'produce',
-    toTopic,
-    '-f',
-    'json',
-    '-p',
-    isSame ? partition : 'any',
-    '--timestamp',
-    '@-0s',
-  )
+  const consume = samsaCommand('consumeRecord', { topic, partition, offset })
+  const produce = samsaCommand('produceCopy', toTopic, isSame ? partition : 'any')
   const submit = async () =>
-    onProduced(await write('records.resend', { topic, partition, offset, toTopic }))
+    onProduced(await write('records.resend', { topic, partition, offset, fingerprint, toTopic }))
   return (
     <FormDialog
       title="Send this record again"
       action="Send again"
-      command={`${consume} | ${produce}`}
+      command={joinPipeline(consume, produce)}
       isReady={toTopic !== ''}
       onSubmit={submit}
       onClose={onClose}

@@ -1,9 +1,10 @@
-import { useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import type { RecordAddress, RecordDraft, RecordView } from '../../../api/records/types.ts'
 import { Button, CopyButton, IconButton } from '../../components/button.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { Dialog } from '../../components/dialog.tsx'
-import { formatAge, formatCount } from '../../components/format.ts'
+import { formatAge, formatInteger } from '../../components/format.ts'
+import { saveFile } from '../../components/save-file.ts'
 import { Loaded, Notice } from '../../components/states.tsx'
 import { call } from '../../frame/api.ts'
 import { useAction, useQuery } from '../../frame/query.ts'
@@ -14,7 +15,6 @@ import {
   isMarker,
   KindBadge,
   quoteFilter,
-  saveFile,
   searchFor,
 } from './content-text.tsx'
 import { ContentView } from './content-view.tsx'
@@ -23,6 +23,8 @@ const HEADERS_SHOWN_MAX = 100
 
 interface DrawerProps {
   address: RecordAddress
+  /** That of the list's row; undefined if the list does not have the record. */
+  fingerprint: string | undefined
   texts: readonly string[]
   onClose: () => void
   /** Undefined if the list has no row in that direction. */
@@ -34,7 +36,9 @@ interface DrawerProps {
 
 export function RecordDrawer(props: DrawerProps) {
   const { address, onClose, onNext, onPrevious } = props
-  const query = useQuery('records.get', { ...address, form: 'preview' }, { pollMs: 0 })
+  // A live tail drops the row after a while, which must not load the record again.
+  const fingerprint = useMemo(() => props.fingerprint, [address.partition, address.offset])
+  const query = useQuery('records.get', { ...address, fingerprint, form: 'preview' }, { pollMs: 0 })
   return (
     <Dialog
       title={`Partition ${address.partition}, offset ${address.offset}`}
@@ -76,13 +80,13 @@ function Details({
   const record = whole ?? preview
   const { topic, partition, offset } = address
   const { kind } = record
-  const position = ['-p', partition, '--from', offset, '-c', 1, '-o', 'json']
+  const known = { ...address, fingerprint: preview.fingerprint }
   const download = async (part: 'key' | 'value'): Promise<void> => {
-    const original = await call('records.get', { ...address, form: 'original' })
+    const original = await call('records.get', { ...known, form: 'original' })
     saveFile(`${topic}-${partition}-${offset}-${part}.bin`, [decodeBase64(original[part]!.text)])
   }
   const loadWhole = (): void =>
-    run(async () => setWhole(await call('records.get', { ...address, form: 'whole' })))
+    run(async () => setWhole(await call('records.get', { ...known, form: 'whole' })))
   const viewOf = (part: 'key' | 'value') => (
     <ContentView
       part={part}
@@ -105,7 +109,7 @@ function Details({
             <Button
               writes
               icon="edit"
-              onClick={() => run(async () => onEdit(await call('records.draft', address)))}
+              onClick={() => run(async () => onEdit(await call('records.draft', known)))}
             >
               Edit a copy
             </Button>
@@ -117,7 +121,7 @@ function Details({
       {viewOf('key')}
       {viewOf('value')}
       <Headers record={record} texts={texts} onLoadWhole={loadWhole} />
-      {!isMarker(kind) && <Command text={samsaCommand('consume', topic, ...position)} />}
+      {!isMarker(kind) && <Command text={samsaCommand('consumeRecord', address)} />}
     </div>
   )
 }
@@ -178,7 +182,7 @@ function Headers({
         {headerCount === 0 && <small>none</small>}
         {headerCount > shown.length && (
           <small>
-            The first {shown.length} of {formatCount(headerCount)}. A download of the record has
+            The first {shown.length} of {formatInteger(headerCount)}. A download of the record has
             all.
           </small>
         )}

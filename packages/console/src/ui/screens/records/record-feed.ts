@@ -62,7 +62,7 @@ export class RecordFeed {
   /** Continues after the last row, or where a search has stopped. */
   loadMore(): void {
     const { earlier, page } = this.state.peek()
-    const { progress, rest } = page!
+    const { progress, rest, topicId } = page!
     this.#update({
       isRunning: true,
       problem: undefined,
@@ -72,7 +72,7 @@ export class RecordFeed {
       },
       page: { ...page!, progress: { ...progress, records: 0, bytes: 0, fraction: 0 } },
     })
-    this.#run({ ...this.#input, ranges: rest })
+    this.#run({ ...this.#input, topicId, ranges: rest })
   }
 
   /** Keeps the rows. A later `reload` of a live list reads the newest records once. */
@@ -98,9 +98,10 @@ export class RecordFeed {
 
   #accept(event: ReadEvent): void {
     const state = this.state.peek()
-    const warnings = [
-      ...new Set([...state.warnings, ...(event.kind === 'page' ? event.progress : event).warnings]),
-    ]
+    const warnings =
+      event.kind === 'page'
+        ? [...new Set([...state.warnings, ...event.progress.warnings])]
+        : event.warnings
     if (event.kind === 'page') {
       const rows = state.isStale ? event.rows : [...state.rows, ...event.rows]
       this.#update({
@@ -125,7 +126,7 @@ export class RecordFeed {
     if (
       event.matched === 0 &&
       state.tail?.perSecond === 0 &&
-      warnings.length === state.warnings.length
+      warnings.join() === state.warnings.join()
     )
       return
     this.#update({ rows: [...event.rows, ...state.rows].slice(0, LIVE_ROWS_MAX), tail, warnings })

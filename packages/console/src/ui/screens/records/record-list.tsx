@@ -46,6 +46,8 @@ function Records({ topic }: { topic: string }) {
   const feed = useRecordFeed(view.selection, view.order)
   const [dialog, setDialog] = useState<OpenDialog>()
   const { isStale, page, rows } = feed.state.value
+  // Stale rows belong to the previous selection.
+  const currentRows = isStale ? [] : rows
   const status = { ...view, feed }
   const onProduced = (address: RecordAddress): void => {
     showToast(
@@ -69,12 +71,12 @@ function Records({ topic }: { topic: string }) {
           <FeedStatus {...status} />
           <span class="record-actions">
             <Button variant="quiet" onClick={() => setDialog({ name: 'count' })}>
-              Count all
+              Count exactly
             </Button>
             <Button
               variant="quiet"
               icon="download"
-              onClick={() => setDialog({ name: 'download', rows })}
+              onClick={() => setDialog({ name: 'download', rows: currentRows })}
             >
               Download
             </Button>
@@ -92,10 +94,10 @@ function Records({ topic }: { topic: string }) {
       </Card>
       <OpenRecord topic={topic} feed={feed} onDialog={setDialog} />
       {dialog?.name === 'count' && (
-        <CountDialog selection={view.selection} onClose={common.onClose} />
+        <CountDialog selection={view.selection} rows={currentRows} onClose={common.onClose} />
       )}
       {dialog?.name === 'download' && (
-        <DownloadDialog selection={view.selection} rows={dialog.rows} onClose={common.onClose} />
+        <DownloadDialog selection={{ ...view.selection, topicId: page?.topicId }} rows={dialog.rows} onClose={common.onClose} />
       )}
       {dialog?.name === 'produce' && <ProduceDialog {...common} copy={dialog.copy} />}
       {dialog?.name === 'resend' && <ResendDialog {...common} record={dialog.record} />}
@@ -151,6 +153,7 @@ function OpenRecord({
   return (
     <RecordDrawer
       address={{ topic, partition, offset }}
+      fingerprint={rows[index]?.fingerprint}
       texts={page?.texts ?? []}
       onClose={() => setQuery({ record: undefined })}
       onPrevious={stepTo(rows[index - 1])}

@@ -1,8 +1,9 @@
 import type { ReadInput, Selection } from '../../../api/records/types.ts'
+import { joinPipeline } from '../../../commands/format-command.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Button } from '../../components/button.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
-import { formatCompact, formatCount, formatPlural } from '../../components/format.ts'
+import { formatCompact, formatInteger, formatPlural } from '../../components/format.ts'
 import { EmptyState, Loading } from '../../components/states.tsx'
 import { setQuery } from '../../frame/router.ts'
 import { type FeedState, type RecordFeed, ROWS_MAX } from './record-feed.ts'
@@ -39,7 +40,7 @@ export function FeedStatus({ feed, selection, order }: StatusProps) {
         )}
         {tail.skipped > 0 && (
           <span>
-            {formatCount(tail.skipped)} arrived too fast to list. A search narrows the tail.
+            {formatInteger(tail.skipped)} arrived too fast to list. A search narrows the tail.
           </span>
         )}
         {selection.filter && !isComplete && <span>Older records were not searched.</span>}
@@ -68,7 +69,7 @@ export function FeedStatus({ feed, selection, order }: StatusProps) {
       : ' listed'
   return (
     <span class="muted" role="status">
-      {isCut ? `The last ${formatCount(ROWS_MAX)} of the loaded records` : count + extent}
+      {isCut ? `The last ${formatInteger(ROWS_MAX)} of the loaded records` : count + extent}
     </span>
   )
 }
@@ -134,9 +135,7 @@ export function NoRecords({ feed, selection, order }: StatusProps) {
       title={`No records in this ${partition === undefined ? 'topic' : 'partition'}`}
     >
       <p>Start the live tail to see records as they arrive, or produce one.</p>
-      <Command
-        text={`echo hello | ${samsaCommand('produce', topic, ...(partition === undefined ? [] : ['-p', partition]))}`}
-      />
+      <Command text={joinPipeline('echo hello', samsaCommand('produceLines', topic, partition))} />
     </EmptyState>
   )
 }

@@ -10,16 +10,17 @@ import type {
   ScanProgress,
   Selection,
 } from '../../../api/records/types.ts'
+import { joinPipeline } from '../../../commands/format-command.ts'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { Dialog, FormDialog } from '../../components/dialog.tsx'
 import { Select } from '../../components/fields.tsx'
-import { formatBytes, formatCount, formatPlural } from '../../components/format.ts'
+import { formatBytes, formatInteger, formatPlural } from '../../components/format.ts'
 import { Facts } from '../../components/page.tsx'
+import { saveFile } from '../../components/save-file.ts'
 import { Notice } from '../../components/states.tsx'
 import { showToast } from '../../components/toast.tsx'
 import { Count } from '../../components/values.tsx'
 import { problemOf, stream } from '../../frame/api.ts'
-import { saveFile } from './content-text.tsx'
 
 export function ProgressBar({ progress }: { progress: ScanProgress | undefined }) {
   return (
@@ -44,21 +45,19 @@ export function Warnings({ warnings }: { warnings: readonly string[] | undefined
   )
 }
 
-function formatConsume(
-  { topic, partition, fromOffset, fromTimeMs, filter, includesHidden }: Selection,
-  ...rest: string[]
-): string {
-  const from = fromOffset ?? (fromTimeMs === undefined ? undefined : `@${fromTimeMs}`)
-  return samsaCommand(
-    'consume',
-    topic,
-    '-e',
-    ...(partition === undefined ? [] : ['-p', partition]),
-    ...(from === undefined ? [] : ['--from', from]),
-    ...(filter ? [`--filter=${filter}`] : []),
-    ...(includesHidden ? [] : ['--isolation-level', 'read_committed']),
-    ...rest,
-  )
+/** Decodes the parts that have a schema in the listed rows, so that a filter matches the same records. */
+function formatConsume(selection: Selection, rows: readonly RecordView[]): string | undefined {
+  const isDecoded = (part: 'key' | 'value') => rows.some((row) => row[part]?.encoding === 'schema')
+  return samsaCommand('consumeSelection', selection, {
+    key: isDecoded('key'),
+    value: isDecoded('value'),
+  })
+}
+
+interface ScanDialogProps {
+  selection: Selection
+  rows: readonly RecordView[]
+  onClose: () => void
 }
 
 function describeSelection({
@@ -77,7 +76,7 @@ function describeSelection({
   return `${partition === undefined ? '' : `partition ${partition} of `}${topic}${start}${filter ? ' that match the search' : ''}`
 }
 
-export function CountDialog({ selection, onClose }: { selection: Selection; onClose: () => void }) {
+export function CountDialog({ selection, rows, onClose }: ScanDialogProps) {
   const [count, setCount] = useState<CountEvent>()
   const [end, setEnd] = useState<{ problem?: Problem }>()
   useEffect(() => {
@@ -115,7 +114,7 @@ export function CountDialog({ selection, onClose }: { selection: Selection; onCl
           />
         )}
         <Command
-          text={`${formatConsume({ ...selection, includesHidden: false }, '-o', 'json')} | wc -l`}
+          text={joinPipeline(formatConsume({ ...selection, includesHidden: false }, rows), 'wc -l')}
         />
       </div>
     </Dialog>
@@ -139,21 +138,18 @@ const formatHints: Readonly<Record<ExportFormat, string>> = {
   csv: 'Text that a spreadsheet would run as a formula gets an apostrophe in front.',
 }
 
-export function DownloadDialog({
-  selection,
-  rows,
-  onClose,
-}: {
-  selection: Selection
-  rows: readonly RecordView[]
-  onClose: () => void
-}) {
+export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
   const [scope, setScope] = useState<'shown' | 'all'>(rows.length > 0 ? 'shown' : 'all')
   const [format, setFormat] = useState<ExportFormat>('json')
   const [last, setLast] = useState<ExportEvent>()
   const abort = useMemo(() => new AbortController(), [])
   useEffect(() => () => abort.abort(), [])
   const includesHidden = selection.includesHidden && format !== 'original'
+  // No command writes CSV, markers or the listed range, or filters by decoded fields while it prints the bytes.
+  const hasCommand =
+    scope === 'all' &&
+    !includesHidden &&
+    (format === 'json' || (format === 'original' && !selection.filter))
   const download = async (): Promise<void> => {
     const events: ExportEvent[] = []
     const input = {
@@ -181,7 +177,12 @@ export function DownloadDialog({
     <FormDialog
       title="Download records"
       action="Download"
-      command={formatConsume({ ...selection, includesHidden }, '-o', 'json')}
+      command={
+        hasCommand
+          ? formatConsume({ ...selection, includesHidden }, format === 'json' ? rows : [])
+          : undefined
+      }
+      isCancellable
       onSubmit={download}
       onClose={onClose}
     >
@@ -191,7 +192,7 @@ export function DownloadDialog({
         onChange={setScope}
         hint="Whole records, sorted by partition and offset."
         options={[
-          ['shown', `From the first to the last of the ${formatCount(rows.length)} listed`],
+          ['shown', `From the first to the last of the ${formatInteger(rows.length)} listed`],
           ['all', `All in ${describeSelection(selection)}`],
         ]}
       />

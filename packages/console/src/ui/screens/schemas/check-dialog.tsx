@@ -4,6 +4,7 @@ import { Button } from '../../components/button.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { Dialog } from '../../components/dialog.tsx'
 import { TextArea } from '../../components/fields.tsx'
+import { saveFile } from '../../components/save-file.ts'
 import { Notice } from '../../components/states.tsx'
 import { call } from '../../frame/api.ts'
 import { useAction } from '../../frame/query.ts'
@@ -40,11 +41,17 @@ export function CheckDialog({
         />
         {problem && <Notice tone="danger">{problem.message}</Notice>}
         {result && <Result result={result} level={shown.compatibility} />}
+        <p class="row muted">
+          The command reads the file {file}.
+          <Button variant="quiet" icon="download" onClick={() => saveFile(file, [schema])}>
+            Save as {file}
+          </Button>
+        </p>
         <Command
           text={
             result?.isCompatible
-              ? samsaCommand('schema', 'register', subject, file)
-              : samsaCommand('schema', 'check', file, '--subject', subject)
+              ? samsaCommand('registerSchema', subject, file)
+              : samsaCommand('checkSchema', subject, file)
           }
         />
         <div class="dialog-actions">
@@ -68,7 +75,7 @@ function Result({ result, level }: { result: CheckResult; level: string | null }
   if (result.isCompatible)
     return (
       <Notice tone="good">
-        <strong>Compatible.</strong> The command below registers it as a new version.
+        <strong>Compatible.</strong> To register it as a new version, save it and run the command.
       </Notice>
     )
   return (

@@ -62,7 +62,7 @@ export function Screen() {
           `Only the subjects of topics that ${userName} may describe are listed. `}
         Serializers register their schemas when they first produce. You can also register a file:
       </p>
-      <Command text={samsaCommand('schema', 'register', 'orders-value', 'order.avsc')} />
+      <Command text={samsaCommand('registerSchema', 'orders-value', 'order.avsc')} />
     </EmptyState>
   )
   return (

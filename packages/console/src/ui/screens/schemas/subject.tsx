@@ -82,8 +82,8 @@ function Version({
     )
   const command =
     compare === undefined
-      ? samsaCommand('schema', 'show', `${subject}:${version}`)
-      : samsaCommand('schema', 'diff', `${subject}:${compare}`, `${subject}:${version}`)
+      ? samsaCommand('showSchema', subject, version)
+      : samsaCommand('diffSchemas', subject, compare, version)
   return (
     <Card>
       <div class="schema-toolbar">

@@ -42,7 +42,7 @@ export function Screen() {
   const empty = (
     <EmptyState icon="shield" title="No ACLs yet">
       <p>Only super users have access, unless allow.everyone.if.no.acl.found is set.</p>
-      <Command text={samsaCommand('acl', 'create', 'alice', 'write', '--topic', 'orders')} />
+      <Command text={samsaCommand('createAcl')} />
     </EmptyState>
   )
   return (

@@ -55,9 +55,7 @@ export function Screen() {
   const empty = (
     <EmptyState icon="gauge" title="No quotas">
       <p>No client is throttled. This command limits a user to 1 MiB per second:</p>
-      <Command
-        text={samsaCommand('quota', 'set', '--user', 'alice', 'producer_byte_rate=1048576')}
-      />
+      <Command text={samsaCommand('setQuota')} />
     </EmptyState>
   )
   return (

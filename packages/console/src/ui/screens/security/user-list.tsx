@@ -55,7 +55,7 @@ export function Screen() {
   const empty = (
     <EmptyState icon="user" title="No users yet">
       <p>This command creates one, with the password from its standard input:</p>
-      <Command text={samsaCommand('user', 'set', 'alice')} />
+      <Command text={samsaCommand('setUser')} />
     </EmptyState>
   )
   return (

@@ -89,16 +89,14 @@ function CreateTopicDialog({ onClose }: { onClose: () => void }) {
     showToast(`Created topic ${topic}`)
     navigate(pathTo('topics', topic))
   }
-  const options = [
-    ...(partitions ? ['--partitions', partitions] : []),
-    ...(replicas ? ['--replication-factor', replicas] : []),
-    ...[...configs].flatMap(([key, value]) => ['-c', `${key}=${value}`]),
-  ]
+  const pairs = [...configs].map(([key, value]) => `${key}=${value}`)
   return (
     <FormDialog
       title="Create a topic"
       action="Create"
-      command={samsaCommand('topic', 'create', topic || 'NAME', ...options)}
+      command={
+        topic === '' ? undefined : samsaCommand('createTopic', topic, partitions, replicas, pairs)
+      }
       isReady={
         topic !== '' && !(nameError ?? error ?? checkCount(partitions) ?? checkCount(replicas))
       }

@@ -61,8 +61,9 @@ export function EmptyTopicDialog({ shown, onClose }: TopicDialogProps) {
     <ConfirmDialog
       title={`Empty ${topic}`}
       action="Delete the records"
-      command={samsaCommand('topic', 'trim', topic, '--to-latest')}
+      command={samsaCommand('emptyTopic', topic)}
       destroys={`This deletes ${describeRecords(shown)} in ${formatPlural(partitions.length, 'partition')} for good. The topic and its configs stay, and so do records that arrive from now on.`}
+      commandNote="Unlike the button, this also deletes the records that arrive until you run it."
       typedName={topic}
       isReady={!obstacle}
       onClose={onClose}
@@ -88,7 +89,7 @@ export function DeleteTopicDialog({ shown, onClose }: TopicDialogProps) {
     <ConfirmDialog
       title={`Delete ${topic}`}
       action="Delete the topic"
-      command={samsaCommand('topic', 'delete', topic)}
+      command={samsaCommand('deleteTopic', topic)}
       destroys={`This deletes the topic for good, with ${formatPlural(partitions.length, 'partition')}, ${describeRecords(shown)}, its configs and all groups' offsets in it.`}
       typedName={topic}
       onClose={onClose}
@@ -106,7 +107,7 @@ export function AddPartitionsDialog({ shown: { topic, partitions }, onClose }: T
     <FormDialog
       title={`Add partitions to ${topic}`}
       action="Add partitions"
-      command={samsaCommand('topic', 'alter', topic, '--partitions', total)}
+      command={samsaCommand('addPartitions', topic, total)}
       isReady={isValid}
       onClose={onClose}
       onSubmit={() =>

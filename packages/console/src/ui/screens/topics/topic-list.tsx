@@ -4,10 +4,10 @@ import { Button } from '../../components/button.tsx'
 import { type Point, Sparkline } from '../../components/charts.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { Checkbox } from '../../components/fields.tsx'
-import { formatCompact, formatCount, formatPlural } from '../../components/format.ts'
+import { formatCompact, formatInteger, formatPlural } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { Card, Page, Stat, Stats } from '../../components/page.tsx'
-import { useRates } from '../../components/rates.ts'
+import { trackRates } from '../../components/rates.ts'
 import { EmptyState, Loaded } from '../../components/states.tsx'
 import { type Column, Pager, readPageQuery, Table, TableSearch } from '../../components/table.tsx'
 import { Bytes, Count, Duration, Unknown } from '../../components/values.tsx'
@@ -113,15 +113,15 @@ function Summary({
 }: TopicList['summary']) {
   const [tone, health] =
     offlinePartitions > 0
-      ? (['danger', `${formatCount(offlinePartitions)} offline`] as const)
+      ? (['danger', `${formatInteger(offlinePartitions)} offline`] as const)
       : underReplicatedPartitions > 0
-        ? (['warning', `${formatCount(underReplicatedPartitions)} under-replicated`] as const)
+        ? (['warning', `${formatInteger(underReplicatedPartitions)} under-replicated`] as const)
         : (['good', 'All in sync'] as const)
   if (topics === 0) return null
   return (
     <Stats>
-      <Stat label="Topics">{formatCount(topics)}</Stat>
-      <Stat label="Partitions">{formatCount(partitions)}</Stat>
+      <Stat label="Topics">{formatInteger(topics)}</Stat>
+      <Stat label="Partitions">{formatInteger(partitions)}</Stat>
       <Stat label="Size on disk">
         <Bytes value={sizeBytes} />
       </Stat>
@@ -133,7 +133,8 @@ function Summary({
 }
 
 function Topics({ list, isLoading }: { list: TopicList; isLoading: boolean }) {
-  const ratesOf = useRates(
+  const ratesOf = trackRates(
+    'topics',
     list.sampledAtMs,
     list.rows.map(({ endOffsetSum, name }) => [name, endOffsetSum]),
   )
@@ -177,7 +178,7 @@ function NoTopics({ list }: { list: TopicList }) {
         {userName !== null && `Only topics that ${userName} may describe are listed. `}A new topic
         appears here as soon as it is created.
       </p>
-      <Command text={samsaCommand('topic', 'create', 'orders')} />
+      <Command text={samsaCommand('createTopic', 'orders')} />
     </EmptyState>
   )
 }

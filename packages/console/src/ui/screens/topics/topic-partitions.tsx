@@ -5,11 +5,11 @@ import { Badge } from '../../components/badge.tsx'
 import { Button } from '../../components/button.tsx'
 import { LineChart } from '../../components/charts.tsx'
 import { Segmented } from '../../components/fields.tsx'
-import { formatBytes, formatCount, formatRate, formatTime } from '../../components/format.ts'
+import { formatBytes, formatInteger, formatRate, formatTime } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { takeRows } from '../../components/local-page.ts'
 import { Card, Stat, Stats } from '../../components/page.tsx'
-import { useRates, useSamples } from '../../components/rates.ts'
+import { trackRates, trackSamples } from '../../components/rates.ts'
 import { Loaded } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
 import { Bytes, Count, Unknown } from '../../components/values.tsx'
@@ -51,7 +51,7 @@ function Figures({
   sampledAtMs,
   partitions,
 }: TopicDetails) {
-  const live = useRates(sampledAtMs, [['', endOffsetSum]])('')
+  const live = trackRates('topics', sampledAtMs, [[topic, endOffsetSum]])(topic)
   const [range] = ranges.find(([value]) => value === queryParam('range')) ?? ranges[1]
   const history = useQuery(
     'topics.history',
@@ -99,14 +99,18 @@ function Figures({
             />
           )}
         </Card>
-        <SizeChart sizeBytes={sizeBytes} sampledAtMs={sampledAtMs} />
+        <SizeChart topic={topic} sizeBytes={sizeBytes} sampledAtMs={sampledAtMs} />
       </div>
     </>
   )
 }
 
-function SizeChart({ sizeBytes, sampledAtMs }: Pick<TopicDetails, 'sizeBytes' | 'sampledAtMs'>) {
-  const sizes = useSamples(sampledAtMs, [['', sizeBytes]])('')
+function SizeChart({
+  topic,
+  sizeBytes,
+  sampledAtMs,
+}: Pick<TopicDetails, 'topic' | 'sizeBytes' | 'sampledAtMs'>) {
+  const sizes = trackSamples('sizes', sampledAtMs, [[topic, sizeBytes]])(topic)
   return (
     <Card title="Size on disk" isPadded>
       {sizeBytes === null ? (
@@ -161,7 +165,7 @@ function RecordCount({ topic, recordsMax }: Pick<TopicDetails, 'topic' | 'record
           </>
         }
       >
-        {formatCount(progress.records)}
+        {formatInteger(progress.records)}
       </Stat>
     )
   const note =
@@ -173,7 +177,7 @@ function RecordCount({ topic, recordsMax }: Pick<TopicDetails, 'topic' | 'record
       <>An upper limit. {restart('Count exactly')}</>
     ) : (
       <>
-        Counted {formatCount(progress?.records ?? 0)} so far. {restart('Stop', true)}
+        Counted {formatInteger(progress?.records ?? 0)} so far. {restart('Stop', true)}
       </>
     )
   return (
@@ -210,7 +214,7 @@ function Rate({ rate }: { rate: number | undefined }) {
 
 function listColumns(
   topic: string,
-  ratesOf: ReturnType<typeof useRates>,
+  ratesOf: ReturnType<typeof trackRates>,
 ): readonly Column<PartitionRow>[] {
   return [
     {
@@ -266,7 +270,8 @@ function Partitions(details: TopicDetails) {
   const { topic, partitions, isSystem, sampledAtMs } = details
   const [isAdding, setAdding] = useState(false)
   const page = takeRows(partitions)
-  const ratesOf = useRates(
+  const ratesOf = trackRates(
+    `partitions of ${topic}`,
     sampledAtMs,
     page.rows.map(({ partition, endOffset }) => [String(partition), endOffset]),
   )

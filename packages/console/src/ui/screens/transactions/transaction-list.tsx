@@ -1,7 +1,7 @@
 import type { TransactionColumn, TransactionRow } from '../../../api/transactions/types.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
-import { formatCount, formatDuration } from '../../components/format.ts'
+import { formatInteger, formatDuration } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { ListCard } from '../../components/list-card.tsx'
 import { Card, Page, Stat, Stats } from '../../components/page.tsx'
@@ -89,8 +89,8 @@ export function Screen() {
           <>
             {summary.ids > 0 && (
               <Stats>
-                <Stat label="Transactional IDs">{formatCount(summary.ids)}</Stat>
-                <Stat label="Open">{formatCount(summary.open)}</Stat>
+                <Stat label="Transactional IDs">{formatInteger(summary.ids)}</Stat>
+                <Stat label="Open">{formatInteger(summary.open)}</Stat>
                 <Stat label="Oldest open">
                   {summary.oldestMs === null ? 'None' : formatDuration(summary.oldestMs)}
                 </Stat>
@@ -110,7 +110,7 @@ export function Screen() {
                   A hanging transaction is open in a partition, but unknown to its coordinator. This
                   command finds those:
                 </p>
-                <Command text={samsaCommand('transaction', 'find-hanging')} />
+                <Command text={samsaCommand('findHanging')} />
               </Card>
             )}
           </>

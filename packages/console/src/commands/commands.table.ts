@@ -1,0 +1,128 @@
+/** Every `samsa` command that a page shows. A test gives each to the command line's parser. */
+import type { ConfigOwner } from '../api/configs/types.ts'
+import type { RecordRef, ResetQuery } from '../api/groups/types.ts'
+import type { Selection } from '../api/records/types.ts'
+import type { Invocation } from './format-command.ts'
+
+/** The parts of a record that are converted with a schema. */
+export interface SchemaParts {
+  readonly key: boolean
+  readonly value: boolean
+}
+
+type Options = Invocation['options']
+
+function invoke(
+  command: string,
+  words: Invocation['words'] = [],
+  options: Options = {},
+): Invocation {
+  const uses = command.startsWith('schema ')
+    ? 'registry'
+    : command.startsWith('connector ')
+      ? 'connect'
+      : undefined
+  return { command, words, options, uses }
+}
+
+function withSchemas(invocation: Invocation, { key, value }: SchemaParts): Invocation {
+  if (!key && !value) return invocation
+  const formats = { '--key-format': key ? 'auto' : 'raw', '--value-format': value ? 'auto' : 'raw' }
+  return { ...invocation, options: { ...invocation.options, ...formats }, uses: 'registry' }
+}
+
+export const shownCommands = {
+  createTopic: (
+    topic: string,
+    partitions: string = '',
+    replicas: string = '',
+    configs: readonly string[] = [],
+  ): Invocation =>
+    invoke('topic create', [topic], {
+      '--partitions': partitions || undefined,
+      '--replication-factor': replicas || undefined,
+      '-c': configs,
+    }),
+  addPartitions: (topic: string, total: string): Invocation =>
+    invoke('topic alter', [topic], { '--partitions': total }),
+  emptyTopic: (topic: string): Invocation => invoke('topic trim', [topic], { '--to-latest': true }),
+  deleteTopic: (topic: string): Invocation => invoke('topic delete', [topic]),
+  alterConfig: ({ type, name }: ConfigOwner, key: string, value: string | null): Invocation =>
+    invoke('config alter', value === null ? [] : [`${key}=${value}`], {
+      [`--${type}`]: name,
+      '--delete-config': value === null && key,
+    }),
+
+  produceLines: (topic: string, partition: number | undefined): Invocation =>
+    invoke('produce', [topic], { '-p': partition }),
+  produceJson: (topic: string, partition: number | undefined, parts: SchemaParts): Invocation =>
+    withSchemas(invoke('produce', [topic], { '-f': 'json', '-p': partition }), parts),
+  produceCopy: (topic: string, partition: number | 'any'): Invocation =>
+    invoke('produce', [topic], { '-f': 'json', '-p': partition, '--timestamp': '@-0s' }),
+  // With a count instead of an end, it would print the next record once compaction has removed this one.
+  consumeRecord: ({ topic, partition, offset }: RecordRef): Invocation =>
+    invoke('consume', [topic], {
+      '-p': partition,
+      '--from': offset,
+      '--until': String(BigInt(offset) + 1n),
+      '-o': 'json',
+    }),
+  consumeSelection: (
+    { topic, partition, fromOffset, fromTimeMs, filter, includesHidden }: Selection,
+    parts: SchemaParts,
+  ): Invocation =>
+    withSchemas(
+      invoke('consume', [topic], {
+        '-e': true,
+        '-p': partition,
+        '--from': fromOffset ?? (fromTimeMs === undefined ? undefined : `@${fromTimeMs}`),
+        '--filter': filter || undefined,
+        '--isolation-level': !includesHidden && 'read_committed',
+        '-o': 'json',
+      }),
+      parts,
+    ),
+  consumeInGroup: (topic: string): Invocation =>
+    invoke('consume', [topic], { '--group': 'my-group' }),
+
+  deleteGroup: (groupId: string): Invocation => invoke('group delete', [groupId]),
+  resetGroup: ({ groupId, topic, partition, to, value }: ResetQuery): Invocation =>
+    invoke('group reset', [groupId], {
+      '--topic': topic === undefined || partition === undefined ? topic : `${topic}:${partition}`,
+      '--to-earliest': to === 'earliest',
+      '--to-latest': to === 'latest',
+      '--to-datetime': to === 'time' && new Date(Number(value)).toISOString(),
+      '--to-offset': to === 'offset' && value,
+      '--shift-by': to === 'shift' && value,
+    }),
+  redrive: (groupId: string, only: RecordRef | undefined): Invocation =>
+    invoke('group redrive', [groupId], {
+      '--topic': only && `${only.topic}:${only.partition}`,
+      '--offset': only?.offset,
+    }),
+
+  showSchema: (subject: string, version: number): Invocation =>
+    invoke('schema show', [`${subject}:${version}`]),
+  diffSchemas: (subject: string, before: number, after: number): Invocation =>
+    invoke('schema diff', [`${subject}:${before}`, `${subject}:${after}`]),
+  checkSchema: (subject: string, file: string): Invocation =>
+    invoke('schema check', [file], { '--subject': subject }),
+  registerSchema: (subject: string, file: string): Invocation =>
+    invoke('schema register', [subject, file]),
+
+  createConnector: (): Invocation => invoke('connector create', ['orders.json']),
+  changeConnector: (action: 'pause' | 'resume', name: string): Invocation =>
+    invoke(`connector ${action}`, [name]),
+  restartConnector: (name: string, task: number | undefined, isOnlyFailed: boolean): Invocation =>
+    invoke('connector restart', [name], {
+      '--task': task,
+      '--failed': task === undefined && isOnlyFailed,
+    }),
+
+  findHanging: (): Invocation => invoke('transaction find-hanging'),
+  planBalance: (): Invocation => invoke('balance', [], { '--dry-run': true, '--moves': true }),
+  createAcl: (): Invocation => invoke('acl create', ['alice', 'write'], { '--topic': 'orders' }),
+  setUser: (): Invocation => invoke('user set', ['alice']),
+  setQuota: (): Invocation =>
+    invoke('quota set', ['producer_byte_rate=1048576'], { '--user': 'alice' }),
+}
