@@ -302,12 +302,15 @@ test.each(['text', 'json'])('config alter hides secrets in its %s output', async
   expect(stdout.match(/\[hidden\]/g)).toHaveLength(3)
 })
 
-test('consume --filter counts matching records, and a group resumes after the last one printed', async () => {
+test('consume --filter counts matching records, and is rejected for a group', async () => {
   await printed('produce filtered', [1, 2, 3, 4].map((id) => `{"id":${id}}\n`).join(''))
-  const line = 'consume filtered -e -g filtering'
+  const line = 'consume filtered -e'
   expect(await printed(`${line} -c 1 --filter value.id>1`)).toBe('{"id":2}\n')
-  expect(await printed(`${line} --filter not␣value.id=4`)).toBe('{"id":3}\n')
-  expect(await printed(line)).toBe('')
+  expect(await printed(`${line} --filter not␣value.id<4`)).toBe('{"id":4}\n')
+  expect(await samsa(`${line} -g billing --filter value.id=2`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('--filter and --group cannot be used together'),
+  })
   expect(await samsa('consume filtered --filter a␣and␣id=1')).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('--filter, at character 7 (id=1): "id" is not a field'),

@@ -204,6 +204,11 @@ function parseBounds(given: ConsumeArgs): ReadBounds {
       '--partition and --group cannot be used together: the group assigns the partitions.',
     )
   }
+  if (group !== undefined && given.filter !== undefined) {
+    throw new UsageError(
+      '--filter and --group cannot be used together: the group would never get the records that do not match. Leave out --group.',
+    )
+  }
   if (group !== undefined && begin.kind !== 'beginning' && begin.kind !== 'end') {
     const remedy = 'Use "samsa group reset" to change a group\'s offsets.'
     throw new UsageError(

@@ -1,4 +1,4 @@
-import { partitionName } from '@samsa/base'
+import { assert, partitionName } from '@samsa/base'
 import type { ConsumedRecord, Consumer, OffsetToCommit } from '@samsa/client'
 import type { Terminal } from '../frame/terminal.ts'
 import { OutputBuffer } from './output-buffer.ts'
@@ -22,7 +22,7 @@ export interface RecordPrinterOptions {
   readonly consumer: Consumer
   readonly ends: EndOffsets
   readonly decode?: RecordDecoder | undefined
-  /** Selects the decoded records to print. The others count as read, so a group commits past them. */
+  /** Selects the decoded records to print. Not for a group member, which would commit past the others. */
   readonly matches?: ((record: ConsumedRecord) => boolean) | undefined
   readonly write: RecordWriter
   readonly countMax: number
@@ -46,6 +46,7 @@ export class RecordPrinter {
   #committedAtMs: number
 
   constructor(options: RecordPrinterOptions) {
+    assert(!options.isGroup || options.matches === undefined, 'a group member has no filter')
     this.#options = options
     this.#output = new OutputBuffer()
     this.#firstUnprinted = new Map()
