@@ -1,6 +1,7 @@
-import { chmodSync, statSync, writeFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { chmodSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { readCommandProperties } from '../src/connection/command-config.ts'
 import { findCommand, loadCommand } from '../src/find-command.ts'
 import { parseCommandLine } from '../src/frame/parse.ts'
@@ -78,6 +79,7 @@ test.for([
   ['topic list --profile lokal', {}, 'The saved profiles are local'],
   ['topic list --profile=', {}, 'a profile name has'],
   ['profile delete ../local', {}, 'a profile name has'],
+  ['profile save bad --set bootstrap.servers=me:pw@kafka', {}, 'without an @'],
   ['profile save empty', {}, 'specify -b'],
   ['topic list --profile local --command-config f', {}, 'cannot be used together'],
   ['topic list', { SAMSA_PROFILE: 'local', SAMSA_BOOTSTRAP_SERVERS: 'other:1' }, 'both set'],
@@ -86,5 +88,51 @@ test.for([
   expect(await samsa(line, environment)).toMatchObject({
     code: 2,
     stderr: expect.stringContaining(message),
+  })
+})
+
+test('SAMSA_PROFILE is announced if it applies, and a confirmation names the profile', async () => {
+  const brokers = node.environment['SAMSA_BOOTSTRAP_SERVERS']
+  const environment = { HOME: node.folder, SAMSA_PROFILE: 'local' }
+  expect((await samsa('topic create kept', environment)).stderr).toBe(
+    `Using profile local (${brokers}), from SAMSA_PROFILE.\n`,
+  )
+  const prompted = async (flags: string): Promise<string> =>
+    (await run(`topic delete kept${flags}`.split(' '), environment, ['n'])).stderr
+  expect(await prompted('')).toMatch(/^Using profile .+\n\[profile local\] Delete kept/)
+  expect(await prompted(' --profile local')).toMatch(/^\[profile local\] Delete kept/)
+  expect(await prompted(` -b ${brokers}`)).toMatch(/^Delete kept/)
+})
+
+test('a service warns that it ignores SAMSA_PROFILE', { tags: 'thorough' }, () => {
+  const bin = join(import.meta.dirname, '../bin/samsa.mjs')
+  // The invalid port ends the command before it connects.
+  const { stderr } = spawnSync(process.execPath, [bin, 'console', '-o', 'http.port=-1'], {
+    env: { SAMSA_PROFILE: 'local' },
+    encoding: 'utf8',
+  })
+  expect(stderr).toContain('SAMSA_PROFILE is ignored')
+})
+
+test('the paths in placeholders are saved as absolute paths', async () => {
+  const properties = [
+    'config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider',
+    'ssl.key.password=${file:secrets.properties:key}${vault:app/kafka:key}${env:KEY}',
+    'sasl.oauthbearer.assertion.file=token.jwt',
+  ]
+  await samsa(`profile save paths -b kafka:1 --set ${properties.join(' --set ')}`)
+  expect(Object.fromEntries(await readCommandProperties(pathOf('paths')))).toMatchObject({
+    'ssl.key.password': `\${file:${resolve('secrets.properties')}:key}\${vault:app/kafka:key}\${env:KEY}`,
+    'sasl.oauthbearer.assertion.file': resolve('token.jwt'),
+  })
+})
+
+test('profile list reports a faulty file, and lists the others', async () => {
+  writeFileSync(pathOf('faulty'), '-----BEGIN')
+  onTestFinished(() => rmSync(pathOf('faulty')))
+  expect(await samsa('profile list')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('local'),
+    stderr: expect.stringMatching(/profile faulty: .+ is not a properties file/),
   })
 })

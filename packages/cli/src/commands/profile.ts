@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { addressText } from '@samsa/base'
+import { addressText, BrokerError } from '@samsa/base'
 import { parseAddresses } from '../connection/broker-options.ts'
-import { readCommandProperties } from '../connection/command-config.ts'
+import { parseBootstrapServers, readCommandProperties } from '../connection/command-config.ts'
 import { findProfile, listProfiles, profilePathOf } from '../connection/profiles.ts'
 import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -21,6 +21,9 @@ const HIDDEN = '[hidden]'
 /** The keys whose values are printed. Any other key could hold a secret. */
 const PUBLIC_KEY =
   /^(bootstrap\.servers|client\.id|security\.protocol|sasl\.mechanism|(schema\.registry|connect)\.url|(schema\.registry\.|connect\.)?ssl\.(key|trust)store\.(location|type))$/
+
+/** Matches `${provider:path:` of a config provider's placeholder. The path may start with a Windows drive. */
+const PLACEHOLDER_PATH = /\$\{([^{}:]*):((?:[A-Za-z]:[/\\])?[^{}:]+):/g
 
 const nameWord = { name: word('NAME', "the profile's name") }
 
@@ -61,13 +64,10 @@ because other users can see a command line. Certificate files are not copied.`,
       properties.set(key, value)
     }
     if (brokers !== undefined) properties.set(SERVERS, brokers.map(addressText).join(','))
-    if (!properties.get(SERVERS)?.trim())
-      throw new UsageError(`the profile has no ${SERVERS}: specify -b HOST:PORT.`)
-    for (const [key, value] of properties) {
-      // The profile is used from other directories. A placeholder is resolved only then.
-      if (key.endsWith('.location') && value.trim() !== '' && !value.includes('${'))
-        properties.set(key, resolve(value.trim()))
-    }
+    const servers = properties.get(SERVERS)?.trim()
+    if (!servers) throw new UsageError(`the profile has no ${SERVERS}: specify -b HOST:PORT.`)
+    if (!servers.includes('${')) parseBootstrapServers(servers, SERVERS)
+    for (const key of properties.keys()) properties.set(key, withAbsolutePaths(key, properties))
     if (existsSync(path) && !options.force)
       throw new CommandError(`profile ${name} already exists. To replace it, add --force.`)
     await writePrivateFile(path, propertiesText(Object.fromEntries(properties)))
@@ -77,6 +77,19 @@ because other users can see a command line. Certificate files are not copied.`,
     return ExitCode.done
   },
 })
+
+/** Returns a property's value for use from any directory. Placeholders are resolved only when the profile is used. */
+function withAbsolutePaths(key: string, properties: ReadonlyMap<string, string>): string {
+  const value = properties.get(key)!
+  if (/\.(location|file)$/.test(key) && value.trim() !== '' && !value.includes('${'))
+    return resolve(value.trim())
+  return value.replaceAll(PLACEHOLDER_PATH, (whole, provider: string, path: string) => {
+    const name = properties.get(`config.providers.${provider}.class`)?.trim() ?? ''
+    return /\.(File|Directory)ConfigProvider$/.test(name)
+      ? `\${${provider}:${resolve(path)}:`
+      : whole
+  })
+}
 
 /** Writes a new file and renames it, so that the content never has the wider permissions of an older file. */
 async function writePrivateFile(path: string, content: string): Promise<void> {
@@ -115,22 +128,29 @@ export const profileListCommand: Command = command({
   json: listJson,
 
   async run({ options, terminal }) {
-    const profiles = await Promise.all(
-      listProfiles(terminal.environment).map(async (name) => {
+    const names = listProfiles(terminal.environment)
+    const profiles = []
+    const failures: string[] = []
+    for (const name of names) {
+      try {
         const properties = await readPublicProperties(profilePathOf(name, terminal.environment))
-        return {
+        profiles.push({
           name,
           bootstrapServers: properties.get(SERVERS) ?? '',
           securityProtocol: properties.get('security.protocol') ?? 'PLAINTEXT',
-        }
-      }),
-    )
-    if (profiles.length === 0)
+        })
+      } catch (error) {
+        if (!(error instanceof BrokerError)) throw error
+        failures.push(`profile ${name}: ${error.message}`)
+      }
+    }
+    if (names.length === 0)
       terminal.printMessage('No profiles found. Create one with "samsa profile save".')
     const rows = profiles.map((it) => [it.name, it.bootstrapServers, it.securityProtocol])
     await show(terminal, options.output, listJson, profiles, () =>
       rows.length === 0 ? '' : table(['PROFILE', 'BROKERS', 'PROTOCOL'], rows),
     )
+    if (failures.length > 0) throw new CommandError(failures.join('\n'))
     return ExitCode.done
   },
 })

@@ -2,7 +2,7 @@ import type { Address } from '@samsa/base'
 import { duration } from '../frame/duration.ts'
 import { type Option, text, valued } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { profileOption } from './profiles.ts'
+import { type ChosenProfile, profileOption } from './profiles.ts'
 
 const PORT = 9092
 export const LOCAL_BROKER: Address = { host: 'localhost', port: PORT }
@@ -33,7 +33,7 @@ export type GivenBrokers = readonly Address[] & { readonly variable?: string }
 export const brokerOptions: {
   readonly 'bootstrap-server': Option<GivenBrokers | undefined>
   readonly 'command-config': Option<string | undefined>
-  readonly profile: Option<string | undefined>
+  readonly profile: Option<ChosenProfile | undefined>
   readonly timeout: Option<number>
 } = {
   'bootstrap-server': valued(

@@ -95,14 +95,19 @@ function resolveUsedKeys(
   )
 }
 
+/** Parses the value of `bootstrap.servers`. Throws `UsageError`. */
+export function parseBootstrapServers(value: string, label: string): readonly Address[] {
+  // The Java client ignores a protocol prefix such as `SSL://` before an address.
+  return parseAddresses(value.replace(/\b\w+:\/\//g, ''), label)
+}
+
 async function parseCommandConfig(
   given: ReadonlyMap<string, string>,
   path: string,
   doors: Doors,
 ): Promise<CommandConfig> {
   const textOf = (key: string): string | undefined => given.get(key)?.trim() || undefined
-  // The Java client ignores a protocol prefix such as `SSL://` before an address.
-  const servers = textOf('bootstrap.servers')?.replace(/\b\w+:\/\//g, '')
+  const servers = textOf('bootstrap.servers')
   const clientId = textOf('client.id')
   if (Buffer.byteLength(clientId ?? '') > CLIENT_ID_BYTES_MAX) {
     throw new CommandError(`${path}: client.id is longer than ${CLIENT_ID_BYTES_MAX} bytes.`)
@@ -110,7 +115,9 @@ async function parseCommandConfig(
   return {
     security: await readClientSecurity(given, { ...doors, ...nodeCredentialAccess }, process.env),
     bootstrap:
-      servers === undefined ? undefined : parseAddresses(servers, `${path}: bootstrap.servers`),
+      servers === undefined
+        ? undefined
+        : parseBootstrapServers(servers, `${path}: bootstrap.servers`),
     clientId,
   }
 }

@@ -3,9 +3,10 @@
  * `--command-config`. No profile is a saved default, because a command typed for a local broker would then go to
  * whichever cluster was chosen last.
  */
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
-import { type Option, text } from '../frame/option.ts'
+import { parseProperties } from '@samsa/base'
+import { type Option, valued } from '../frame/option.ts'
 import { isNotFound, systemError } from '../frame/system-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -14,7 +15,7 @@ type Environment = Terminal['environment']
 
 const SUFFIX = '.properties'
 const NAME = /^[a-z\d][\w.-]{0,63}$/i
-const VARIABLE = 'SAMSA_PROFILE'
+export const PROFILE_VARIABLE = 'SAMSA_PROFILE'
 /** The options and variables that choose a cluster or one of its services, as a profile does. */
 const ADDRESS_OPTIONS = ['bootstrap-server', 'command-config', 'schema-registry', 'connect']
 const ADDRESS_VARIABLES = [
@@ -62,26 +63,64 @@ export function findProfile(name: string, environment: Environment): string {
   )
 }
 
-export const profileOption: Option<string | undefined> = {
-  ...text({
-    value: 'NAME',
-    about: 'connect with the settings that samsa profile save has stored under this name',
-    environment: [VARIABLE],
-    section: 'Connection',
-    elsewhere: ['context'],
-  }),
+/** The profile that a command connects with. */
+export interface ChosenProfile {
+  readonly name: string
+  readonly isTyped: boolean
+}
+
+/** Returns a profile's brokers, unless they could hold a login. The command itself reports a faulty file. */
+function readBrokers(name: string, environment: Environment): string | undefined {
+  try {
+    const parsed = parseProperties(readFileSync(profilePathOf(name, environment), 'utf8'))
+    const brokers = parsed.ok ? parsed.value.get('bootstrap.servers')?.trim() : undefined
+    return brokers && !/[@?]/.test(brokers) ? brokers : undefined
+  } catch {
+    return undefined
+  }
+}
+
+export const profileOption: Option<ChosenProfile | undefined> = {
+  ...valued(
+    {
+      value: 'NAME',
+      about: 'connect with the settings that samsa profile save has stored under this name',
+      environment: [PROFILE_VARIABLE],
+      section: 'Connection',
+      elsewhere: ['context'],
+    },
+    (name, label): ChosenProfile => ({ name, isTyped: label !== PROFILE_VARIABLE }),
+  ),
+  announce(profile: ChosenProfile | undefined, terminal) {
+    if (profile === undefined) return terminal
+    const { name, isTyped } = profile
+    // A variable that was exported long ago must not redirect a command unseen.
+    if (!isTyped) {
+      const brokers = readBrokers(name, terminal.environment)
+      const where = brokers === undefined ? '' : ` (${brokers})`
+      terminal.printMessage(`Using profile ${name}${where}, from ${PROFILE_VARIABLE}.`)
+    }
+    return {
+      ...terminal,
+      get columns() {
+        return terminal.columns
+      },
+      prompt: (question) => terminal.prompt(`[profile ${name}] ${question}`),
+    }
+  },
   expand(given, environment) {
     const typed = given.get('profile')?.at(-1)
-    const name = typed ?? (environment[VARIABLE] || undefined)
+    const name = typed ?? (environment[PROFILE_VARIABLE] || undefined)
     if (name === undefined) return environment
     if (typed === undefined) {
       // The profile's login must not go to an address that was given without the profile in mind.
-      if (given.has('bootstrap-server') || given.has('command-config')) return environment
+      if (given.has('bootstrap-server') || given.has('command-config'))
+        return { ...environment, [PROFILE_VARIABLE]: undefined }
       const option = ADDRESS_OPTIONS.find((it) => given.has(it))
       const other = option ? `--${option}` : ADDRESS_VARIABLES.find((it) => environment[it])
       if (other !== undefined) {
         throw new UsageError(
-          `${VARIABLE} and ${other} are both set. Unset one, or choose the profile with --profile.`,
+          `${PROFILE_VARIABLE} and ${other} are both set. Unset one, or choose the profile with --profile.`,
         )
       }
     }

@@ -43,6 +43,11 @@ export interface Option<Value> extends OptionSpec {
     given: Map<string, string[]>,
     environment: Terminal['environment'],
   ): Terminal['environment']
+  /**
+   * For an option whose effect the user must see: runs before the command, may print a message, and returns the
+   * terminal that the command gets.
+   */
+  announce?(value: unknown, terminal: Terminal): Terminal
   /** Parses the option's values from the command line. The label names the option in error messages. */
   read(texts: readonly string[], label: string): Value
 }

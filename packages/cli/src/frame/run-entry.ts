@@ -22,7 +22,11 @@ export async function runEntry(
   }
   try {
     const given = parseCommandLine(command, argv, terminal.environment)
-    return await command.run({ ...given, terminal })
+    const announced = Object.entries(command.options).reduce(
+      (before, [key, option]) => option.announce?.(given.options[key], before) ?? before,
+      terminal,
+    )
+    return await command.run({ ...given, terminal: announced })
   } catch (error) {
     return report(error, name, terminal)
   }

@@ -2,6 +2,7 @@ import { type Address, addressText, type LogLevel, SAMSA_VERSION } from '@samsa/
 import type { GivenSetting, ServiceDefinition } from '@samsa/service'
 import { startService } from '@samsa/service/node'
 import { brokerOptions, parseAddresses } from '../connection/broker-options.ts'
+import { PROFILE_VARIABLE } from '../connection/profiles.ts'
 import { createLogger } from '../frame/create-logger.ts'
 import { type Option, text, texts, type ValuesOf } from '../frame/option.ts'
 import { logLevelOption } from '../node/node-options.ts'
@@ -77,6 +78,11 @@ export async function runService(
   const bootstrap = brokers?.map(addressText).join(',')
   // The mirror has several clusters, which its file names.
   const hasOneCluster = definition.name !== 'mirror'
+  // Otherwise a shell's commands and its console would show different clusters without a word.
+  if (hasOneCluster && bootstrap === undefined && process.env[PROFILE_VARIABLE]) {
+    const message = `${PROFILE_VARIABLE} is ignored, because services do not use profiles: choose the cluster with -b or in the service's properties`
+    logger.log('warn', message, {})
+  }
   const sources = {
     inherited: hasOneCluster ? readBootstrapVariable() : [],
     file: path === undefined ? undefined : await readPropertiesFile(path),
