@@ -1,5 +1,5 @@
 /** The options of `samsa dev` for topics, containers and the data directory. */
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,7 +8,7 @@ import { createNodeDoors } from '@samsa/base/node'
 import { Admin } from '@samsa/client'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { DevDirectory } from '../src/local/dev-directory.ts'
-import { readBridgeAddress } from '../src/local/docker-listener.ts'
+import { DockerListener, readBridgeAddress } from '../src/local/docker-listener.ts'
 import { run } from './support/run.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-dev-options-'))
@@ -115,12 +115,43 @@ test("a .gitignore is written only into a directory that has none of the user's 
     const path = join(folder, name)
     mkdirSync(path)
     if (file !== undefined) writeFileSync(join(path, file), '')
-    await new DevDirectory(path, false).writeGitIgnore()
+    await new DevDirectory(path, false, []).writeGitIgnore()
     return existsSync(join(path, '.gitignore'))
   }
   expect(await hasIgnore('new')).toBe(true)
   expect(await hasIgnore('.samsa', 'meta.properties')).toBe(true)
   expect(await hasIgnore('project', 'index.js')).toBe(false)
+})
+
+test('an empty current directory gets no .gitignore', () => {
+  const cwd = mkdtempSync(join(folder, 'app-'))
+  const module = new URL('../src/local/dev-directory.ts', import.meta.url)
+  const program = `await new (await import('${module.href}')).DevDirectory('.', false, []).writeGitIgnore()`
+  expect(spawnSync(process.execPath, ['-e', program], { cwd }).status).toBe(0)
+  expect(existsSync(join(cwd, '.gitignore'))).toBe(false)
+})
+
+test(
+  'a directory with only credentials, and that of a cluster that never becomes ready, get a .gitignore',
+  { tags: 'thorough' },
+  async () => {
+    await startDev('-d credentials --sasl -o log.dirs=elsewhere')
+    expect(existsSync(join(folder, 'credentials/.gitignore'))).toBe(true)
+    // The controllers listen on other ports than the voters', so the nodes wait until the test stops them.
+    const listeners = 'listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:0'
+    startDev(`-n 2 -d waiting -o ${listeners}`).catch(() => undefined)
+    await expect.poll(() => existsSync(join(folder, 'waiting/.gitignore'))).toBe(true)
+  },
+)
+
+test('the startup message warns of a listener that other machines can use without a login', () => {
+  const usual = { docker: true, port: 0, brokers: 1, override: [], mtls: false, user: [] }
+  const warns = (bind: string | undefined, sasl = false): boolean =>
+    DockerListener.from({ ...usual, 'docker-bind': bind, sasl })!
+      .describe([])
+      .some((line) => line.includes('without a login'))
+  expect([warns('0.0.0.0'), warns('192.0.2.1')]).toEqual([true, true])
+  expect([warns(undefined), warns('127.0.0.1'), warns('0.0.0.0', true)]).not.toContain(true)
 })
 
 test("the address of Docker's bridge is found while no container is attached", () => {
@@ -133,6 +164,9 @@ test("the address of Docker's bridge is found while no container is attached", (
 
 test.for([
   ['--ephemeral --data d', 'cannot be used together'],
+  ['--ephemeral -o log.dirs=d', 'log.dirs cannot be overridden'],
+  ['--ephemeral -o log.dir=d', 'log.dir cannot be overridden'],
+  ['--ephemeral -o metadata.log.dir=d', 'metadata.log.dir cannot be overridden'],
   ['--topic orders:0', 'such as orders or orders:3'],
   ['--topic a,a:2', 'twice'],
   ['--docker --port 50000', 'at most 45535'],

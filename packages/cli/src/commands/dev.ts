@@ -121,7 +121,7 @@ without TLS or authentication.`,
     const { nodeOverrides, serviceOverrides } = splitOverrides(given.override, given.with)
     const options = { ...given, override: nodeOverrides }
     const docker = DockerListener.from(options)
-    const directory = new DevDirectory(options.data, options.ephemeral)
+    const directory = new DevDirectory(options.data, options.ephemeral, options.override)
     const logger = createLogger(options['log-level'])
     checkClusterDirectory(directory.path, options.brokers)
     // With `--port 0` many nodes may run side by side, so let the OS pick a free HTTP port too.
@@ -218,12 +218,17 @@ function loadLoneConfig(setup: DevSetup): StaticConfig {
 async function runCluster(setup: DevSetup): Promise<number> {
   const { directory, logger, override: overrides, security, services } = setup
   const readyFile = await ReadyFile.prepare(setup['ready-file'])
-  const options = { ...setup, directory: directory.path, overrides, security: security?.local }
+  const options = {
+    ...setup,
+    directory: directory.path,
+    overrides,
+    security: security?.local,
+    onFormatted: () => directory.writeGitIgnore(),
+  }
   return runUntilStopped<DevCluster>({
     logger,
     start: (signal) => DevCluster.start(options, signal),
     async onReady(cluster) {
-      await directory.writeGitIgnore()
       await prepareNodes(setup, cluster.nodes, cluster.configs)
       await services?.start(cluster.bootstrap)
       const startupMs = Math.round(performance.now())
@@ -241,11 +246,13 @@ async function runCluster(setup: DevSetup): Promise<number> {
 
 /** Creates the users and the topics, before the nodes are reported as ready. */
 async function prepareNodes(
-  { logger, security, topic: topics }: DevSetup,
+  { directory, logger, security, topic: topics }: DevSetup,
   nodes: readonly RunningNode[],
   configs: readonly StaticConfig[],
 ): Promise<void> {
   await security?.finish(nodes)
+  // If `log.dirs` is set, the directory has only now been created, for the clients' credentials.
+  await directory.writeGitIgnore()
   if (topics.length === 0) return
   const addresses = nodes.flatMap(
     (node, at) =>

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
@@ -6,6 +6,8 @@ import { isNotFound, systemError } from '../frame/system-error.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 export const DEFAULT_DIRECTORY = '.samsa'
+
+const DIRECTORY_KEY = /^\s*(log\.dirs?|metadata\.log\.dir)\s*=/
 
 /** The data directory of `samsa dev`. */
 export class DevDirectory {
@@ -15,14 +17,19 @@ export class DevDirectory {
   readonly #isDedicated: boolean
 
   /** Throws `UsageError` or `CommandError`. */
-  constructor(data: string | undefined, isEphemeral: boolean) {
+  constructor(data: string | undefined, isEphemeral: boolean, overrides: readonly string[]) {
     // An empty `--data`, as from an unset shell variable, would fill the current directory with data files.
     if (data === '') throw new UsageError('--data is empty: specify a directory.')
     if (isEphemeral && data !== undefined)
       throw new UsageError('--ephemeral and --data cannot be used together.')
+    const [, key] = overrides.map((it) => DIRECTORY_KEY.exec(it)).find(Boolean) ?? []
+    if (isEphemeral && key !== undefined)
+      throw new UsageError(
+        `${key} cannot be overridden with --ephemeral, which would not delete that data.`,
+      )
     this.isEphemeral = isEphemeral
     this.path = isEphemeral ? createTemporaryDirectory() : resolve(data ?? DEFAULT_DIRECTORY)
-    this.#isDedicated = basename(this.path) === DEFAULT_DIRECTORY || isEmpty(this.path)
+    this.#isDedicated = basename(this.path) === DEFAULT_DIRECTORY || isUnused(this.path)
   }
 
   /** Keeps the records, passwords and keys out of git. Call it once the directory exists. */
@@ -46,9 +53,10 @@ function createTemporaryDirectory(): string {
   }
 }
 
-function isEmpty(path: string): boolean {
+/** An empty current directory is not unused, because it may be the root of a new project. */
+function isUnused(path: string): boolean {
   try {
-    return readdirSync(path).length === 0
+    return readdirSync(path).length === 0 && realpathSync(path) !== realpathSync('.')
   } catch (error) {
     return isNotFound(error)
   }

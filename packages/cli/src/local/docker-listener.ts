@@ -14,6 +14,7 @@ export const DOCKER_HOST = 'host.docker.internal'
 const LISTENER = 'DOCKER'
 /** 9092 becomes 29092, the port that Compose files commonly use for a second listener. */
 const PORT_DISTANCE = 20_000
+const LOOPBACK = /^(localhost$|127\.|::1$)/
 const ROUTES = '/proc/net/route'
 const ADDRESSES = '/proc/net/fib_trie'
 const LISTENER_KEYS = ['listeners', 'advertised.listeners', 'listener.security.protocol.map']
@@ -24,13 +25,19 @@ export interface DockerArgs {
   readonly port: number
   readonly brokers: number
   readonly override: readonly string[]
+  readonly sasl: boolean
+  readonly mtls: boolean
+  readonly user: readonly string[]
 }
 
 export class DockerListener {
   readonly #host: string
+  /** Whether other machines may be able to use the listener without a login. */
+  readonly #isOpen: boolean
 
-  private constructor(host: string) {
+  private constructor(host: string, isOpen: boolean) {
     this.#host = host
+    this.#isOpen = isOpen
   }
 
   /** Returns undefined without `--docker` and `--docker-bind`. Throws `UsageError`. */
@@ -46,7 +53,10 @@ export class DockerListener {
       throw new UsageError(`With --docker, --port must be at most ${portMax}.`)
     if (bind !== undefined && isIP(bind) === 0)
       throw new UsageError(`--docker-bind expects an IP address of this machine, got "${bind}".`)
-    return new DockerListener(bind ?? findBridgeAddress() ?? 'localhost')
+    const bridge = findBridgeAddress()
+    const host = bind ?? bridge ?? 'localhost'
+    const hasLogin = given.sasl || given.mtls || given.user.length > 0
+    return new DockerListener(host, !hasLogin && host !== bridge && !LOOPBACK.test(host))
   }
 
   /**
@@ -79,8 +89,13 @@ export class DockerListener {
   describe(nodes: readonly RunningNode[]): readonly string[] {
     const servers = nodes.map(({ addresses }) => `${DOCKER_HOST}:${addresses.get(LISTENER)?.port}`)
     const lines = ['', `From a container: ${servers.join(',')} (listening on ${this.#host})`]
-    if (process.platform !== 'linux') return lines
-    return [...lines, `  Start the container with --add-host ${DOCKER_HOST}:host-gateway`]
+    if (process.platform === 'linux')
+      lines.push(`  Start the container with --add-host ${DOCKER_HOST}:host-gateway`)
+    if (this.#isOpen)
+      lines.push(
+        '  Warning: other machines can use this port without a login. To require one, add --sasl.',
+      )
+    return lines
   }
 }
 

@@ -45,6 +45,8 @@ export interface DevClusterOptions {
   readonly logger: Logger
   readonly security: LocalSecurity | undefined
   readonly docker?: DockerListener | undefined
+  /** Runs once the data directories exist, even if the start then fails or is interrupted. */
+  readonly onFormatted?: () => Promise<void>
 }
 
 /**
@@ -84,6 +86,7 @@ export class DevCluster implements RunningService {
   static async start(options: DevClusterOptions, signal: AbortSignal): Promise<DevCluster> {
     const configs = await buildNodeConfigs(options)
     await formatAll(configs, options)
+    await options.onFormatted?.()
     const { logger } = options
     // If one node cannot start, abort the others, which would otherwise wait for it.
     const givingUp = new AbortController()
