@@ -46,6 +46,16 @@ test('a script with old flags and classes spreads keyed records, and prints only
   )
 })
 
+test('round-robin counts the partitions of the topic that a reader property names', async () => {
+  await tool('topic create narrow --partitions 1 -b BROKER')
+  const partitioner = 'partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner'
+  await tool(
+    `kafka-console-producer --broker-list BROKER --topic wide --property topic=narrow --max-block-ms 500 --producer-property ${partitioner}`,
+    'a\nb\nc\n',
+  )
+  expect((await tool('consume narrow -e -b BROKER')).stdout).toBe('a\nb\nc\n')
+})
+
 test('the performance tools take their old flags', async () => {
   const partitioner = 'partitioner.class=org.apache.kafka.clients.producer.UniformStickyPartitioner'
   const produced = await tool(
@@ -86,6 +96,7 @@ test("the image's kafka-run-class runs the tool of a class", () => {
     runScript('run-class', '-name', 'x', 'kafka.tools.GetOffsetShell', '--time', '-1').stdout,
   ).toBe('true kafka-get-offsets --time -1\n')
   expect(runScript('tool', '--list').stdout).toBe('true tool --list\n')
+  expect(runScript('run-class', '-daemon', 'kafka.Kafka').stderr).toContain('-daemon is not')
   for (const args of [[], ['-name'], ['com.example.Kafka']])
     expect(runScript('run-class', ...args)).toMatchObject({
       status: 1,

@@ -4,6 +4,7 @@ import {
   type ProducerOptions,
   type ProducerRecord,
   type RecordPosition,
+  type SentRange,
 } from '@samsa/client'
 import { partitionerOf, type Properties } from './record-clients.ts'
 
@@ -50,10 +51,16 @@ class RotatingProducer extends Producer {
   }
 
   override sendAll(records: readonly ProducerRecord[]): Promise<readonly RecordPosition[]> {
+    return super.sendAll(this.#assignPartitions(records))
+  }
+
+  override sendAllSettled(records: readonly ProducerRecord[]): Promise<readonly SentRange[]> {
+    return super.sendAllSettled(this.#assignPartitions(records))
+  }
+
+  #assignPartitions(records: readonly ProducerRecord[]): readonly ProducerRecord[] {
     const shared = this.#isSticky ? this.#advance() : undefined
-    return super.sendAll(
-      records.map((it) => ({ ...it, partition: it.partition ?? shared ?? this.#advance() })),
-    )
+    return records.map((it) => ({ ...it, partition: it.partition ?? shared ?? this.#advance() }))
   }
 
   #advance(): number {

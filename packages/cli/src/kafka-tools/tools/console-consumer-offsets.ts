@@ -1,3 +1,7 @@
+/**
+ * Prints committed offsets as `GroupMetadataManager.scala` of Kafka 3.9 does. The two records are decoded by hand,
+ * because `@samsa/log/inspect` would add the schemas of all internal topics to the script that every client command loads.
+ */
 import { JavaException } from '../java-exception.ts'
 
 /** Kafka 3's formatter for `__consumer_offsets`. Kafka 4's has another name, and prints JSON. */

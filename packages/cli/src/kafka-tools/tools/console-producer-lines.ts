@@ -47,7 +47,8 @@ export async function* readLines(
 
 /** Converts the lines of `readLines` to records, with the properties of Apache Kafka's `LineMessageReader`. */
 export class LineParser {
-  readonly #topic: string
+  /** The reader property `topic` overrides `--topic`. */
+  readonly topic: string
   readonly #parsesKey: boolean
   readonly #parsesHeaders: boolean
   readonly #ignoresErrors: boolean
@@ -63,7 +64,7 @@ export class LineParser {
       throw kafkaException(`${one} and ${other} may not be equal`)
     }
     const binary = new Map([...properties].map(([key, value]) => [key, toBinary(value)]))
-    this.#topic = properties.get('topic')!
+    this.topic = properties.get('topic')!
     this.#parsesKey = isTrue(properties, 'parse.key')
     this.#parsesHeaders = isTrue(properties, 'parse.headers')
     this.#ignoresErrors = isTrue(properties, 'ignore.error')
@@ -92,7 +93,7 @@ export class LineParser {
     const key = this.#parsesKey ? takeField('key.separator') : undefined
     const hasHeaders = headers !== undefined && headers !== this.#nullMarker
     return {
-      topic: this.#topic,
+      topic: this.topic,
       key: this.#toNullable(key),
       value: this.#toNullable(line.slice(at)),
       headers: hasHeaders ? this.#parseHeaders(headers) : undefined,

@@ -103,7 +103,7 @@ export const consoleProducerTool: Tool = {
     const producer = await createToolProducer(
       args.has('sync') ? { ...settings, lingerMs: 0 } : settings,
       properties,
-      args.text('topic')!,
+      parser.topic,
     )
     return runUntilSignal(terminal, async (stop) => {
       const window = new SendWindow(producer, WINDOW_BYTES)

@@ -1,6 +1,6 @@
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import { type Admin, allOf } from '@samsa/client'
-import { failedWith } from '../../admin/failures.ts'
+import { failedWith } from '@samsa/client/checks'
 import { UsageError } from '../../frame/usage-error.ts'
 import { JavaException, toJavaException } from '../java-exception.ts'
 import { inPartitionHashOrder } from '../partition-lists.ts'

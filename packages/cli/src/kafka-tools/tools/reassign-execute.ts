@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { comparePartitions, partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, Outcome, PartitionAssignment, ReplicaMove } from '@samsa/client'
-import { failedWith } from '../../admin/failures.ts'
+import { failedWith } from '@samsa/client/checks'
 import { CommandError } from '../../frame/command-error.ts'
 import { JavaException, toJavaException } from '../java-exception.ts'
 import { adminCommandFailed } from '../java-json.ts'

@@ -1,7 +1,7 @@
 /** The reassignment JSON of kafka-reassign-partitions, and the cluster's current state in the same terms. */
 import { comparePartitions, partitionNameOf, type TopicPartition } from '@samsa/base'
 import { type Admin, type PartitionAssignment, type ReplicaMove, valueOf } from '@samsa/client'
-import { failedWith } from '../../admin/failures.ts'
+import { failedWith } from '@samsa/client/checks'
 import { CommandError } from '../../frame/command-error.ts'
 import { JavaException } from '../java-exception.ts'
 import {

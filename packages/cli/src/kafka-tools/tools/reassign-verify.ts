@@ -7,7 +7,7 @@ import {
   type TopicDescription,
   valueOf,
 } from '@samsa/client'
-import { failedWith } from '../../admin/failures.ts'
+import { failedWith } from '@samsa/client/checks'
 import { JavaException } from '../java-exception.ts'
 import type { ToolContext } from '../tool.ts'
 import {

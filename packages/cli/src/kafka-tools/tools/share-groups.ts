@@ -1,6 +1,6 @@
 import { partitionNameOf } from '@samsa/base'
 import { type Admin, type ClientError, RejectedError, valueOf } from '@samsa/client'
-import { failedWith } from '../../admin/failures.ts'
+import { failedWith } from '@samsa/client/checks'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import { connectionOptions } from '../connect-tool.ts'

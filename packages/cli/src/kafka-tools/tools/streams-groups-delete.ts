@@ -1,6 +1,6 @@
 /** Deletes streams groups and their internal topics. */
 import type { Admin, StreamsGroupDescription } from '@samsa/client'
-import { failedWith } from '../../admin/failures.ts'
+import { failedWith } from '@samsa/client/checks'
 import { describeException, illegalArgument } from '../java-exception.ts'
 import type { ToolContext } from '../tool.ts'
 import { asExecutionException } from './consumer-groups-calls.ts'

@@ -1,7 +1,7 @@
 /** Resets and deletes the offsets of streams groups. */
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, CommittedOffset, Outcome, StreamsGroupDescription } from '@samsa/client'
-import { failedWith } from '../../admin/failures.ts'
+import { failedWith } from '@samsa/client/checks'
 import { UsageError } from '../../frame/usage-error.ts'
 import { illegalArgument } from '../java-exception.ts'
 import { hashString, inHashOrder } from '../java-text.ts'

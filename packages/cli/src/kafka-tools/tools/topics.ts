@@ -1,6 +1,6 @@
 import { BrokerError } from '@samsa/base'
 import { type Admin, allOf, type TopicDescription } from '@samsa/client'
-import { failedWith } from '../../admin/failures.ts'
+import { failedWith } from '@samsa/client/checks'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import { connectionOptions, readClientProperties, withToolAdmin } from '../connect-tool.ts'
