@@ -17,7 +17,7 @@ interface ServiceEntry {
   /** The service's commands. The first one runs the service, and takes `--ready-file`. */
   readonly commands: readonly [CommandEntry, ...CommandEntry[]]
   /** The other scripts that the service loads while it runs. `pnpm start --with` builds them too. */
-  readonly loads?: readonly ('schemas' | 'connectors' | 'schema-worker')[]
+  readonly loads?: readonly ('schemas' | 'connectors' | 'schema-worker' | 'search-worker')[]
   readonly local?: LocalService
 }
 
@@ -172,7 +172,7 @@ export const services: Readonly<
         module: './commands/console.ts',
       },
     ],
-    loads: ['schemas'],
+    loads: ['schemas', 'search-worker'],
     local: {
       module: '@samsa/console/node',
       title: 'Web console',

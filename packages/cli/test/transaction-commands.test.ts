@@ -1,5 +1,5 @@
 /** Tests the CLI's transaction commands, run in this process against one node. */
-import { addressText } from '@samsa/base'
+import { addressText, formatDuration } from '@samsa/base'
 import { ClientConnection, Producer } from '@samsa/client'
 import {
   buildBatch,
@@ -11,7 +11,6 @@ import {
 } from '@samsa/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { formatFenceCommand } from '../src/admin/transactions.ts'
-import { formatDuration } from '../src/frame/duration.ts'
 import { type CommandNode, startCommandNode } from './support/command-node.ts'
 import { run } from './support/run.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { compileFilter, type FilteredRecord, quoteFilterText } from '../src/filter/record-filter.ts'
+import { compileFilter, type FilteredRecord } from '../src/filter/record-filter.ts'
 
 function createRecord(
   value: string | Uint8Array | null,
@@ -116,7 +116,7 @@ describe('a record filter', () => {
 
   test('matches quoted text exactly', () => {
     for (const key of ['a "b" \\n\\', '\r\n\t', 'null', 'or', '', '(x) = 1'])
-      expect(matches(`key = ${quoteFilterText(key)}`, createRecord(null, key))).toBe(true)
+      expect(matches(`key = ${JSON.stringify(key)}`, createRecord(null, key))).toBe(true)
   })
 
   test('reports what it reads, and the texts to highlight', () => {

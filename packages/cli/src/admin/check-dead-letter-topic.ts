@@ -1,7 +1,6 @@
 import { escapeUnprintable } from '@samsa/base'
 import type { Admin, ConfigEntry, Outcome } from '@samsa/client'
-import { DEAD_LETTERS_OFF, supportsDeadLetters } from '@samsa/client/checks'
-import { failedWith } from './failures.ts'
+import { DEAD_LETTERS_OFF, failedWith, supportsDeadLetters } from '@samsa/client/checks'
 
 const ENABLE_KEY = 'errors.deadletterqueue.group.enable'
 const AUTO_CREATE_KEY = 'errors.deadletterqueue.auto.create.topics.enable'

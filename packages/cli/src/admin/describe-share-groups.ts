@@ -1,4 +1,4 @@
-import { comparePartitions, escapeUnprintable, partitionNameOf } from '@samsa/base'
+import { comparePartitions, escapeUnprintable, formatDuration, partitionNameOf } from '@samsa/base'
 import type {
   ActiveSharePartition,
   Admin,
@@ -7,7 +7,6 @@ import type {
   ShareGroupOffset,
 } from '@samsa/client'
 import { DEAD_LETTERS_OFF, fetchDeadLetterTopic, supportsDeadLetters } from '@samsa/client/checks'
-import { formatDuration } from '../frame/duration.ts'
 import { formatPairs, table } from '../frame/table.ts'
 import type { DescribedGroup, DescribedPartition } from './described-group.ts'
 import { type Failures, formatFailure } from './failures.ts'

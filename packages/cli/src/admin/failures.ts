@@ -2,8 +2,6 @@ import { escapeUnprintable } from '@samsa/base'
 import type { ClientError, Outcome, RejectedError } from '@samsa/client'
 import { CommandError } from '../frame/command-error.ts'
 
-export { failedWith } from '@samsa/client/checks'
-
 const MISSING_ACL_ADVICE =
   'This user needs an ACL for the operation; --command-config selects the user.'
 

@@ -1,7 +1,5 @@
 import { type Word, word, words } from '../frame/option.ts'
 
-export { formatMissingGroup } from '@samsa/client/checks'
-
 const spec = { option: { name: 'group', short: 'g' }, completes: 'group' } as const
 
 export const groupWords: Word<readonly string[]> = words('GROUP', 'group IDs', spec)

@@ -1,9 +1,10 @@
 import { escapeUnprintable, nearestName } from '@samsa/base'
 import type { Admin, TransactionDescription } from '@samsa/client'
+import { failedWith } from '@samsa/client/checks'
 import { duration } from '../frame/duration.ts'
 import type { Option } from '../frame/option.ts'
 import { type JsonShape, nullable, number, object, string } from '../frame/shape.ts'
-import { failedWith, type Failures } from './failures.ts'
+import { type Failures } from './failures.ts'
 
 /** The transaction states in which a transaction has begun but its commit or abort markers are not all written yet. */
 export const openStates: readonly string[] = [

@@ -1,7 +1,8 @@
 /** Draws the load of brokers and log directories as bars. */
+import { formatCount, formatSize } from '@samsa/base'
 import type { BrokerLoad, ClusterModel, Proposal } from '@samsa/reassignment'
 import { type Cell, table } from '../frame/table.ts'
-import { drawBar, formatCount, formatSize } from '../frame/text.ts'
+import { drawBar } from '../frame/text.ts'
 
 /** A larger cluster is summarized by its extremes, so that both tables fit on one screen. */
 const ROWS_MAX = 12

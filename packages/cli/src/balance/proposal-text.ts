@@ -1,5 +1,5 @@
 /** Explains a proposal to people. */
-import { partitionNameOf } from '@samsa/base'
+import { formatCount, formatDuration, formatSize, partitionNameOf } from '@samsa/base'
 import {
   type ClusterModel,
   describeGoal,
@@ -10,10 +10,8 @@ import {
   type Proposal,
   type ProposalCost,
 } from '@samsa/reassignment'
-import { formatDuration } from '../frame/duration.ts'
 import { wrapText } from '../frame/help.ts'
 import { table } from '../frame/table.ts'
-import { formatCount, formatSize } from '../frame/text.ts'
 import { newReplicas } from '../moves/read-placement.ts'
 import { formatBrokerTables, formatDirectoryTable, type TableOptions } from './load-tables.ts'
 

@@ -1,5 +1,5 @@
 /** Proposes an operation, shows it, asks for confirmation and runs it. */
-import { nearestName, partitionNameOf } from '@samsa/base'
+import { formatCount, formatDuration, nearestName, partitionNameOf } from '@samsa/base'
 import {
   type BrokerLoad,
   type ClusterModel,
@@ -18,11 +18,9 @@ import { parseTopicPattern } from '../admin/resolve-topics.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import type { ConnectionArgs } from '../connection/broker-options.ts'
 import { CommandError } from '../frame/command-error.ts'
-import { formatDuration } from '../frame/duration.ts'
 import { lineColumns } from '../frame/help.ts'
 import { show } from '../frame/output.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { createJob, isSameJob, type Job } from '../moves/file-store.ts'
 import {

@@ -1,3 +1,4 @@
+import { formatCount } from '@samsa/base'
 import type { MoveResult } from '@samsa/reassignment'
 import { Failures } from '../admin/failures.ts'
 import { withAdmin } from '../admin/with-admin.ts'
@@ -5,7 +6,6 @@ import { brokerOptions, type ConnectionArgs } from '../connection/broker-options
 import { command, type Command, ExitCode } from '../frame/command.ts'
 import { flag } from '../frame/option.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { formatCount } from '../frame/text.ts'
 import type { FoundStore } from '../moves/file-store.ts'
 import type { MoveRunner } from '../moves/move-runner.ts'
 import { throttleOption } from '../moves/presentation.ts'

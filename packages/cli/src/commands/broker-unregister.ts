@@ -1,4 +1,4 @@
-import { partitionNameOf } from '@samsa/base'
+import { formatCount, partitionNameOf } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/poll-until.ts'
 import { parseNodeId } from '../admin/node-id.ts'
@@ -6,7 +6,6 @@ import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, word } from '../frame/option.ts'
-import { formatCount } from '../frame/text.ts'
 import { readPlacement } from '../moves/read-placement.ts'
 
 export const brokerUnregisterCommand: Command = command({

@@ -1,3 +1,4 @@
+import { formatCount } from '@samsa/base'
 import { NodeClock, NodeDisk, NodeNet, readSmallFileSync } from '@samsa/base/node'
 import type { ConfigReport } from '@samsa/broker'
 import { CommandError } from '../frame/command-error.ts'
@@ -6,7 +7,6 @@ import { flag, texts, word } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
-import { formatCount } from '../frame/text.ts'
 import { readPropertiesFile } from '../frame/properties-file.ts'
 
 const json = object('', {

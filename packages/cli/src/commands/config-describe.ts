@@ -1,3 +1,4 @@
+import { formatCount } from '@samsa/base'
 import type { ConfigSource } from '@samsa/client'
 import { resourceName, resourceOptions, parseResources } from '../admin/config-resources.ts'
 import { Failures } from '../admin/failures.ts'
@@ -8,7 +9,6 @@ import { flag, optionalWords } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
-import { formatCount } from '../frame/text.ts'
 
 /** Readable labels for Kafka's config sources. */
 const sources: Readonly<Record<ConfigSource, string>> = {

@@ -1,4 +1,4 @@
-import { isObject, tryParseJson } from '@samsa/base'
+import { formatCount, isObject, tryParseJson } from '@samsa/base'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import type { ConnectApi } from '../connectors/connect-api.ts'
 import { openConnect } from '../connectors/open-connect.ts'
@@ -10,7 +10,6 @@ import { outputOption, show } from '../frame/output.ts'
 import { readPropertiesFile } from '../frame/properties-file.ts'
 import { type JsonShape, list, nullable, object } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
-import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 type Fields = Readonly<Record<string, unknown>>

@@ -1,16 +1,20 @@
-import { escapeUnprintable, type TopicPartition } from '@samsa/base'
+import { escapeUnprintable, formatCount, type TopicPartition } from '@samsa/base'
 import type { Admin, Outcome } from '@samsa/client'
-import { findShareGroups, type GroupRef, listOffsetPartitions } from '@samsa/client/checks'
+import {
+  findShareGroups,
+  formatMissingGroup,
+  type GroupRef,
+  listOffsetPartitions,
+} from '@samsa/client/checks'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { Failures, formatFailure } from '../admin/failures.ts'
-import { groupWords, formatMissingGroup } from '../admin/group-words.ts'
+import { groupWords } from '../admin/group-words.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { texts } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, number, object, string } from '../frame/shape.ts'
-import { formatCount } from '../frame/text.ts'
 
 const json = list(
   'groups that were changed, or would be with --dry-run',

@@ -1,10 +1,12 @@
 import { comparePartitions, partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, GroupDescription, PartitionLag } from '@samsa/client'
 import {
+  failedWith,
   findShareGroups,
-  UPGRADE_SHARE_VERSION,
+  formatMissingGroup,
   NOT_READY,
   NOT_READY_REASON,
+  UPGRADE_SHARE_VERSION,
 } from '@samsa/client/checks'
 import {
   type DescribedGroup,
@@ -12,8 +14,8 @@ import {
   type DescribedPartition,
 } from '../admin/described-group.ts'
 import { describeShareGroups, formatShareGroup } from '../admin/describe-share-groups.ts'
-import { failedWith, Failures } from '../admin/failures.ts'
-import { groupWords, formatMissingGroup } from '../admin/group-words.ts'
+import { Failures } from '../admin/failures.ts'
+import { groupWords } from '../admin/group-words.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'

@@ -1,4 +1,4 @@
-import { escapeUnprintable } from '@samsa/base'
+import { escapeUnprintable, formatCount } from '@samsa/base'
 import type { Admin, OffsetChange, Outcome, PartitionReset, ResetTarget } from '@samsa/client'
 import { findShareGroups, type GroupRef, protectRepartitionTopics } from '@samsa/client/checks'
 import { confirmOnTerminal } from '../admin/confirm.ts'
@@ -15,7 +15,6 @@ import { outputOption, show } from '../frame/output.ts'
 import { list, nullable, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { formatCount } from '../frame/text.ts'
 import { time } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 

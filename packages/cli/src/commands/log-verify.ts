@@ -1,3 +1,4 @@
+import { formatCount } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
 import { type Finding, verifyDirectory } from '@samsa/log/inspect'
@@ -6,7 +7,6 @@ import { jsonLine } from '../node/fact-text.ts'
 import { findingShape, findingText } from '../node/finding-text.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption } from '../frame/output.ts'
-import { formatCount } from '../frame/text.ts'
 import { directoryWord, partitionOption } from '../node/partition-options.ts'
 import { selectPartitions, lockStoppedDirectory } from '../node/stopped-directory.ts'
 

@@ -1,4 +1,4 @@
-import { partitionNameOf } from '@samsa/base'
+import { formatCount, partitionNameOf } from '@samsa/base'
 import {
   type Admin,
   mostCompleteReplicas,
@@ -17,7 +17,6 @@ import { flag, optionalWords } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
-import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { partitionList } from '../records/partition-list.ts'
 

@@ -1,4 +1,4 @@
-import { addressText } from '@samsa/base'
+import { addressText, formatCount, formatSize } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { fetchHealthReport } from '@samsa/client/health'
 import { fetchWarnings, listProblems } from '@samsa/client/checks'
@@ -9,7 +9,6 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, keepDocumented, list, nullable, number, object, string } from '../frame/shape.ts'
 import { formatPairs, table } from '../frame/table.ts'
-import { formatCount, formatSize } from '../frame/text.ts'
 
 /** A short timeout: an unhealthy node may never respond, and that is itself the status to report. */
 const STATUS_MS_MAX = 5000

@@ -1,3 +1,4 @@
+import { formatCount } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
 import { resolveTopics, regexOption, topicWords } from '../admin/resolve-topics.ts'
 import { alterConfigs } from '../admin/alter-configs.ts'
@@ -9,7 +10,6 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, integer, texts, valued } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { list, map, number, object, string } from '../frame/shape.ts'
-import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(

@@ -1,3 +1,4 @@
+import { formatCount } from '@samsa/base'
 import { topicWords } from '../admin/resolve-topics.ts'
 import { Failures } from '../admin/failures.ts'
 import { parseReplicaAssignment, parseConfigs } from '../admin/config-texts.ts'
@@ -7,7 +8,6 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, integer, texts, valued } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
-import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(

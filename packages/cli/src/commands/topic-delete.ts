@@ -1,3 +1,4 @@
+import { formatCount } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
 import { resolveTopics, regexOption, topicWords } from '../admin/resolve-topics.ts'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
@@ -9,7 +10,6 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
-import { formatCount } from '../frame/text.ts'
 
 const json = list(
   'topics that were deleted, or would be with --dry-run',

@@ -1,3 +1,4 @@
+import { formatCount, formatSize } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
 import { resolveTopics, regexOption } from '../admin/resolve-topics.ts'
 import { Failures } from '../admin/failures.ts'
@@ -9,7 +10,6 @@ import { flag, optionalWords } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, map, nullable, number, object, string } from '../frame/shape.ts'
 import { formatPairs, table } from '../frame/table.ts'
-import { formatCount, formatSize } from '../frame/text.ts'
 
 const partitionShape = object('', {
   partition: number('', 0),

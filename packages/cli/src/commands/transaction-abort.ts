@@ -1,5 +1,7 @@
 import {
   escapeUnprintable,
+  formatCount,
+  formatDuration,
   missingPartitionText,
   partitionNameOf,
   type TopicPartition,
@@ -13,11 +15,9 @@ import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { formatDuration } from '../frame/duration.ts'
 import { integer, optionalWord, text } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
-import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = object('the transaction that was aborted, or would be with --dry-run', {

@@ -1,4 +1,10 @@
-import { missingPartitionText, partitionNameOf, type TopicPartition } from '@samsa/base'
+import {
+  formatCount,
+  formatDuration,
+  missingPartitionText,
+  partitionNameOf,
+  type TopicPartition,
+} from '@samsa/base'
 import type { TopicDescription } from '@samsa/client'
 import { Failures, formatFailure } from '../admin/failures.ts'
 import { resolveTopics } from '../admin/resolve-topics.ts'
@@ -11,12 +17,10 @@ import {
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { formatDuration } from '../frame/duration.ts'
 import { integer, texts } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { keepDocumented, list } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
-import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list('the hanging transactions', hangingShape)

@@ -1,8 +1,7 @@
 /** Reads connectors' states from a worker, and waits for them to change. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { forEachLimited, isObject } from '@samsa/base'
+import { forEachLimited, formatDuration, isObject } from '@samsa/base'
 import { CommandError } from '../frame/command-error.ts'
-import { formatDuration } from '../frame/duration.ts'
 import { type ConnectApi, connectorPath } from './connect-api.ts'
 import { type ConnectorStatus, hasFailed, parseStatus, summarizeStatus } from './status.ts'
 

@@ -1,7 +1,6 @@
 /** A connector's status, as the `samsa connector` commands print it. */
-import { escapeUnprintable, isObject } from '@samsa/base'
+import { escapeUnprintable, formatCount, isObject } from '@samsa/base'
 import { type JsonShape, list, nullable, number, object, string } from '../frame/shape.ts'
-import { formatCount } from '../frame/text.ts'
 import { listCauses } from './failure-causes.ts'
 
 /** The status of a connector itself, or of one of its tasks. */

@@ -2,8 +2,6 @@ import { durationUnitMs } from '@samsa/base'
 import { type Option, type OptionSpec, type OptionValue, valued } from './option.ts'
 import { UsageError } from './usage-error.ts'
 
-export { formatDuration } from '@samsa/base'
-
 /**
  * Parses a duration to milliseconds: `1h30m`, `10s`, `500ms`, ISO 8601 `PT1H30M` or a bare number. Undefined if
  * invalid.

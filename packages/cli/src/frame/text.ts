@@ -1,5 +1,3 @@
-export { formatCount, formatSize } from '@samsa/base'
-
 const EIGHTHS = ' ▏▎▍▌▋▊▉'
 
 /** Draws `value` as a share of `full`. A value above zero is always visible. */

@@ -1,9 +1,8 @@
 /** Fills and empties brokers. */
-import { partitionNameOf } from '@samsa/base'
+import { formatCount, partitionNameOf } from '@samsa/base'
 import { type ClusterModel, LoadMonitor, type Move, type Operation } from '@samsa/reassignment'
 import { METADATA_LAG_MS_MAX, pollUntil } from '../admin/poll-until.ts'
 import { CommandError } from '../frame/command-error.ts'
-import { formatCount } from '../frame/text.ts'
 import { doneMoves, MoveRunner, type RunnerContext } from './move-runner.ts'
 import { amountText, executionOptions } from './presentation.ts'
 import { proposeOrThrow } from './propose.ts'

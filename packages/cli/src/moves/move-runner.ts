@@ -1,6 +1,7 @@
-import { type Clock, partitionNameOf } from '@samsa/base'
+import { type Clock, formatCount, formatSize, partitionNameOf } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import type { Admin } from '@samsa/client'
+import { failedWith } from '@samsa/client/checks'
 import {
   Execution,
   ExecutionError,
@@ -9,10 +10,9 @@ import {
   type Move,
   type MoveResult,
 } from '@samsa/reassignment'
-import { failedWith, type Failures } from '../admin/failures.ts'
+import { type Failures } from '../admin/failures.ts'
 import { CommandError } from '../frame/command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { formatCount, formatSize } from '../frame/text.ts'
 import {
   FileStore,
   findStores,

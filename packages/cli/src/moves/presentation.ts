@@ -1,9 +1,8 @@
 /** The options, help and output that all commands that reassign partitions share. */
-import { partitionNameOf } from '@samsa/base'
+import { formatCount, formatSize, partitionNameOf } from '@samsa/base'
 import type { ExecutionOptions } from '@samsa/reassignment'
 import { integer, type Option } from '../frame/option.ts'
 import { table } from '../frame/table.ts'
-import { formatCount, formatSize } from '../frame/text.ts'
 import { newReplicas, type PlannedReassignment } from './read-placement.ts'
 
 export interface SizedReassignment extends PlannedReassignment {

@@ -1,7 +1,7 @@
+import { formatCount, formatDuration, formatSize } from '@samsa/base'
 import type { Progress } from '@samsa/reassignment'
-import { formatDuration } from '../frame/duration.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { drawBar, formatCount, formatSize } from '../frame/text.ts'
+import { drawBar } from '../frame/text.ts'
 
 const LINE_INTERVAL_MS = 5000
 const LINE_INTERVAL_MS_MAX = 60_000

@@ -1,5 +1,5 @@
 /** Chooses replicas for `samsa partition reassign`. */
-import { partitionNameOf } from '@samsa/base'
+import { formatCount, partitionNameOf } from '@samsa/base'
 import type { Admin, BrokerDescription, PartitionAssignment } from '@samsa/client'
 import {
   applyMoves,
@@ -10,7 +10,6 @@ import {
   readModel,
 } from '@samsa/reassignment'
 import { CommandError } from '../frame/command-error.ts'
-import { formatCount } from '../frame/text.ts'
 import { proposeOrThrow } from './propose.ts'
 
 type PlacedBroker = Pick<BrokerDescription, 'nodeId' | 'rack'>

@@ -1,6 +1,6 @@
+import { formatCount } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { CommandError } from '../frame/command-error.ts'
-import { formatCount } from '../frame/text.ts'
 import { missingTopicText } from './find-topics.ts'
 import type { UnwrittenRecord, RecordSender } from './record-sender.ts'
 

@@ -58,9 +58,3 @@ export function compileFilter(text: string): Result<RecordFilter, FilterFailure>
     return failure({ message: error.message, start: error.start, end: error.end })
   }
 }
-
-/** Writes text as a literal of a filter, such as a key for `key = …`. */
-export function quoteFilterText(text: string): string {
-  const escaped = text.replaceAll(/["\\]/g, '\\$&')
-  return `"${escaped.replaceAll('\n', '\\n').replaceAll('\r', '\\r').replaceAll('\t', '\\t')}"`
-}
