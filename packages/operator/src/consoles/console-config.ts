@@ -1,5 +1,5 @@
 /** Derives the console's connection and login from its `Kafka`, and builds its properties. No I/O. */
-import { connectTo, requireSpec } from '../registries/cluster-access.ts'
+import { acceptsLogin, connectTo, mechanismOf, requireSpec } from '../registries/cluster-access.ts'
 import { configText } from '../resources/config-text.ts'
 import type { KafkaConsole } from '../resources/console.ts'
 import type { KafkaClientSpec } from '../resources/kafka-client.ts'
@@ -13,16 +13,13 @@ import { listProperties, ServiceConfig } from '../services/service-config.ts'
 export const CONSOLE_PORT = 9080
 
 const LOGIN_KEY = 'samsa.console.login.mechanisms'
+const HOSTS_KEY = 'samsa.http.allowed.hosts'
 const ANONYMOUS_KEY = 'samsa.console.allow.anonymous'
 const ANONYMOUS_ADVICE = `To let everyone who reaches the Service use the cluster, set ${ANONYMOUS_KEY} to true in spec.config.`
 
-const mechanisms = new Map([
-  ['scram-sha-512', 'SCRAM-SHA-512'],
-  ['oauth', 'OAUTHBEARER'],
-])
-
-const hasLogin = ({ config }: ClusterServiceSpec): boolean =>
-  Boolean(configText(config?.[LOGIN_KEY])?.trim())
+const mechanismsOf = ({ config }: ClusterServiceSpec): string =>
+  configText(config?.[LOGIN_KEY])?.trim() ?? ''
+const hasLogin = (spec: ClusterServiceSpec): boolean => mechanismsOf(spec) !== ''
 const isAnonymous = (spec: ClusterServiceSpec): boolean =>
   !hasLogin(spec) && configText(spec.config?.[ANONYMOUS_KEY])?.toLowerCase() === 'true'
 
@@ -37,11 +34,11 @@ export function isConsoleKey(key: string): boolean {
 export function connectConsole(resource: KafkaConsole, kafka: Kafka): KafkaConsole {
   const { cluster: _, listener: wanted, ...spec } = requireSpec(resource)
   const { name: cluster, namespace } = kafka.metadata
-  const canLogIn = ({ authentication }: KafkaListener): boolean => {
-    const [needed, given] = [authentication?.type, spec.authentication?.type]
+  const canLogIn = (each: KafkaListener): boolean => {
+    const [needed, given] = [each.authentication?.type, spec.authentication?.type]
     if (isAnonymous(spec))
       return needed === given || (needed && given ? [needed, given].includes('custom') : false)
-    return mechanisms.has(needed ?? '') || (needed === 'custom' && hasLogin(spec))
+    return hasLogin(spec) ? acceptsLogin(each, mechanismsOf(spec)) : mechanismOf(each) !== undefined
   }
   const rank = ({ authentication, tls }: KafkaListener): number =>
     2 * Number(tls) + Number(authentication?.type === 'scram-sha-512')
@@ -50,26 +47,32 @@ export function connectConsole(resource: KafkaConsole, kafka: Kafka): KafkaConso
     .filter(({ name }) => name === (wanted ?? name))
     .sort((one, other) => rank(other) - rank(one))
   if (listener === undefined) {
-    const login = isAnonymous(spec)
-      ? `${spec.authentication?.type ?? 'no'} authentication, which spec.authentication decides. Add one.`
-      : `scram-sha-512 or oauth authentication, at which users could log in. Add one. ${ANONYMOUS_ADVICE}`
     throw new InvalidResourceError(
-      `Kafka ${cluster} has no listener ${wanted === undefined ? '' : `${wanted} `}of type internal or cluster-ip with ${login}`,
+      `Kafka ${cluster} has no listener ${wanted === undefined ? '' : `${wanted} `}of type internal or cluster-ip with ${describeNeededLogin(spec)}`,
     )
   }
   const isLoginDerived = !isAnonymous(spec) && !hasLogin(spec)
   const config = {
     'samsa.console.cluster.name': cluster,
     ...spec.config,
-    ...(isLoginDerived && { [LOGIN_KEY]: mechanisms.get(listener.authentication!.type) }),
+    ...(isLoginDerived && { [LOGIN_KEY]: mechanismOf(listener) }),
   }
   return { ...resource, spec: { ...connectTo(cluster, namespace!, listener), ...spec, config } }
 }
 
-/** Throws `InvalidResourceError`. */
+function describeNeededLogin(spec: ClusterServiceSpec): string {
+  if (hasLogin(spec))
+    return `authentication that accepts ${mechanismsOf(spec)}. Add one, or remove ${LOGIN_KEY} from spec.config.`
+  if (isAnonymous(spec))
+    return `${spec.authentication?.type ?? 'no'} authentication, which spec.authentication decides. Add one.`
+  return `scram-sha-512 or oauth authentication, at which users could log in. Add one. ${ANONYMOUS_ADVICE}`
+}
+
+/** `serviceHosts` are the DNS names of the console's Service. Throws `InvalidResourceError`. */
 export function buildConsoleConfig(
   spec: ClusterServiceSpec & KafkaClientSpec,
   secrets: GivenSecrets,
+  serviceHosts: readonly string[],
 ): ServiceConfig {
   // A spec that still has `cluster` is only rendered, and gets its login once its Kafka is known.
   if (!hasLogin(spec) && !isAnonymous(spec) && spec.cluster === undefined)
@@ -96,5 +99,10 @@ export function buildConsoleConfig(
   if (hasLogin(spec))
     config.set('kafka.security.protocol', spec.tls ? 'SASL_SSL' : 'SASL_PLAINTEXT')
   config.setGiven('', listProperties(spec.config, isConsoleKey))
+  // Over HTTP, the console accepts a page's requests only under a name that it knows.
+  config.set(
+    HOSTS_KEY,
+    [...serviceHosts, configText(spec.config?.[HOSTS_KEY])].filter(Boolean).join(),
+  )
   return config
 }

@@ -79,7 +79,10 @@ function planConsole(
   const name = componentName(owner, TYPE)
   const warnings = checkConsole(owner, spec)
   const secrets = new GivenSecrets(given)
-  const { text, secretFiles } = buildConsoleConfig(spec, secrets)
+  const host = `${name}.${owner.namespace}.svc`
+  // NAME.NAMESPACE is left out, because in a namespace such as `dev` it is a public name too.
+  const hosts = [host, `${host}.${owner.settings.dnsDomain}`]
+  const { text, secretFiles } = buildConsoleConfig(spec, secrets, hosts)
   const { metadata, ipFamilyPolicy, ipFamilies } = spec.template?.['apiService'] ?? {}
   const component: Component = {
     type: TYPE,
@@ -103,7 +106,7 @@ function planConsole(
     needsApiToken: text.includes(API_TOKEN_DIRECTORY),
     template: spec.template,
   }
-  const url = `${spec.http?.tls ? 'https' : 'http'}://${name}.${owner.namespace}.svc:${CONSOLE_PORT}`
+  const url = `${spec.http?.tls ? 'https' : 'http'}://${host}:${CONSOLE_PORT}`
   return { component, url, warnings }
 }
 

@@ -23,6 +23,11 @@ const LOGIN_KEY = 'samsa.registry.login.mechanisms'
 const FACTOR_KEY = 'kafkastore.topic.replication.factor'
 const FULL_FACTOR = 3
 
+const mechanismsByType: ReadonlyMap<string, string> = new Map([
+  ['scram-sha-512', 'SCRAM-SHA-512'],
+  ['oauth', 'OAUTHBEARER'],
+])
+
 export interface ClusterAccess {
   /** Undefined if the listener needs no login, or the resource has one of its own. */
   readonly user: KafkaUser | undefined
@@ -69,6 +74,18 @@ export function planAccess(owner: Owner<KafkaSchemaRegistry>, kafka: Kafka): Clu
       },
     }),
   }
+}
+
+/** Returns the SASL mechanism of a listener. Undefined if it has none, or if it is `custom`. */
+export function mechanismOf({ authentication }: KafkaListener): string | undefined {
+  return mechanismsByType.get(authentication?.type ?? '')
+}
+
+/** Whether a listener can accept each of a service's login mechanisms, which are comma-separated. */
+export function acceptsLogin(listener: KafkaListener, mechanisms: string): boolean {
+  if (listener.authentication?.type === 'custom') return true
+  const names = mechanisms.toUpperCase().match(/[^\s,]+/g) ?? []
+  return names.every((name) => name === mechanismOf(listener))
 }
 
 /** Returns the address and the trusted certificates of a listener inside Kubernetes. */
@@ -124,10 +141,11 @@ function chooseListener(spec: SchemaRegistrySpec, kafka: Kafka): KafkaListener {
     return needed === given || (needed !== undefined && [needed, given].includes('custom'))
   }
   // The registry checks a caller's credentials by logging in with them at its own listener.
-  const needsSasl = Boolean(configText(spec.config?.[LOGIN_KEY]))
+  const mechanisms = configText(spec.config?.[LOGIN_KEY])?.trim() ?? ''
+  const needsSasl = mechanisms !== ''
   const usable = (kafka.spec?.kafka.listeners ?? [])
     .filter((listener) => ['internal', 'cluster-ip'].includes(listener.type) && canLogIn(listener))
-    .filter(({ authentication }) => !needsSasl || (authentication?.type ?? 'tls') !== 'tls')
+    .filter((listener) => acceptsLogin(listener, mechanisms))
   const getsUser = given !== undefined || hasUserOperator(kafka)
   const rank = ({ authentication, tls }: KafkaListener): number =>
     (authentication === undefined ? 2 : getsUser ? 4 : 0) + Number(tls)
@@ -140,7 +158,9 @@ function chooseListener(spec: SchemaRegistrySpec, kafka: Kafka): KafkaListener {
     given === undefined
       ? `${types} (others need spec.authentication)`
       : `the authentication of spec.authentication, ${given}`
-  const reason = needsSasl ? ` ${LOGIN_KEY} needs a listener with SASL.` : ''
+  const reason = needsSasl
+    ? ` ${LOGIN_KEY} needs a listener with SASL that accepts ${mechanisms}.`
+    : ''
   const names = usable.map(({ name }) => name).join(' or ')
   throw new InvalidResourceError(
     `Kafka ${kafka.metadata.name} has no listener ${spec.listener === undefined ? '' : `${spec.listener} `}of type ` +

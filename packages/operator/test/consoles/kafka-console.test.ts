@@ -52,6 +52,7 @@ test('a console waits for its Kafka, and then makes users log in at the SCRAM li
     tls: { certificateAndKey: { secretName: 'web', certificate: 'certificate', key: 'key' } },
   }
   const config = {
+    'samsa.http.allowed.hosts': 'kafka.example.com',
     'connect.url': 'http://connect:8083',
     'connect.basic.auth.user.info': 'console:hunter2',
   }
@@ -80,6 +81,11 @@ test('a console waits for its Kafka, and then makes users log in at the SCRAM li
     'security.protocol': 'SASL_SSL',
   })
   expect(settings.list('samsa.console.login.mechanisms')).toEqual(['SCRAM-SHA-512'])
+  expect(settings.list('samsa.http.allowed.hosts')).toEqual([
+    'my-console.kafka.svc',
+    'my-console.kafka.svc.cluster.local',
+    'kafka.example.com',
+  ])
   expect(settings.withPrefix('connect.').get('basic.auth.user.info')).toBe('console:hunter2')
   expect(JSON.stringify(story.api.all(configMapKind))).not.toContain('hunter2')
   expect(story.names(userKind)).toEqual([])
@@ -94,6 +100,24 @@ test('a console runs without a login only if its config says so', () => {
   expect(() => connect({ listener: 'plain' }, plain, login)).toThrow('has no listener plain')
   expect(connect({ config: anonymous }, plain, login)).toMatch(/:9092$/)
   expect(connect({ config: anonymous, authentication: scram }, plain, login)).toMatch(/:9093$/)
+})
+
+test('a console uses a listener that accepts its configured login', () => {
+  const oauth: KafkaListener = {
+    ...login,
+    name: 'oauth',
+    port: 9094,
+    authentication: { type: 'oauth' },
+  }
+  const connect = (mechanisms: string) =>
+    connectConsole(
+      consoleOf({ cluster: 'my', config: { 'samsa.console.login.mechanisms': mechanisms } }),
+      clusterWith(plain, login, oauth),
+    ).spec?.bootstrapServers
+  expect(connect('OAUTHBEARER')).toMatch(/:9094$/)
+  expect(connect('scram-sha-512')).toMatch(/:9093$/)
+  for (const mechanisms of ['PLAIN', 'SCRAM-SHA-512,OAUTHBEARER'])
+    expect(() => connect(mechanisms)).toThrow(`that accepts ${mechanisms}.`)
 })
 
 test.for([

@@ -211,10 +211,13 @@ test('a registry whose callers log in uses a listener with SASL', () => {
   const config = { 'samsa.registry.login.mechanisms': 'SCRAM-SHA-512' }
   const others = [plain, withLogin('tls')]
   const sasl = { ...withLogin('scram-sha-512'), name: 'sasl', port: 9094 }
+  expect(() => connect({ config: { 'samsa.registry.login.mechanisms': 'PLAIN' } }, [sasl])).toThrow(
+    'that accepts PLAIN',
+  )
   expect(connect({ config }, [...others, sasl]).connect('u').spec?.bootstrapServers).toMatch(
     /:9094$/,
   )
-  expect(() => connect({ config }, others)).toThrow('needs a listener with SASL. Add one.')
+  expect(() => connect({ config }, others)).toThrow('that accepts SCRAM-SHA-512. Add one.')
 })
 
 const planFor = (cluster: Parameters<typeof kafka>[0], spec: Fields = {}) =>
