@@ -1,5 +1,5 @@
 /** Tests what dialogs and charts do when responses are slow, missing or out of date, and which commands they show. */
-import { Admin } from '@samsa/client'
+import { Admin, Consumer, Producer } from '@samsa/client'
 import type { Browser, Route } from 'playwright-core'
 import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -130,6 +130,51 @@ test('a live chart continues after a visit to another tab', async () => {
   await page.route('**/api/groups.*', () => {})
   await page.getByRole('link', { name: 'Lag' }).click()
   await page.locator('figure.chart').first().waitFor()
+})
+
+test('a live tail resumes after an outage, and shows hidden characters, Latin-1 and integers', async () => {
+  await kafka.createTopic('odd', 1)
+  await using tab = await Tab.open(browser, `${url}/topics/odd`)
+  tab.allowErrors(/ERR_FAILED/)
+  await tab.page.getByText('0 records').waitFor()
+  const { request } = await hold(tab, 'records.read')
+  await button(tab, 'Live tail').click()
+  await (await request).abort()
+  const problem = tab.page.getByText('does not respond')
+  await problem.waitFor()
+  await using producer = new Producer(createClientOptions(kafka.brokers))
+  await producer.sendAll([
+    { topic: 'odd', key: Uint8Array.of(0, 0, 4, 0xd2), value: Buffer.from('Müller', 'latin1') },
+    { topic: 'odd', key: 'k', value: 'a\u202Egnp.exe' },
+  ])
+  await problem.waitFor({ state: 'detached' })
+  await expect
+    .poll(async () => (await tab.readTable('Records')).map((cells) => cells.slice(3, 5)))
+    .toEqual([
+      ['k', String.raw`a\u202egnp.exe`],
+      ['hex 00 00 04 d2 (as int32: 1234)', 'not UTF-8 M\uFFFDller'],
+    ])
+})
+
+test("a group's page names the one partition that its consumer does not keep up with", async () => {
+  await kafka.createTopic('skewed', 2)
+  await kafka.produce('skewed', [
+    { partition: 1, value: 'poison', timestamp: Date.now() - 7_200_000 },
+  ])
+  const client = createClientOptions(kafka.brokers)
+  await using consumer = new Consumer({
+    ...client,
+    groupId: 'stuck',
+    groupProtocol: 'consumer',
+    offsetReset: 'earliest',
+  })
+  consumer.subscribe(['skewed'])
+  await expect.poll(() => consumer.poll(1000), { timeout: 20_000 }).toHaveLength(1)
+  await consumer.commit([0, 1].map((partition) => ({ topic: 'skewed', partition, offset: 0 })))
+  await using tab = await Tab.open(browser, `${url}/groups/stuck`)
+  tab.allowErrors(/404/)
+  await tab.page.getByText('skewed-1 is 2 h behind').waitFor()
+  await tab.check('group-straggler')
 })
 
 test('partitions can be added, and the remaining screens pass the checks', async () => {

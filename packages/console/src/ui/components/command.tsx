@@ -20,7 +20,12 @@ export function Command({ text }: { text: string | undefined }) {
   return (
     <div class="command">
       <Icon name="terminal" />
-      <code>{text}</code>
+      <code>
+        {/* A line must not break after the dash of an option. */}
+        {text
+          .split(/( )/)
+          .map((word, index) => (word.startsWith('-') ? <span key={index}>{word}</span> : word))}
+      </code>
       <CopyButton text={text} label="Copy the command" />
     </div>
   )

@@ -42,6 +42,8 @@ export function formatDuration(ms: number): string {
   return `${rounded.toLocaleString('en-US')} ${rounded === 1 ? one : many}`
 }
 
+export const timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone
+
 /** In the browser's time zone: `2026-03-01 14:05:09.120`. A time that no calendar has stays a number. */
 export function formatTime(ms: number): string {
   const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000)

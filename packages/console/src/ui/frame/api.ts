@@ -28,14 +28,23 @@ export const session = signal<SessionInfo | undefined>(undefined)
 /** The user and the console's settings. Screens are shown only while there are some. */
 export const access = signal<Access>(undefined!)
 
+/** Whether the session ended without a logout. */
+export const hasSessionEnded = signal(false)
+
 export function setSession(info: SessionInfo): void {
-  if (info.access !== null) access.value = info.access
+  if (info.access !== null) {
+    access.value = info.access
+    hasSessionEnded.value = false
+  }
   session.value = info
 }
 
 function rejectWith(problem: Problem): never {
   const info = session.peek()
-  if (problem.kind === 'unauthenticated' && info?.access) setSession({ ...info, access: null })
+  if (problem.kind === 'unauthenticated' && info?.access) {
+    hasSessionEnded.value = true
+    setSession({ ...info, access: null })
+  }
   throw new ApiError(problem)
 }
 

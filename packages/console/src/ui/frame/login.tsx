@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { Button } from '../components/button.tsx'
 import { TextField } from '../components/fields.tsx'
 import { Notice } from '../components/states.tsx'
-import { call, setSession } from './api.ts'
+import { call, hasSessionEnded, setSession } from './api.ts'
 import { Logo } from './logo.tsx'
 import { useAction } from './query.ts'
 
@@ -37,6 +37,7 @@ export function Login({
             Use your Kafka login. The cluster's ACLs decide what you can see and change.
           </p>
         </div>
+        {hasSessionEnded.value && <Notice>Your session has ended. Log in again.</Notice>}
         {!usesToken && (
           <TextField
             label="User name"

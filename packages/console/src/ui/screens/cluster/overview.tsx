@@ -146,11 +146,14 @@ function Controller({ controllerId, voters, onlineVoters }: ClusterStatus) {
       label="Controller"
       tone={controllerId === null ? 'danger' : undefined}
       note={
-        <Link to="/brokers/quorum">
-          {controllerId === null
-            ? 'Quorum'
-            : `${onlineVoters} of ${formatPlural(voters, 'voter')} online`}
-        </Link>
+        // A cluster with ZooKeeper has a controller, but no voters.
+        (controllerId === null || voters > 0) && (
+          <Link to="/brokers/quorum">
+            {controllerId === null
+              ? 'Quorum'
+              : `${onlineVoters} of ${formatPlural(voters, 'voter')} online`}
+          </Link>
+        )
       }
     >
       {controllerId === null ? 'None' : `Node ${controllerId}`}

@@ -6,6 +6,7 @@ import { FormDialog } from '../../components/dialog.tsx'
 import { TextField } from '../../components/fields.tsx'
 import { formatPlural } from '../../components/format.ts'
 import { Card } from '../../components/page.tsx'
+import { Notice } from '../../components/states.tsx'
 import { type Column, Table } from '../../components/table.tsx'
 import { showToast } from '../../components/toast.tsx'
 import { write } from '../../frame/query.ts'
@@ -25,7 +26,12 @@ export function Screen({ params }: ScreenProps) {
   const name = params['name']!
   return (
     <ConnectorPage name={name}>
-      {(connector) => <Config key={name} connector={connector} />}
+      {(connector) => (
+        <>
+          {connector.maskingNote !== null && <Notice>{connector.maskingNote}</Notice>}
+          <Config key={name} connector={connector} />
+        </>
+      )}
     </ConnectorPage>
   )
 }

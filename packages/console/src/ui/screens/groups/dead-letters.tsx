@@ -117,7 +117,11 @@ function listColumns(
         </Link>
       ),
     },
-    { label: 'Value', cell: (row) => values && <Value row={row} values={values} /> },
+    {
+      label: 'Value',
+      isSecondary: true,
+      cell: (row) => values && <Value row={row} values={values} />,
+    },
     {
       label: 'Cause',
       isSecondary: true,

@@ -15,6 +15,8 @@ import { GroupPage } from './group-page.tsx'
 import { LagRecords, LagTime } from './group-values.tsx'
 
 /** Consumers commit every 5 s by default, so a shorter window would show a sawtooth as a trend. */
+const CURRENT_MS_MAX = 15_000
+const STRAGGLER_MS_MIN = 60_000
 const TREND_MS_MIN = 15_000
 const TREND_SAMPLES_MAX = 10
 
@@ -73,11 +75,12 @@ function Lag(group: GroupDetails) {
   return (
     <>
       <Causes partitions={partitions} />
+      <Stragglers partitions={partitions} />
       <Stats>
         <Stat label="Lag" note={describeTrend(lags, committed) ?? 'Records to process'}>
           <LagRecords {...group} />
         </Stat>
-        <Stat label="Time lag" note="Age of the oldest of them">
+        <Stat label="Time lag" note="Age of the oldest waiting record">
           <LagTime {...group} />
         </Stat>
         <Stat label="Committed" note="By this group, recent average">
@@ -122,6 +125,31 @@ function Causes({ partitions }: Pick<GroupDetails, 'partitions'>) {
         )
       })}
     </>
+  )
+}
+
+/** Names the few partitions that are far behind although they have a consumer, which the group's sums hide. */
+function Stragglers({ partitions }: Pick<GroupDetails, 'partitions'>) {
+  const current = partitions.filter(({ lagMs }) => lagMs !== null && lagMs < CURRENT_MS_MAX)
+  const [worst, ...others] = partitions
+    .filter(
+      ({ hold, clientIds, lagMs }) =>
+        hold === null && clientIds.length > 0 && (lagMs ?? 0) >= STRAGGLER_MS_MIN,
+    )
+    .sort((one, other) => other.lagMs! - one.lagMs!)
+  if (worst === undefined || current.length <= others.length) return null
+  return (
+    <Notice tone="warning">
+      <strong>
+        {worst.topic}-{worst.partition} is {formatDuration(worst.lagMs!)} behind
+        {others.length > 0 &&
+          `, and ${formatPlural(others.length, 'more partition')} over a minute`}
+        .
+      </strong>{' '}
+      The group keeps up with {formatPlural(current.length, 'other partition')}. Consumer{' '}
+      {worst.clientIds.join(', ')} may be slow, or stuck on the record at offset{' '}
+      <Offset {...worst} />.
+    </Notice>
   )
 }
 

@@ -4,6 +4,9 @@ import { formatTime } from '../../components/format.ts'
 import { navigate, withQuery } from '../../frame/router.ts'
 
 const MARKS_MAX = 200
+/** Characters that are invisible or reorder the text around them, except for tabs and line breaks. */
+const INVISIBLE = /[^\P{Cc}\t\n\r]|\p{Bidi_Control}/gu
+const INVALID_SHARE_MAX = 0.2
 
 export function searchFor(filter: string): void {
   navigate(
@@ -39,7 +42,36 @@ export function formatTimestamp(timestamp: string): string {
   return Math.abs(Number(timestamp)) < 8e15 ? formatTime(Number(timestamp)) : timestamp
 }
 
-export function Highlighted({ text, texts }: { text: string; texts: readonly string[] }) {
+/** Returns the text of bytes that are not valid UTF-8 but nearly so, such as Latin-1. */
+export function readAsText(bytes: Uint8Array): string | undefined {
+  const text = new TextDecoder().decode(bytes)
+  const invalid = text.split('\uFFFD').length - 1
+  return text.search(INVISIBLE) < 0 && invalid <= INVALID_SHARE_MAX * text.length ? text : undefined
+}
+
+/** Reads 4 or 8 bytes as Java's serializers write an Integer or a Long. */
+export function readAsInteger(bytes: Uint8Array): string | undefined {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  if (bytes.length === 4) return `as int32: ${view.getInt32(0)}`
+  return bytes.length === 8 ? `as int64: ${view.getBigInt64(0)}` : undefined
+}
+
+function BinaryText({ bytes }: { bytes: Uint8Array }) {
+  const [text, integer] = [readAsText(bytes), readAsInteger(bytes)]
+  return (
+    <>
+      <span class="record-absent">{text === undefined ? 'hex' : 'not UTF-8'}</span>{' '}
+      {text ?? formatHex(bytes)}
+      {integer !== undefined && <small> ({integer})</small>}
+    </>
+  )
+}
+
+export function Highlighted({ text: original, texts }: { text: string; texts: readonly string[] }) {
+  const text = original.replaceAll(
+    INVISIBLE,
+    (each) => `\\u${each.codePointAt(0)!.toString(16).padStart(4, '0')}`,
+  )
   if (texts.length === 0) return <>{text}</>
   const literals = texts.map((each) => each.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'))
   const parts = text.split(new RegExp(`(${literals.join('|')})`, 'i'))
@@ -68,9 +100,7 @@ export function ContentText({
   return (
     <span class="mono">
       {encoding === 'base64' ? (
-        <>
-          <span class="record-absent">hex</span> {formatHex(decodeBase64(text))}
-        </>
+        <BinaryText bytes={decodeBase64(text)} />
       ) : (
         <Highlighted text={text} texts={texts} />
       )}

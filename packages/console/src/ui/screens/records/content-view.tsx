@@ -12,6 +12,8 @@ import {
   formatHex,
   Highlighted,
   quoteFilter,
+  readAsInteger,
+  readAsText,
   searchFor,
 } from './content-text.tsx'
 import { findRoot } from './json-tokens.ts'
@@ -162,6 +164,8 @@ function Sections({
   const length = encoding === 'base64' ? HEX_SECTION_LENGTH : SECTION_LENGTH
   const count = Math.ceil(text.length / length)
   const section = text.slice(index * length, (index + 1) * length)
+  const bytes = encoding === 'base64' ? decodeBase64(section) : undefined
+  const reading = bytes && (readAsText(bytes) ?? (count === 1 ? readAsInteger(bytes) : undefined))
   return (
     <>
       {count > 1 && (
@@ -183,9 +187,10 @@ function Sections({
           />
         </div>
       )}
+      {reading !== undefined && <pre>{reading}</pre>}
       <pre>
-        {encoding === 'base64' ? (
-          formatDump(decodeBase64(section), (index * length * 3) / 4)
+        {bytes !== undefined ? (
+          formatDump(bytes, (index * length * 3) / 4)
         ) : (
           <Highlighted text={section} texts={texts} />
         )}

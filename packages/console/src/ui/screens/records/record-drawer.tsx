@@ -3,7 +3,7 @@ import type { RecordAddress, RecordDraft, RecordView } from '../../../api/record
 import { Button, CopyButton, IconButton } from '../../components/button.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { Dialog } from '../../components/dialog.tsx'
-import { formatAge, formatInteger } from '../../components/format.ts'
+import { formatAge, formatInteger, timeZone } from '../../components/format.ts'
 import { saveFile } from '../../components/save-file.ts'
 import { Loaded, Notice } from '../../components/states.tsx'
 import { call } from '../../frame/api.ts'
@@ -133,7 +133,7 @@ function Origin({ record }: { record: RecordView }) {
       <span class="number" title={timestamp}>
         {formatTimestamp(timestamp)}
       </span>{' '}
-      <KindBadge kind={kind} />
+      {timestamp !== '-1' && <small>{timeZone}</small>} <KindBadge kind={kind} />
       <br />
       <small>
         {Number(timestamp) >= 0 && `${formatAge(Number(timestamp))} · `}

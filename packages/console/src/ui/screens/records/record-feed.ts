@@ -15,6 +15,7 @@ const PAGE_SIZE = 50
 export const ROWS_MAX = 1000
 export const LIVE_ROWS_MAX = 200
 const RATE_EVENTS = 8
+const RECONNECT_MS = 3000
 
 export interface FeedState {
   readonly rows: readonly RecordView[]
@@ -78,7 +79,8 @@ export class RecordFeed {
   /** Keeps the rows. A later `reload` of a live list reads the newest records once. */
   pause(): void {
     this.#input = { ...this.#input, order: 'newest' }
-    if (this.state.peek().isStale) this.reload()
+    const { isStale, problem } = this.state.peek()
+    if (isStale || problem !== undefined) this.reload()
     else this.stop()
   }
 
@@ -92,8 +94,19 @@ export class RecordFeed {
     const { signal: abort } = (this.#abort = new AbortController())
     stream('records.read', input, (event) => this.#accept(event), abort).then(
       () => void (abort.aborted || this.#update({ isRunning: false })),
-      (error: unknown) => this.#update({ isRunning: false, problem: problemOf(error) }),
+      (error: unknown) => {
+        const problem = problemOf(error)
+        this.#update({ isRunning: false, problem })
+        if (input.order !== 'live' || problem.kind !== 'unavailable') return
+        setTimeout(() => abort.aborted || this.#reconnect(problem), RECONNECT_MS)
+      },
     )
+  }
+
+  /** Starts a tail again. Its problem stays on the page until an event arrives. */
+  #reconnect(problem: Problem): void {
+    this.reload()
+    this.#update({ problem })
   }
 
   #accept(event: ReadEvent): void {
@@ -108,6 +121,7 @@ export class RecordFeed {
         rows: rows.slice(-ROWS_MAX),
         isCut: state.isCut === true || rows.length > ROWS_MAX,
         isStale: false,
+        problem: undefined,
         page: event,
         warnings,
       })

@@ -97,7 +97,11 @@ function Records({ topic }: { topic: string }) {
         <CountDialog selection={view.selection} rows={currentRows} onClose={common.onClose} />
       )}
       {dialog?.name === 'download' && (
-        <DownloadDialog selection={{ ...view.selection, topicId: page?.topicId }} rows={dialog.rows} onClose={common.onClose} />
+        <DownloadDialog
+          selection={{ ...view.selection, topicId: page?.topicId }}
+          rows={dialog.rows}
+          onClose={common.onClose}
+        />
       )}
       {dialog?.name === 'produce' && <ProduceDialog {...common} copy={dialog.copy} />}
       {dialog?.name === 'resend' && <ResendDialog {...common} record={dialog.record} />}

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import type { Content, RecordView } from '../../../api/records/types.ts'
 import { Badge } from '../../components/badge.tsx'
+import { timeZone } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { type Column, Table } from '../../components/table.tsx'
 import { Bytes } from '../../components/values.tsx'
@@ -36,8 +37,7 @@ interface RecordTableProps {
 export function RecordTable({ texts, ...table }: RecordTableProps) {
   const columns: readonly Column<RecordView>[] = [
     {
-      label: 'Time',
-      hint: `In your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}`,
+      label: `Time (${timeZone})`,
       isSecondary: true,
       cell: ({ timestamp }) => <span class="number muted">{formatTimestamp(timestamp)}</span>,
     },
