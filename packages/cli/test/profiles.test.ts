@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { readClientSettings } from '../src/commands/console.ts'
 import { readCommandProperties } from '../src/connection/command-config.ts'
 import { findCommand, loadCommand } from '../src/find-command.ts'
 import { parseCommandLine } from '../src/frame/parse.ts'
@@ -112,6 +113,26 @@ test('a service warns that it ignores SAMSA_PROFILE', { tags: 'thorough' }, () =
     encoding: 'utf8',
   })
   expect(stderr).toContain('SAMSA_PROFILE is ignored')
+})
+
+test("the console takes a profile's addresses and logins, but only from --profile", async () => {
+  const given =
+    'sasl.mechanism=PLAIN basic.auth.user.info=a:b connect.url=http://c acks=all basic.auth.credentials.source=USER_INFO'
+  await samsa(`profile save cloud -b kafka:1 --set ${given.replaceAll(' ', ' --set ')}`)
+  const settings = await readClientSettings(pathOf('cloud'))
+  expect(settings.map(({ key, value }) => `${key}=${value}`).toSorted()).toEqual([
+    'connect.url=http://c',
+    'kafka.bootstrap.servers=kafka:1',
+    'kafka.sasl.mechanism=PLAIN',
+    'schema.registry.basic.auth.user.info=a:b',
+  ])
+  expect(await parse('console --profile cloud', {})).toHaveProperty(
+    'command-config',
+    pathOf('cloud'),
+  )
+  const variables = { SAMSA_PROFILE: 'cloud', SAMSA_COMMAND_CONFIG: 'f' }
+  expect(await parse('console', variables)).toHaveProperty('command-config', undefined)
+  expect((await samsa('profile describe cloud')).stdout).toMatch(/^acks +all$/m)
 })
 
 test('the paths in placeholders are saved as absolute paths', async () => {

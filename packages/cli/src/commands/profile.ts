@@ -20,7 +20,7 @@ const SERVERS = 'bootstrap.servers'
 const HIDDEN = '[hidden]'
 /** The keys whose values are printed. Any other key could hold a secret. */
 const PUBLIC_KEY =
-  /^(bootstrap\.servers|client\.id|security\.protocol|sasl\.mechanism|(schema\.registry|connect)\.url|(schema\.registry\.|connect\.)?ssl\.(key|trust)store\.(location|type))$/
+  /^(acks|bootstrap\.servers|client\.(id|dns\.lookup)|group\.id|[a-z.]+\.(ms|credentials\.source)|security\.protocol|sasl\.mechanism|(schema\.registry|connect)\.url|(schema\.registry\.|connect\.)?ssl\.(key|trust)store\.(location|type))$/
 
 /** Matches `${provider:path:` of a config provider's placeholder. The path may start with a Windows drive. */
 const PLACEHOLDER_PATH = /\$\{([^{}:]*):((?:[A-Za-z]:[/\\])?[^{}:]+):/g
@@ -107,7 +107,7 @@ async function writePrivateFile(path: string, content: string): Promise<void> {
 async function readPublicProperties(path: string): Promise<ReadonlyMap<string, string>> {
   const shown = [...(await readCommandProperties(path))].map(([key, value]): [string, string] => [
     // A line that is part of a secret, such as a private key that lacks its line continuations, is read as a key.
-    /^[a-z\d_-]+(\.[a-z\d_-]+)+$/.test(key) ? key : HIDDEN,
+    PUBLIC_KEY.test(key) || /^[a-z\d_-]+(\.[a-z\d_-]+)+$/.test(key) ? key : HIDDEN,
     // A URL can have a login before its host, or a token in its query.
     PUBLIC_KEY.test(key) && !/[@?]/.test(value) ? value : HIDDEN,
   ])

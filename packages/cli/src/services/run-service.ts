@@ -79,8 +79,11 @@ export async function runService(
   // The mirror has several clusters, which its file names.
   const hasOneCluster = definition.name !== 'mirror'
   // Otherwise a shell's commands and its console would show different clusters without a word.
-  if (hasOneCluster && bootstrap === undefined && process.env[PROFILE_VARIABLE]) {
-    const message = `${PROFILE_VARIABLE} is ignored, because services do not use profiles: choose the cluster with -b or in the service's properties`
+  const isChosen =
+    bootstrap !== undefined || properties.some(({ key }) => key.endsWith('bootstrap.servers'))
+  if (hasOneCluster && !isChosen && process.env[PROFILE_VARIABLE]) {
+    const flags = definition.name === 'console' ? '--profile, -b' : '-b'
+    const message = `${PROFILE_VARIABLE} is ignored by services: choose the cluster with ${flags} or the service's properties`
     logger.log('warn', message, {})
   }
   const sources = {
