@@ -315,5 +315,8 @@ test('consume --filter counts matching records, and is rejected for a group', as
     code: 2,
     stderr: expect.stringContaining('--filter, at character 7 (id=1): "id" is not a field'),
   })
+  await printed('produce encoded -f json', '{"value":{"base64":"AAAAAAEEaGk="}}\n'.repeat(2))
+  const { stderr } = await samsa('consume encoded -e --filter value.text=hi')
+  expect(stderr.match(/add --value-format auto/g)).toHaveLength(1)
   expect(await samsa('consume filtered --filter=')).toMatchObject({ code: 2 })
 })

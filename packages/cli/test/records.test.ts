@@ -207,6 +207,15 @@ describe('formats', () => {
     expect(Buffer.from(written([record], write)).toString('latin1')).toBe(expected)
   })
 
+  test.each([-1, 2n ** 63n - 1n])(
+    'the timestamp %s is no time, and stays a number',
+    (exactTimestamp) => {
+      const write = formatWriter(format('%T{iso}'), Buffer.alloc(0))
+      const timeless = { ...record, exactTimestamp, timestamp: Number(exactTimestamp) }
+      expect(Buffer.from(written([timeless], write)).toString()).toBe(String(exactTimestamp))
+    },
+  )
+
   test.each([
     ['%x', '-f: unknown token %x. Valid tokens are %t %p'],
     ['%v{json}', '-f: unknown encoding %v{json}; %v supports %v{hex} and %v{base64}.'],

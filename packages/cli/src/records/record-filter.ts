@@ -1,14 +1,34 @@
 import type { ConsumedRecord } from '@samsa/client'
 import { UsageError } from '../frame/usage-error.ts'
 
-/** Compiles the text of `--filter`. Rejects with a `UsageError` that says where the text is wrong. */
-export async function loadFilter(text: string): Promise<(record: ConsumedRecord) => boolean> {
+/** Confluent's wire format starts with a zero byte and a schema ID of four bytes. */
+const hasSchemaId = (value: Uint8Array | null): boolean => value?.[0] === 0 && value.length > 5
+
+/**
+ * Compiles the text of `--filter`. Calls `onEncodedValue` once, if the filter rejects a value that seems to need a
+ * schema. Rejects with a `UsageError` that says where the text is wrong.
+ */
+export async function loadFilter(
+  text: string,
+  onEncodedValue: () => void,
+): Promise<(record: ConsumedRecord) => boolean> {
   // An unset shell variable would otherwise select every record.
   if (text.trim() === '') throw new UsageError('--filter is empty: give a filter, or leave it out.')
   const { loadFilterCompiler } = await import('@samsa/serde/text')
   const compileFilter = await loadFilterCompiler()
   const compiled = compileFilter(text)
-  if (compiled.ok) return compiled.value.matches
+  if (compiled.ok) {
+    const { matches, readsValue } = compiled.value
+    let isWatching = readsValue
+    return (record) => {
+      if (matches(record)) return true
+      if (isWatching && hasSchemaId(record.value)) {
+        isWatching = false
+        onEncodedValue()
+      }
+      return false
+    }
+  }
   const { message, start } = compiled.failure
   const rest = text.slice(start, start + 20)
   const where = rest === '' ? 'at its end' : `at character ${start + 1} (${rest})`

@@ -93,7 +93,7 @@ function fieldWriter(
       return ({ offset }, output) => output.text(String(offset))
     case 'timestamp':
       return encoding === 'iso'
-        ? ({ timestamp }, output) => output.text(isoOf(timestamp))
+        ? (record, output) => output.text(isoOf(record))
         : ({ exactTimestamp }, output) => output.text(String(exactTimestamp))
     case 'key':
       return ({ key }, output) => output.bytes(encoded(key, encoding) ?? nullBytes)
@@ -139,8 +139,9 @@ function lengthOf(bytes: Uint8Array | null): number {
   return bytes === null ? -1 : bytes.length
 }
 
-/** Formats a timestamp as ISO 8601, or as a number if it is outside the range of `Date`. */
-function isoOf(timestampMs: number): string {
-  const date = new Date(timestampMs)
-  return Number.isNaN(date.getTime()) ? String(timestampMs) : date.toISOString()
+/** Formats a timestamp as ISO 8601, or as a number if it is -1, which means none, or outside the range of `Date`. */
+function isoOf({ exactTimestamp, timestamp }: ConsumedRecord): string {
+  const date = new Date(timestamp)
+  const isTime = timestamp !== -1 && !Number.isNaN(date.getTime())
+  return isTime ? date.toISOString() : String(exactTimestamp)
 }
