@@ -20,9 +20,9 @@
 import type { Clock } from '@samsa/base'
 import { type AclOperation, Admin, type ClusterOptions } from '@samsa/client'
 import { BoundedCache } from '@samsa/serde'
+import { topicOfSubject } from '@samsa/serde/subject-name'
 import { credentialsRejected, isRejectedLogin, LoginError } from '@samsa/service/login'
 import { RegistryError } from '../registry-error.ts'
-import { localNameOf } from '../state/subject-name.ts'
 
 export type SubjectOperation = 'describe' | 'write' | 'delete' | 'alterConfigs'
 
@@ -32,10 +32,6 @@ const TOPICS_PER_REQUEST_MAX = 1000
 const NAME_LENGTH_MAX = 4096
 
 type Operations = ReadonlySet<AclOperation>
-
-function topicOf(subject: string): string {
-  return localNameOf(subject).replace(/(?<=.)-(key|value)$/s, '')
-}
 
 export interface PermissionOptions {
   readonly admin: ClusterOptions
@@ -69,10 +65,12 @@ export class Permissions {
   ): Promise<ReadonlySet<string>> {
     if (await this.allowsEverywhere(operation)) return new Set(subjects)
     const topics = subjects
-      .map(topicOf)
+      .map(topicOfSubject)
       .filter(({ length }) => length > 0 && length <= NAME_LENGTH_MAX)
     const allowed = await this.#operationsOn(topics)
-    return new Set(subjects.filter((subject) => allowed.get(topicOf(subject))?.has(operation)))
+    return new Set(
+      subjects.filter((subject) => allowed.get(topicOfSubject(subject))?.has(operation)),
+    )
   }
 
   async require(operation: SubjectOperation, subjects: readonly string[]): Promise<void> {
@@ -81,7 +79,7 @@ export class Permissions {
     if (denied === undefined) return
     throw new RegistryError(
       'forbidden',
-      `User is denied operation ${operation} on subject ${denied}. It needs an ACL for that operation on the topic ${topicOf(denied)}.`,
+      `User is denied operation ${operation} on subject ${denied}. It needs an ACL for that operation on the topic ${topicOfSubject(denied)}.`,
     )
   }
 

@@ -1,14 +1,9 @@
 import { Buffer } from 'node:buffer'
+import { followAlias } from '@samsa/serde/subject-name'
 import { RegistryError } from '../registry-error.ts'
 import { readMetadata, readNewRuleSet } from '../state/data-contract.ts'
 import { type JsonFields, settingKey, settingRecord } from '../state/records.ts'
-import {
-  contextOf,
-  localNameOf,
-  qualify,
-  validateScope,
-  validateSubject,
-} from '../state/subject-name.ts'
+import { validateScope, validateSubject } from '../state/subject-name.ts'
 import type { Decision, View } from './decision.ts'
 import { ensureWritable, scopesOf } from './modes.ts'
 
@@ -101,9 +96,7 @@ export function ownConfigOf(view: View, scope: string): Config {
 
 /** Returns the subject that an alias stands for. An alias of an alias is not followed. */
 export function resolveAlias({ state }: Pick<View, 'state'>, subject: string): string {
-  const alias = state.configs.get(subject)?.['alias']
-  const isAlias = typeof alias === 'string' && alias !== '' && localNameOf(subject) !== ''
-  return isAlias ? qualify(alias, contextOf(subject)) : subject
+  return followAlias(subject, state.configs.get(subject)?.['alias'])
 }
 
 /** Changes the members that the request has. Null removes a member. */

@@ -1,16 +1,12 @@
 import { forEachLimited } from '@samsa/base'
 import { markLines } from '@samsa/serde/diff-lines'
 import { formatSchema } from '@samsa/serde/format-schema'
+import { topicOfSubject } from '@samsa/serde/subject-name'
 import type { Operation } from '../frame/operation.ts'
 import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
 import { integer, object, optional, text } from '../frame/shape.ts'
 import type { PageQuery } from '../frame/types.ts'
-import {
-  listSubjects,
-  openSubject,
-  type SubjectRequest,
-  topicOfSubject,
-} from '../services/registry-access.ts'
+import { listSubjects, openSubject, type SubjectRequest } from '../services/registry-access.ts'
 import { ignoreStatuses } from '../services/service-http.ts'
 import type {
   CheckInput,
@@ -50,11 +46,11 @@ export const listSchemas: Operation<SchemaContract['schemas.list']> = {
     const rows = new Map<string, SubjectRow>()
     await forEachLimited(page.rows, REQUESTS_AT_ONCE_MAX, async (subject) => {
       context.signal.throwIfAborted()
-      const send = await openSubject(context, subject)
+      const opening = openSubject(context, subject)
       // One subject that cannot be read, or that no URL can address, must not hide the list.
       const [latest, compatibility] = await Promise.all([
-        readVersion(send, 'latest').catch(() => undefined),
-        readCompatibility(send).catch(() => null),
+        opening.then((send) => readVersion(send, 'latest')).catch(() => undefined),
+        opening.then(readCompatibility).catch(() => null),
       ])
       rows.set(subject, {
         subject,

@@ -2,6 +2,8 @@
  * The only way to the schema registry. The console calls it with its own credentials, so with a login it first applies
  * the rule of Samsa's registry to the user: a subject needs Describe on its topic, or Read on the schemas topic.
  */
+import { isObject } from '@samsa/base'
+import { DEFAULT_CONTEXT, followAlias, qualify, topicOfSubject } from '@samsa/serde/subject-name'
 import type { OperationContext } from '../frame/operation.ts'
 import { ProblemError } from '../frame/problem.ts'
 import { encodeName, ignoreStatuses, sendToService } from './service-http.ts'
@@ -10,11 +12,6 @@ import { encodeName, ignoreStatuses, sendToService } from './service-http.ts'
 export const PERMISSION_MS_MAX = 2000
 const TOPICS_PER_REQUEST_MAX = 1000
 const TOPIC_LENGTH_MAX = 4096
-
-/** `T-key` and `T-value` belong to the topic `T` in every context, and any other subject to a topic of its own name. */
-export function topicOfSubject(subject: string): string {
-  return subject.replace(/^:\.[^:]*:/, '').replace(/(?<=.)-(key|value)$/s, '')
-}
 
 /** Returns the subjects that the user may see. */
 export async function listSubjects(context: OperationContext): Promise<readonly string[]> {
@@ -29,21 +26,40 @@ export type SubjectRequest = (
   body?: object,
 ) => Promise<unknown>
 
-/** Rejects unless the user may see the subject, whether or not it exists. */
+/** Rejects unless the user may see the subject, whether or not it exists, and also the subject that it is an alias of. */
 export async function openSubject(
   context: OperationContext,
-  subject: string,
+  name: string,
 ): Promise<SubjectRequest> {
-  if ((await filterSubjects(context, [subject])).length === 0)
-    throw new ProblemError(
-      'forbidden',
-      `Not authorized to see subject ${subject}. That needs Describe on topic ${topicOfSubject(subject)}.`,
-    )
-  return (root, rest, body) =>
+  const subject = qualify(name, DEFAULT_CONTEXT)
+  const send: SubjectRequest = (root, rest, body) =>
     sendToService(context, 'registry', {
       path: `/${root}/${encodeName(subject)}${rest}`,
       ...(body && root === 'compatibility/subjects' && { method: 'POST', body }),
     })
+  if (await seesAllSubjects(context)) return send
+  const requireVisible = async (each: string): Promise<void> => {
+    if ((await filterSubjects(context, [each])).length > 0) return
+    const topic =
+      each === subject
+        ? `topic ${topicOfSubject(subject)}`
+        : 'the topic of the subject that it is an alias of'
+    throw new ProblemError(
+      'forbidden',
+      `Not authorized to see subject ${subject}. That needs Describe on ${topic}.`,
+    )
+  }
+  await requireVisible(subject)
+  const config = await send('config', '').catch(ignoreStatuses(404))
+  const target = followAlias(subject, isObject(config) ? config['alias'] : undefined)
+  if (target !== subject) await requireVisible(target)
+  return async (...request) => {
+    const response = await send(...request)
+    // The alias may have changed since, and another registry may resolve names in further ways.
+    const found = isObject(response) ? response['subject'] : undefined
+    if (typeof found === 'string' && found !== target) await requireVisible(found)
+    return response
+  }
 }
 
 /**
