@@ -15,6 +15,8 @@ const embeddedSecrets: readonly RegExp[] = [
   /(?:hooks\.slack\.com|\/api\/webhooks|webhook\.office\.com)\/(\S+)/g,
   // Matches a secret in a URL parameter or a JAAS option, such as `password=…`.
   /(?:password|passwd|pwd|secret|token|signature|(?:api|access|account)[._-]?key|[?&](?:key|sig|code|auth))\d?(?: ?= ?"([^"]+)"|='([^']+)'|=\{([^{}]+)\}|=([^\s&;"']+))/gi,
+  // Matches a private key in PEM format, also inside JSON, as in Google's key files.
+  /-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----([^-]+)/g,
   /authorization\s?:\s?(?:(?:basic|bearer) )?([^\n,|]+)/gi,
 ]
 
@@ -22,12 +24,42 @@ const embeddedSecrets: readonly RegExp[] = [
 const HEADER = /(?<![\w-])([\w-]{1,100})["']?\s?:\s?["']?([^\n,|"']+)/g
 const PUBLIC_HEADER = /^(accept(-\w+)?|content-\w+|user-agent|cache-control)$/i
 
+const ONLY_PLACEHOLDER = /^\$\{[^{}:]*:[^{}]*\}$/
+/** Matches a JAAS config of one login module. The group is its options. */
+const JAAS_CONFIG = /^\s*[\w.$]+\s+(?:required|requisite|sufficient|optional)\s([^;]*);\s*$/
+const JAAS_OPTION = /(?<!\S)([\w.]+) ?= ?(?:"([^"\\]*)"|'([^'\\]*)'|([^\s"']+))/g
+const PUBLIC_JAAS_OPTION = /^(username|clientId|scope|serviceName|principal|tokenauth)$/
+
 export const HIDDEN = '[hidden]'
 /** Hiding a shorter secret would garble ordinary words. */
 const SECRET_LENGTH_MIN = 4
 
 export function hasSecretName(key: string): boolean {
   return SECRET_KEY.test(key)
+}
+
+/**
+ * Whether a config's value must not be shown. A value whose secrets are all placeholders is shown, because a
+ * placeholder only says where a secret is.
+ */
+export function needsMask(key: string, value: string, isSecretKey: boolean): boolean {
+  if (value === '' || ONLY_PLACEHOLDER.test(value)) return false
+  if (key.endsWith('jaas.config') && isJaasWithoutSecrets(value)) return false
+  if (key.endsWith('user.info'))
+    return !ONLY_PLACEHOLDER.test(value.replace(/^(\$\{[^{}]*\}|[^:]*):/, ''))
+  return isSecretKey || findEmbeddedSecrets(key, value).some((it) => !ONLY_PLACEHOLDER.test(it))
+}
+
+/** A login module can give its secrets any name, so every option counts as one unless it is known to be public. */
+function isJaasWithoutSecrets(config: string): boolean {
+  const rest = JAAS_CONFIG.exec(config)?.[1]!.replaceAll(
+    JAAS_OPTION,
+    (option, name: string, double?: string, single?: string, bare?: string) =>
+      PUBLIC_JAAS_OPTION.test(name) || ONLY_PLACEHOLDER.test(double ?? single ?? bare!)
+        ? ''
+        : option,
+  )
+  return rest?.trim() === ''
 }
 
 /**

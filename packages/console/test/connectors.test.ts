@@ -126,3 +126,40 @@ test('a name that a URL would resolve to another route is rejected', async () =>
   await changeState('pause').run({ connector: 'a/../b?' }, context)
   expect(changes[0]![0]).toBe('PUT http://a/connectors/a%2F..%2Fb%3F/pause')
 })
+
+test.for([404, 500])(
+  'if a plug-in responds with %i, its values are hidden and the list still appears',
+  async (code) => {
+    const config = { ...stored, 'tasks.max': '2', 'auto.create': 'true' }
+    const { context } = fakeWorker({
+      'GET http://a/connectors/z/config': [200, config],
+      'GET http://a/connector-plugins/io.example.JdbcSink/config': [
+        code,
+        { message: 'No such class' },
+      ],
+    })
+    const list = await listConnectors.run({}, context)
+    const connector = await getConnector.run({ connector: 'z' }, context)
+    expect(list.rows).toHaveLength(2)
+    expect(JSON.stringify([list, connector])).not.toMatch(/hunter2|swordfish|opensesame/)
+    expect(connector.config.filter(({ value }) => value !== null).map(({ key }) => key)).toEqual([
+      'api.token',
+      'auto.create',
+      'connector.class',
+      'tasks.max',
+    ])
+    expect(connector.maskingNote).toContain('io.example.JdbcSink')
+  },
+)
+
+test("a transform that the worker does not describe hides only the transform's own values", async () => {
+  const config = {
+    ...stored,
+    'transforms.t.type': 'io.example.Encrypt',
+    'transforms.t.salt': 'pepper',
+  }
+  const { context } = fakeWorker({ 'GET http://a/connectors/z/config': [200, config] })
+  const connector = await getConnector.run({ connector: 'z' }, context)
+  expect(connector.config).toContainEqual({ key: 'transforms.t.salt', value: null })
+  expect(connector.config).toContainEqual({ key: 'batch.size', value: stored['batch.size'] })
+})

@@ -1,18 +1,17 @@
+import { needsMask } from '@samsa/base/config-secrets'
 import type { ConfigKeys, Properties } from '../api/index.ts'
-import { findEmbeddedSecrets, isSecretKey } from '../common/index.ts'
+import { isSecretKey } from '../common/index.ts'
 import { RequestError } from '../herder/request-error.ts'
 
 export const MASK = '********'
 
-const ONLY_PLACEHOLDER = /^\$\{[^{}:]*:[^{}]*\}$/
-
 /** Replaces the secrets in a config. A placeholder is shown, because it only says where a secret is. */
 export function maskSecrets(config: Properties, keys: ConfigKeys = {}): Properties {
   return Object.fromEntries(
-    Object.entries(config).map(([key, value]) => {
-      const isSecret = isSecretKey(key, keys) || findEmbeddedSecrets(key, value).length > 0
-      return [key, isSecret && value !== '' && !ONLY_PLACEHOLDER.test(value) ? MASK : value]
-    }),
+    Object.entries(config).map(([key, value]) => [
+      key,
+      needsMask(key, value, isSecretKey(key, keys)) ? MASK : value,
+    ]),
   )
 }
 

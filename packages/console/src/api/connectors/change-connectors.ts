@@ -54,6 +54,7 @@ export const alterConnectorConfig: Operation<ConnectorContract['connectors.alter
     connector: connectorShape,
     changes: dictionary(nullable(text(VALUE_LENGTH_MAX))),
   }),
+  describeChange: ({ changes }) => ({ keys: Object.keys(changes).join() }),
   async run({ connector, changes }, context) {
     const [masked] = Object.entries(changes).find(([, value]) => isMask(value)) ?? []
     if (masked !== undefined)

@@ -1,12 +1,16 @@
 /** Apache's workers return a connector's secrets in its config and traces, so the console hides them itself. */
-import { createSecretHider, findEmbeddedSecrets, hasSecretName } from '@samsa/base/config-secrets'
+import { createSecretHider, hasSecretName, needsMask } from '@samsa/base/config-secrets'
 import type { OperationContext } from '../frame/operation.ts'
+import { orUnknown } from '../frame/or-unknown.ts'
+import { ProblemError } from '../frame/problem.ts'
 import { sendToConnect } from '../services/connect-access.ts'
 import { encodeName, ignoreStatuses } from '../services/service-http.ts'
 import type { ConfigProperty } from './types.ts'
 
 const DEFINITIONS_MS_MAX = 60_000
-const ONLY_PLACEHOLDER = /^\$\{[^{}:]*:[^{}]*\}$/
+/** The keys that Connect itself defines for every connector, and for the converters and transforms that it ships. */
+const CONNECT_KEY =
+  /^(name|connector\.class|tasks\.max|topics(\.regex)?|errors\.(tolerance|(retry|log|deadletterqueue)\.[a-z.]+)|(key|value|header)\.converter(\.schemas\.enable)?|transforms|predicates|(transforms|predicates)\.[^.]+\.(type|predicate|negate))$/
 /** The keys that name a plug-in. The match is the prefix of that plug-in's own keys. */
 const PLUGIN_KEY = /^(key|value|header)\.converter$|^(transforms|predicates)\..+(?=\.type$)/
 
@@ -14,6 +18,8 @@ export type Properties = Readonly<Record<string, string | null>>
 
 export interface ConnectorSecrets {
   readonly maskedConfig: readonly ConfigProperty[]
+  /** Why more than the secrets is hidden; null if it is not. */
+  readonly maskingNote: string | null
   readonly hide: (text: string) => string
 }
 
@@ -22,35 +28,61 @@ export function isMask(value: string | null): boolean {
   return /^\*{8,}$/.test(value ?? '')
 }
 
+/** Only a plug-in knows which of its keys are passwords. If the worker does not say, all its keys count as secrets. */
 export async function findSecrets(
   context: OperationContext,
   config: Properties,
 ): Promise<ConnectorSecrets> {
-  const declared = new Set<string>()
-  for (const [key, plugin] of Object.entries(config)) {
-    const prefix = key === 'connector.class' ? '' : PLUGIN_KEY.exec(key)?.[0].concat('.')
-    if (prefix === undefined || !plugin?.trim()) continue
-    for (const name of await listPasswordKeys(context, plugin.trim())) declared.add(prefix + name)
-  }
-  const isSecretKey = (key: string): boolean => hasSecretName(key) || declared.has(key)
-  const maskedConfig = Object.entries(config).flatMap(([key, value]) => {
-    if (value === null) return []
-    const isSecret = isSecretKey(key) || isMask(value) || findEmbeddedSecrets(key, value).length > 0
-    // A placeholder only says where a secret is.
-    return { key, value: isSecret && value !== '' && !ONLY_PLACEHOLDER.test(value) ? null : value }
-  })
+  const plugins = await Promise.all(
+    Object.entries(config)
+      .flatMap(([key, value]) => {
+        const prefix = key === 'connector.class' ? '' : PLUGIN_KEY.exec(key)?.[0].concat('.')
+        return prefix === undefined || !value?.trim() ? [] : { prefix, name: value.trim() }
+      })
+      .map(async (it) => ({ ...it, passwordKeys: await listPasswordKeys(context, it.name) })),
+  )
+  const declared = new Set(
+    plugins.flatMap(({ prefix, passwordKeys = [] }) => passwordKeys.map((key) => prefix + key)),
+  )
+  const mayBeSecret = (key: string, { prefix, passwordKeys }: (typeof plugins)[number]): boolean =>
+    passwordKeys === undefined &&
+    key.startsWith(prefix) &&
+    !CONNECT_KEY.test(key) &&
+    !/^(true|false)$/.test(config[key] ?? '')
+  const isSecretKey = (key: string): boolean =>
+    hasSecretName(key) || declared.has(key) || plugins.some((plugin) => mayBeSecret(key, plugin))
+  const maskedConfig = Object.entries(config).flatMap(([key, value]) =>
+    value === null
+      ? []
+      : { key, value: isMask(value) || needsMask(key, value, isSecretKey(key)) ? null : value },
+  )
+  const undescribed = plugins
+    .filter((plugin) => Object.keys(config).some((key) => mayBeSecret(key, plugin)))
+    .map(({ name }) => name)
   return {
     maskedConfig: maskedConfig.sort((one, other) => (one.key < other.key ? -1 : 1)),
+    maskingNote:
+      undescribed.length === 0
+        ? null
+        : `The worker did not say which keys of ${[...new Set(undescribed)].join(', ')} are secrets, so all their values are hidden. Check that the plug-in is installed on every worker, and that the workers run Kafka 3.2 or later.`,
     hide: createSecretHider(config, isSecretKey),
   }
 }
 
-/** Returns none for a plug-in that is not installed, and from a worker before Kafka 3.2. */
-function listPasswordKeys(context: OperationContext, plugin: string): Promise<readonly string[]> {
-  return context.kafka.cached(`password keys ${plugin}`, DEFINITIONS_MS_MAX, async () => {
+/** Resolves with undefined if the plug-in is missing or broken, or the worker is slow or older than Kafka 3.2. */
+function listPasswordKeys(
+  context: OperationContext,
+  plugin: string,
+): Promise<readonly string[] | undefined> {
+  const listing = context.kafka.cached(`password keys ${plugin}`, DEFINITIONS_MS_MAX, async () => {
     const path = `/connector-plugins/${encodeName(plugin)}/config`
     const found = await sendToConnect(context, { path }).catch(ignoreStatuses(400, 404, 405))
-    const definitions = (found ?? []) as readonly { name: string; type: string }[]
+    if (!Array.isArray(found)) return undefined
+    const definitions = found as readonly { name: string; type: string }[]
     return definitions.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name)
+  })
+  return orUnknown(context.service.doors.clock, listing).catch((error: unknown) => {
+    if (error instanceof ProblemError) return undefined
+    throw error
   })
 }

@@ -95,13 +95,14 @@ export const getConnector: Operation<ConnectorContract['connectors.get']> = {
       get('topics').catch(ignoreStatuses(403, 404)),
     ])
     const status = (found ?? unassigned) as Status
-    const { jobs, maskedConfig } = await describeJobs(context, status, config)
+    const { jobs, maskedConfig, maskingNote } = await describeJobs(context, status, config)
     const [tracked] = Object.values((used ?? {}) as Record<string, { topics: string[] }>)
     return {
       ...summarize(status, config),
       cause: findCause(jobs),
       jobs,
       config: maskedConfig,
+      maskingNote,
       topics: tracked?.topics.toSorted() ?? null,
       canChange: (await readConnectRights(context)).canChange,
     }
@@ -126,7 +127,7 @@ function summarize({ name, type, connector, tasks }: Status, config: Properties)
 }
 
 async function describeJobs(context: OperationContext, status: Status, config: Properties) {
-  const { hide, maskedConfig } = await findSecrets(context, config)
+  const { hide, ...masked } = await findSecrets(context, config)
   const jobs = [status.connector, ...status.tasks].map((job): Job => {
     const trace = job.trace ? hide(job.trace) : null
     const { activity, done, total } = job.progress ?? {}
@@ -143,7 +144,7 @@ async function describeJobs(context: OperationContext, status: Status, config: P
   })
   const rankOf = ({ state, trace }: Job): number =>
     state === 'FAILED' ? 0 : trace === null ? 2 : 1
-  return { jobs: jobs.sort((one, other) => rankOf(one) - rankOf(other)), maskedConfig }
+  return { jobs: jobs.sort((one, other) => rankOf(one) - rankOf(other)), ...masked }
 }
 
 /** Returns the messages of a Java or JavaScript stack trace, without its frames and the packages of its classes. */

@@ -71,6 +71,8 @@ export interface Connector extends ConnectorRow {
   /** Failed ones first. */
   readonly jobs: readonly Job[]
   readonly config: readonly ConfigProperty[]
+  /** Why more than the secrets is hidden; null if it is not. */
+  readonly maskingNote: string | null
   /** The topics that the connector has used; null if the worker does not track them. */
   readonly topics: readonly string[] | null
   readonly canChange: boolean
