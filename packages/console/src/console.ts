@@ -53,7 +53,8 @@ async function start(
       'login is on without TLS, so passwords and sessions cross the network unencrypted: set http.ssl.enable=true, or use a proxy with TLS',
     )
   }
-  const api = new ConsoleApi({ service, config, platform }, table)
+  const search = platform.createSearchRunner(service.doors.clock)
+  const api = new ConsoleApi({ service, config, platform, search }, table)
   const routes = [...api.routes, ...createPageRoutes(platform, basePath)]
   // Some proxies remove the base path from a request and others keep it, so both forms are served.
   const prefixed =
@@ -74,9 +75,10 @@ async function start(
   })
   const bound = serviceAddress('http', tls === undefined ? 'http' : 'https', server.address)
   const stop = async (): Promise<void> => {
-    api.endStreams()
+    api.beginShutdown()
     await server.stop(service.doors.clock, STOP_GRACE_MS)
     await api.close()
+    await search.close()
   }
   let stopped: Promise<void> | undefined
   return {

@@ -1,20 +1,21 @@
 import { once } from 'node:events'
-import { createServer, get, type IncomingMessage } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { createServer, get, type IncomingMessage, request } from 'node:http'
+import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import { entryLogger } from '@samsa/base'
 import { sendHttp } from '@samsa/base/node'
 import { ClientError } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { startService } from '@samsa/service/node'
 import { expect, onTestFinished, test } from 'vitest'
-import type { OperationTable } from '../src/api/frame/operation.ts'
+import type { OperationContext, OperationTable } from '../src/api/frame/operation.ts'
 import { dictionary, integer, object, optional, text } from '../src/api/frame/shape.ts'
 import { operations } from '../src/api/operations.table.ts'
 import { createConsole } from '../src/index.ts'
+import { SearchThreads } from '../src/node/search-threads.ts'
 
 const ui = { files: { 'a.js': '1' }, script: 'a.js', preloads: [], stylesheet: '', icon: '' }
 
-async function start(configs: Record<string, string> = {}) {
+async function start(configs: Record<string, string> = {}, more: OperationTable = {}) {
   const logged: unknown[] = []
   const streamEnded = Promise.withResolvers<void>()
   // Operations that use another service need no broker.
@@ -24,6 +25,7 @@ async function start(configs: Record<string, string> = {}) {
   } as const
   const table: OperationTable = {
     ...operations,
+    ...more,
     read: { ...common, kind: 'read', run: async () => 2n ** 63n - 1n },
     write: { ...common, kind: 'write', run: async () => 'written' },
     failingWrite: {
@@ -50,7 +52,10 @@ async function start(configs: Record<string, string> = {}) {
     'kafka.bootstrap.servers': 'unused.invalid:9092',
     ...configs,
   }
-  const definition = createConsole({ loadUi: async () => ui, sendHttp }, table)
+  const definition = createConsole(
+    { loadUi: async () => ui, sendHttp, createSearchRunner: (clock) => new SearchThreads(clock) },
+    table,
+  )
   const service = await startService(definition, {
     sources: { defaults },
     logger: entryLogger('info', ({ fields }) => void logged.push(fields)),
@@ -64,7 +69,7 @@ async function start(configs: Record<string, string> = {}) {
       body,
       headers: { 'content-type': 'application/json', ...headers },
     })
-  return { url, logged, post, table, streamEnded: streamEnded.promise }
+  return { url, service, logged, post, table, streamEnded: streamEnded.promise }
 }
 
 test('read-only mode rejects every operation that writes', async () => {
@@ -84,6 +89,54 @@ test('a write that times out is unavailable, and is logged with its target but n
   const { logged, post } = await start()
   expect((await post('failingWrite', '{"topic":"orders","value":"secret"}')).status).toBe(503)
   expect(logged).toContainEqual({ operation: 'failingWrite', topic: 'orders', outcome: 'failed' })
+})
+
+test('a write continues when the browser leaves, and a shutdown interrupts it and waits for its end', async () => {
+  const [started, stepDone] = [Promise.withResolvers<AbortSignal>(), Promise.withResolvers<void>()]
+  const run = (_: unknown, { signal }: OperationContext) => {
+    started.resolve(signal)
+    return stepDone.promise
+  }
+  const slow = { kind: 'write', uses: 'connect', input: object({}), run } as const
+  const { logged, post, service, url } = await start({}, { slow })
+  const browser = request(`${url}/api/slow`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+  })
+  browser.on('error', () => {}).end('{}')
+  const signal = await started.promise
+  browser.destroy()
+  await post('read')
+  expect(signal.aborted).toBe(false)
+  const stopped = service.stop().then(() => [...logged])
+  await expect.poll(() => post('read').catch(() => 'closed')).toBe('closed')
+  expect(signal.aborted).toBe(true)
+  stepDone.resolve()
+  expect(await stopped).toContainEqual({ operation: 'slow', outcome: 'done' })
+})
+
+test('the log of a change names its keys and positions, but no values', async () => {
+  const stub = <Entry extends object>(entry: Entry) => ({
+    ...entry,
+    uses: 'connect' as const,
+    run: async () => ({}),
+  })
+  const { logged, post } = await start(
+    {},
+    {
+      config: stub(operations['configs.alter']),
+      connector: stub(operations['connectors.alterConfig']),
+      resend: stub(operations['records.resend']),
+    },
+  )
+  await post('config', '{"type":"broker","name":"1","key":"log.retention.ms","value":"7"}')
+  await post('connector', '{"connector":"c","changes":{"password":"hunter2","topics":null}}')
+  await post('resend', '{"topic":"t","partition":2,"offset":"5","fingerprint":"f"}')
+  expect(logged.slice(-3)).toEqual([
+    { operation: 'config', type: 'broker', name: '1', set: 'log.retention.ms', outcome: 'done' },
+    { operation: 'connector', connector: 'c', keys: 'password,topics', outcome: 'done' },
+    { operation: 'resend', topic: 't', partition: 2, offset: '5', outcome: 'done' },
+  ])
 })
 
 test('a request without a session cannot have a large body', async () => {
@@ -112,6 +165,14 @@ test("Connect gets the console's credentials, and their rejection does not end t
   })
 })
 
+test('a listener that closes the connection points to kafka.security.protocol', async () => {
+  await using listener = createTcpServer((socket) => socket.once('data', () => socket.end()))
+  await once(listener.listen(0, '127.0.0.1'), 'listening')
+  const { port } = listener.address() as AddressInfo
+  const { post } = await start({ 'kafka.bootstrap.servers': `127.0.0.1:${port}` })
+  expect(await (await post('topics.list')).text()).toContain('kafka.security.protocol')
+})
+
 test('64-bit numbers keep their digits or are rejected, as are unknown fields', async () => {
   const { post } = await start()
   expect(await (await post('read')).json()).toBe('9223372036854775807')
@@ -124,7 +185,11 @@ test('64-bit numbers keep their digits or are rejected, as are unknown fields', 
 
 test('another origin may link to a page but not call an operation, and another host gets nothing', async () => {
   const { post, url } = await start()
-  expect((await post('write', '{}', { origin: 'https://other.example' })).status).toBe(403)
+  const foreign = await post('write', '{}', { origin: 'https://other.example' })
+  expect([foreign.status, await foreign.text()]).toEqual([
+    403,
+    expect.stringContaining('Host $http_host'),
+  ])
   expect((await post('write', '{}', { 'content-type': 'text/plain' })).status).toBe(400)
   const page = await fetch(`${url}/topics/a.b`, { headers: { 'sec-fetch-site': 'cross-site' } })
   expect(page.status).toBe(200)

@@ -78,7 +78,9 @@ export type HealthCheck = 'transactions' | 'groups' | 'quorum'
 
 export interface HealthReport {
   readonly cluster: ClusterDescription
-  /** The KRaft quorum; undefined if no controller responds. */
+  /** The active controller; null if none responds. */
+  readonly controllerId: number | null
+  /** The KRaft quorum; undefined if no controller responds, or if the cluster uses ZooKeeper. */
   readonly quorum: QuorumDescription | undefined
   readonly voters: readonly VoterHealth[]
   readonly topics: readonly TopicDescription[]
@@ -113,7 +115,8 @@ export async function fetchHealthReport(admin: Admin, nowMs: number): Promise<He
       if (!(error instanceof BrokerError)) throw error
       // Fail the whole report on an authorization error, which says nothing about the cluster's health.
       if ('errorCode' in error && error.errorCode === CLUSTER_AUTHORIZATION_FAILED) throw error
-      failedChecks.set(check, error)
+      // A cluster with ZooKeeper has no DescribeQuorum.
+      if (check !== 'quorum' || !isHarmless(error)) failedChecks.set(check, error)
       return undefined
     }
   }
@@ -141,6 +144,9 @@ export async function fetchHealthReport(admin: Admin, nowMs: number): Promise<He
   )
   return {
     cluster,
+    controllerId:
+      quorum?.leaderId ??
+      (failedChecks.has('quorum') || cluster.controllerId < 0 ? null : cluster.controllerId),
     quorum,
     voters: quorum === undefined ? [] : describeVoters(quorum),
     topics,

@@ -1,4 +1,4 @@
-/** The rules and sentences that the command line and the console share. They load no codecs, so they are cheap to import. */
+/** The checks, look-ups and sentences that the command line and the console share. They load no codecs, so they are cheap to import. */
 export * from './failures.ts'
 export * from './problems.ts'
 export * from './share-groups.ts'

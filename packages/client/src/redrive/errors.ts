@@ -1,13 +1,16 @@
 import type { Outcome } from '../admin/outcome.ts'
 import { RejectedError } from '../admin/rejected-error.ts'
-import { ClientError } from '../errors.ts'
+import { ClientError, type ClientFailure } from '../errors.ts'
 
 /** A redrive cannot go on. The message says what to do. */
 export class RedriveError extends ClientError {
-  constructor(message: string) {
-    super('CLIENT_REFUSED', message)
+  constructor(message: string, code: ClientFailure = 'CLIENT_REFUSED') {
+    super(code, message)
   }
 }
+
+/** A redrive would need more memory than its limit allows. */
+export class RedriveLimitError extends RedriveError {}
 
 /** Returns an outcome's value, or throws its failure with `what` as the action that failed. */
 export function valueOrThrow<Value>(what: string, outcome: Outcome<Value>): Value {

@@ -66,6 +66,7 @@ export class PageReader {
       if (this.#clock.monotonicMs() >= deadlineMs) {
         throw new RedriveError(
           `timed out reading offset ${offset} of ${partitionNameOf(source)}: ${reason}. Run "samsa status" to check the cluster.`,
+          'CLIENT_TIMED_OUT',
         )
       }
       await sleep(this.#clock, RETRY_MS)

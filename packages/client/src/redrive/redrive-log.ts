@@ -10,11 +10,12 @@ import {
   escapeUnprintable,
   formatDuration,
   partitionNameOf,
+  type TopicPartition,
   type Uuid,
 } from '@samsa/base'
 import type { Admin, ConsumedRecord, Producer, ProducerOptions } from '../index.ts'
 import { failedWith } from '../checks/failures.ts'
-import { RedriveError, valueOrThrow } from './errors.ts'
+import { RedriveError, RedriveLimitError, valueOrThrow } from './errors.ts'
 import { type DeadLetter, toText } from './dead-letter.ts'
 import type { PageReader, Source } from './page-reader.ts'
 
@@ -37,6 +38,15 @@ interface Sent extends Source {
   readonly offsets: readonly number[]
 }
 
+/** Limits the memory and time that reading the log takes. */
+export interface LogScope {
+  /** Selects the records to remember. `has` is false for all others, so they must never be sent. */
+  readonly includes?: ((partition: TopicPartition, offset: number) => boolean) | undefined
+  readonly recordsMax?: number | undefined
+  /** Cancels `load`, and nothing later. */
+  readonly signal?: AbortSignal | undefined
+}
+
 export class RedriveLog {
   readonly topic: string
   readonly #groupId: string
@@ -47,6 +57,7 @@ export class RedriveLog {
   readonly #runId: string
   /** By partition name and offset. */
   readonly #sent = new Map<string, Map<number, Pick<Sent, 'topicId' | 'timeMs'>>>()
+  #scope: LogScope = {}
   #recordsCount = 0
   #source: Source | undefined
   #nextOffset = 0
@@ -68,12 +79,13 @@ export class RedriveLog {
   }
 
   /** Reads the topic if it exists. */
-  async load(): Promise<void> {
+  async load(scope: LogScope): Promise<void> {
+    this.#scope = scope
     const outcome = (await this.#admin.describeTopics([this.topic])).get(this.topic)!
     if (failedWith('UNKNOWN_TOPIC_OR_PARTITION', outcome)) return
     const { topicId } = valueOrThrow(this.#cannot('read'), outcome)
     this.#source = { topic: this.topic, partition: 0, topicId }
-    await this.#readUpTo((await this.#reader.bounds(this.#source)).stable)
+    await this.#readUpTo((await this.#reader.bounds(this.#source)).stable, scope.signal)
   }
 
   /**
@@ -130,8 +142,9 @@ export class RedriveLog {
     return (await this.#producer.send(record)).offset
   }
 
-  async #readUpTo(end: number): Promise<void> {
+  async #readUpTo(end: number, signal?: AbortSignal): Promise<void> {
     for await (const page of this.#reader.readRange(this.#source!, this.#nextOffset, end)) {
+      signal?.throwIfAborted()
       for (const record of page.records) this.#replay(parseEntry(record))
       this.#nextOffset = page.nextOffset
     }
@@ -144,10 +157,12 @@ export class RedriveLog {
       if (runId === entry.runId || untilMs <= entry.timeMs) this.#lease = entry
       return
     }
-    this.#recordsCount += entry.offsets.length
-    if (this.#recordsCount > RECORDS_MAX) {
-      throw new RedriveError(
-        `topic ${this.topic} lists more than ${RECORDS_MAX} records of the group. Remove the dead letters that ` +
+    const { includes, recordsMax = RECORDS_MAX } = this.#scope
+    const included = includes ? entry.offsets.filter((it) => includes(entry, it)) : entry.offsets
+    this.#recordsCount += included.length
+    if (this.#recordsCount > recordsMax) {
+      throw new RedriveLimitError(
+        `topic ${this.topic} lists more than ${recordsMax} records of the group. Remove the dead letters that ` +
           'were sent, and the records of this topic that list them, with "samsa topic trim".',
       )
     }
@@ -155,7 +170,7 @@ export class RedriveLog {
     const offsets = this.#sent.get(name) ?? new Map<number, Pick<Sent, 'topicId' | 'timeMs'>>()
     this.#sent.set(name, offsets)
     const sent = { topicId: entry.topicId, timeMs: entry.timeMs }
-    for (const offset of entry.offsets) offsets.set(offset, sent)
+    for (const offset of included) offsets.set(offset, sent)
   }
 }
 

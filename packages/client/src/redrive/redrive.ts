@@ -1,17 +1,18 @@
-import { partitionNameOf } from '@samsa/base'
+import { formatCount, partitionNameOf } from '@samsa/base'
 import {
   type Admin,
+  ClientError,
   type ConsumedRecord,
   Producer,
   type ProducerOptions,
   type ProducerRecord,
   type TopicDescription,
 } from '../index.ts'
-import { RedriveError } from './errors.ts'
+import { RedriveError, RedriveLimitError } from './errors.ts'
 import { type DeadLetter, parseDeadLetter, toText } from './dead-letter.ts'
 import { type Content, findRecords } from './originals.ts'
 import { PageReader, type Source } from './page-reader.ts'
-import { RedriveLog } from './redrive-log.ts'
+import { type LogScope, RedriveLog } from './redrive-log.ts'
 import { Tally } from './tally.ts'
 
 /** Records are sent and then listed in the redrive log. A run that is killed in between repeats at most this many. */
@@ -30,21 +31,18 @@ export interface RedriveOptions {
   /** The most records to send. */
   readonly countMax: number
   readonly timeoutMs: number
+  /** For a caller with less memory than a process of its own. Its `recordsMax` also limits a pass. */
+  readonly scope?: LogScope
 }
 
 export interface PassOptions {
   readonly isDryRun: boolean
+  /** The tally to fill, so that the caller has it even if the pass throws. */
+  readonly tally?: Tally
   readonly failures: { add(message: string): void }
   readonly isStopped: () => boolean
   /** Reports how many offsets of the dead-letter topic have been read, out of how many. */
   readonly onProgress: (tally: Tally, readCount: number, totalCount: number) => void
-}
-
-export interface ListedLetter {
-  readonly letter: DeadLetter
-  /** The record of the dead-letter topic. */
-  readonly record: ConsumedRecord
-  readonly isSent: boolean
 }
 
 interface Pass extends PassOptions {
@@ -99,12 +97,12 @@ export class Redrive {
         return { source, start, end: stable }
       }),
     )
-    await this.#log.load()
+    await this.#log.load(this.#options.scope ?? {})
   }
 
   /** Reads all dead letters once, and sends their records unless it is a dry run. */
   async run(options: PassOptions): Promise<Tally> {
-    const tally = new Tally()
+    const { tally = new Tally() } = options
     const pass: Pass = { ...options, tally, seen: new Map(), leftCount: this.#options.countMax }
     const totalCount = this.#ranges.reduce((sum, { start, end }) => sum + end - start, 0)
     let readCount = 0
@@ -122,34 +120,6 @@ export class Redrive {
     return tally
   }
 
-  /** Yields the group's dead letters among the last `offsetsMax` offsets of each partition of the dead-letter topic. */
-  async *readNewest(offsetsMax: number): AsyncGenerator<ListedLetter, void> {
-    const { groupId, topics } = this.#options
-    for (const { source, start, end } of this.#ranges) {
-      for await (const { records } of this.#reader.readRange(
-        source,
-        Math.max(start, end - offsetsMax),
-        end,
-      )) {
-        for (const record of records) {
-          const letter = parseDeadLetter(record)
-          if (letter?.groupId !== groupId) continue
-          const topic = topics.get(letter.topic)
-          yield {
-            letter,
-            record,
-            isSent: topic !== undefined && this.#log.has(letter, topic.topicId),
-          }
-        }
-      }
-    }
-  }
-
-  /** The most offsets in one partition of the dead-letter topic. */
-  get partitionOffsetsMax(): number {
-    return this.#ranges.reduce((most, { start, end }) => Math.max(most, end - start), 0)
-  }
-
   async close(): Promise<void> {
     // A lease that cannot be given back expires, so this failure must not hide the run's own result.
     await Promise.allSettled([this.#log.unlock()])
@@ -158,12 +128,14 @@ export class Redrive {
   }
 
   #select({ tally, seen }: Pass, records: readonly ConsumedRecord[]): readonly DeadLetter[] {
-    const { groupId, isSelected, topics } = this.#options
+    const { groupId, isSelected, scope, topics } = this.#options
+    const { includes = () => true, recordsMax = PASS_RECORDS_MAX } = scope ?? {}
     const selected: DeadLetter[] = []
     for (const record of records) {
       const letter = parseDeadLetter(record)
       if (letter === undefined) tally.invalid++
-      if (letter?.groupId !== groupId || !isSelected(letter)) continue
+      if (letter?.groupId !== groupId || !includes(letter, letter.offset) || !isSelected(letter))
+        continue
       const topic = topics.get(letter.topic)
       if (topic === undefined || letter.partition >= topic.partitions.length) {
         tally.addOtherTopic(topic === undefined ? letter.topic : partitionNameOf(letter))
@@ -171,9 +143,9 @@ export class Redrive {
         tally.of(letter).alreadySent++
       else selected.push(letter)
     }
-    if (seen.size < PASS_RECORDS_MAX) return selected
-    throw new RedriveError(
-      `a run handles at most ${PASS_RECORDS_MAX} records. Select fewer with --count, --until or --topic.`,
+    if (seen.size < recordsMax) return selected
+    throw new RedriveLimitError(
+      `a run handles at most ${recordsMax} records. Select fewer with --count, --until or --topic.`,
     )
   }
 
@@ -213,6 +185,15 @@ export class Redrive {
     const sent = pass.isDryRun ? chunk : await this.#produce(pass, source, chunk)
     counts.sent += sent.length
     counts.fromCopy += sent.filter(({ isCopy }) => isCopy).length
+    if (pass.isDryRun || sent.length === 0) return
+    const offsets = sent.map(({ letter }) => letter.offset)
+    await this.#log.add(source, offsets).catch((error: unknown) => {
+      if (!(error instanceof ClientError)) throw error
+      throw new RedriveError(
+        `cannot list ${formatCount(sent.length, 'sent record')} of ${partitionNameOf(source)} in topic ${this.#log.topic}, so the next run may send them again: ${error.message}`,
+        error.code,
+      )
+    })
   }
 
   /** Returns the records that were written. */
@@ -235,11 +216,6 @@ export class Redrive {
       )
     }
     counts.failed += unsent.length - sent.length
-    if (sent.length > 0)
-      await this.#log.add(
-        source,
-        sent.map(({ letter }) => letter.offset),
-      )
     return sent
   }
 }

@@ -19,7 +19,8 @@ import { readRecords } from './records/read-records.ts'
 import { getConnection, getQuorum, getStatus, getTraffic, listBrokers } from './cluster/cluster.ts'
 import { alterConfig, getConfigs } from './configs/configs.ts'
 import { deleteGroup, previewReset, resetOffsets } from './groups/change-group.ts'
-import { listDeadLetters, previewRedrive, redriveDeadLetters } from './groups/dead-letters.ts'
+import { listDeadLetters, readLetterValues } from './groups/list-dead-letters.ts'
+import { previewRedrive, redriveDeadLetters } from './groups/redrive.ts'
 import { getGroup } from './groups/get-group.ts'
 import { listGroups, listLags } from './groups/list-groups.ts'
 import { addPartitions, createTopic, deleteTopic, emptyTopic } from './topics/change-topic.ts'
@@ -52,6 +53,7 @@ export const operations: Operations<Omit<Contract, keyof SessionContract>> = {
   'groups.reset': resetOffsets,
   'groups.delete': deleteGroup,
   'deadLetters.list': listDeadLetters,
+  'deadLetters.values': readLetterValues,
   'deadLetters.preview': previewRedrive,
   'deadLetters.redrive': redriveDeadLetters,
   'cluster.status': getStatus,

@@ -12,12 +12,11 @@ import type { Operation } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
 import { object } from '../frame/shape.ts'
 import type { Empty } from '../frame/types.ts'
-import type { UserClients } from '../frame/user-clients.ts'
+import { CACHE_MS, type UserClients } from '../frame/user-clients.ts'
 import { isInternal } from '../topics/list-topics.ts'
-import { listOnline, lookUpOffsets } from '../topics/read-topic.ts'
+import { listOnline, sumEndOffsets } from '../topics/read-topic.ts'
 import type { BrokerRow, ClusterContract, ClusterStatus, QuorumRow } from './types.ts'
 
-const CACHE_MS = 2000
 /** As in `samsa status`: an unhealthy node may never respond, and that is itself the status. */
 const STATUS_MS_MAX = 5000
 const LAGGING_GROUPS_MAX = 20
@@ -55,7 +54,7 @@ async function readStatus(admin: Admin, nowMs: number): Promise<ClusterStatus> {
     clusterId: report.cluster.clusterId,
     problems: listProblems(report, nowMs),
     warnings: await fetchWarnings(admin, report),
-    controllerId: report.quorum?.leaderId ?? null,
+    controllerId: report.controllerId,
     voters: report.voters.length,
     onlineVoters: report.voters.filter(({ isAway }) => !isAway).length,
     brokers: describeBrokers(report),
@@ -84,9 +83,9 @@ export const getTraffic: Operation<ClusterContract['cluster.traffic']> = {
     )
     const partitions = topics.reduce((sum, topic) => sum + topic.partitions.length, 0)
     const sampledAtMs = service.doors.clock.wallMs()
-    const ends = await lookUpOffsets(context, topics.flatMap(listOnline), 'latest')
-    const sum = ends.values().reduce((total, end) => total + BigInt(end), 0n)
-    return { endOffsetSum: ends.size < partitions ? null : String(sum), partitions, sampledAtMs }
+    const online = topics.flatMap(listOnline)
+    const endOffsetSum = online.length < partitions ? null : await sumEndOffsets(context, online)
+    return { endOffsetSum, partitions, sampledAtMs }
   },
 }
 

@@ -17,6 +17,7 @@ export interface ClusterStatus {
   readonly warnings: readonly string[]
   /** Null if no controller responds. */
   readonly controllerId: number | null
+  /** 0 in a cluster with ZooKeeper. */
   readonly voters: number
   readonly onlineVoters: number
   readonly brokers: readonly BrokerRow[]

@@ -39,6 +39,7 @@ export const alterConfig: Operation<ConfigContract['configs.alter']> = {
     key: text(1000, 1),
     value: nullable(text(32_767)),
   }),
+  describeChange: ({ type, key, value }) => ({ type, [value === null ? 'reset' : 'set']: key }),
   async run({ type, name, key, value }, { kafka: { admin } }) {
     if (type === 'broker') await ensureOnline(admin, name)
     const change = value === null ? { remove: [key] } : { set: { [key]: value } }

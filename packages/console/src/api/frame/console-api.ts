@@ -177,10 +177,7 @@ export class ConsoleApi {
   ): Promise<HttpResponse> {
     let outcome = 'failed'
     try {
-      const output = await operation.run(
-        input,
-        this.#contextOf(caller, this.#shutdown.signal),
-      )
+      const output = await operation.run(input, this.#contextOf(caller, this.#shutdown.signal))
       outcome = 'done'
       return jsonResponse(200, output)
     } finally {

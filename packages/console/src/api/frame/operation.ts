@@ -1,6 +1,7 @@
 import type { ServiceContext } from '@samsa/service'
 import type { ConsoleConfig } from '../../config.ts'
 import type { ConsolePlatform } from '../../platform.ts'
+import type { SearchRunner } from '../records/search-task.ts'
 import type { Shape } from './shape.ts'
 import type { OtherService, Read, Stream, Write } from './types.ts'
 import type { UserClients } from './user-clients.ts'
@@ -9,6 +10,7 @@ export interface ConsoleContext {
   readonly service: ServiceContext
   readonly config: ConsoleConfig
   readonly platform: ConsolePlatform
+  readonly search: SearchRunner
 }
 
 export interface ConsoleUser {
@@ -22,7 +24,7 @@ export interface OperationContext extends ConsoleContext {
   readonly kafka: UserClients
   /** Undefined if the console has no login. */
   readonly user: ConsoleUser | undefined
-  /** Aborted when the browser leaves, except in a write. A stream's signal is also aborted at logout and shutdown. */
+  /** A read's is aborted when the browser leaves, a stream's also at logout and shutdown, and a write's only at shutdown. */
   readonly signal: AbortSignal
 }
 
@@ -34,6 +36,8 @@ interface OperationBase<Input> {
 
 export interface CallOperation<Kind, Input, Output> extends OperationBase<Input> {
   readonly kind: Kind
+  /** Returns what a write's log line says besides the names of its targets. It must include no record or secret. */
+  describeChange?(input: Input): Readonly<Record<string, string>>
   run(input: Input, context: OperationContext): Promise<Output>
 }
 

@@ -40,13 +40,17 @@ export function describeProblem(error: unknown, bootstrap: string): Problem | un
   const kind = error instanceof ClientError ? classifyClientError(error) : 'unavailable'
   if (kind !== 'unavailable') return { kind, message: error.message }
   const cause = error.message.replace(/\.$/, '')
+  // A listener that expects TLS or SASL closes the connection of a client that has none.
+  const advice = cause.includes('closed the connection')
+    ? 'running, and that kafka.security.protocol matches their listener'
+    : 'running and reachable'
   return {
     kind,
-    message: `A request to Kafka at ${bootstrap} failed: ${cause}. Check that the brokers are running and reachable.`,
+    message: `A request to Kafka at ${bootstrap} failed: ${cause}. Check that the brokers are ${advice}.`,
   }
 }
 
-function classifyClientError(error: ClientError): ProblemKind {
+export function classifyClientError(error: ClientError): ProblemKind {
   const { code, errorCode } = error
   if (code === 'CLIENT_AUTHENTICATION_FAILED') return 'forbidden'
   if (code === 'CLIENT_UNSUPPORTED') return 'invalid'
@@ -66,6 +70,6 @@ function describeHttpError({ kind, message, violation }: HttpError): Problem {
     return { kind: 'invalid', message, field: violation && fieldOf(violation) }
   // The console has no CORS settings, to which the shared check refers.
   const advice =
-    "If this is the console's own address, add its host name to samsa.http.allowed.hosts."
+    "If this is the console's own address, add its host name to samsa.http.allowed.hosts, and let any proxy pass on the browser's Host header with its port (in nginx: proxy_set_header Host $http_host)."
   return { kind, message: message.replace(/If the page is yours.*/, advice) }
 }

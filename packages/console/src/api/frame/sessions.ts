@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer'
 import { createHash, randomBytes } from 'node:crypto'
-import type { Clock } from '@samsa/base'
+import type { Clock, Timer } from '@samsa/base'
 import { jwtPart } from '@samsa/security'
 import type { HttpRequest } from '@samsa/service/http'
 import type { ConsoleConfig } from '../../config.ts'
@@ -11,6 +11,9 @@ import type { LoginInput } from './types.ts'
 const SESSIONS_MAX = 20_000
 /** A further login ends the same user's oldest session, so that one user cannot fill the table. */
 const SESSIONS_PER_USER_MAX = 20
+
+/** A timer cannot wait for as long as a session may last. */
+const TIMER_MS_MAX = 3_600_000
 
 export interface Session {
   readonly key: string
@@ -26,6 +29,7 @@ export class Sessions {
   readonly #onEnd: (session: Session) => void
   /** Keyed by a hash of the token, so that look-up timing cannot leak it. */
   readonly #sessions = new Map<string, Session>()
+  #expiry: Timer | undefined
 
   constructor(config: ConsoleConfig, clock: Clock, onEnd: (session: Session) => void) {
     this.#config = config
@@ -48,7 +52,6 @@ export class Sessions {
 
   /** Opens a session for credentials that Kafka has accepted, and returns the Set-Cookie header. */
   open(user: ConsoleUser, request: HttpRequest): string {
-    for (const session of this.#sessions.values()) if (!this.isOpen(session)) this.end(session)
     const own = [...this.#sessions.values()].filter((session) => session.user.name === user.name)
     if (own.length >= SESSIONS_PER_USER_MAX) this.end(own[0]!)
     if (this.#sessions.size >= SESSIONS_MAX)
@@ -57,11 +60,17 @@ export class Sessions {
     const key = hashToken(token)
     const expiresAtMs = this.#clock.monotonicMs() + this.#config.sessionMs
     this.#sessions.set(key, { key, user, expiresAtMs })
+    if (this.#expiry === undefined) this.#endExpired()
     return this.formatCookie(token, request)
   }
 
   end(session: Session): void {
     if (this.#sessions.delete(session.key)) this.#onEnd(session)
+  }
+
+  close(): void {
+    this.#expiry?.cancel()
+    this.#sessions.clear()
   }
 
   /** Returns a Set-Cookie header. An empty token deletes the cookie. */
@@ -75,6 +84,21 @@ export class Sessions {
       ...(isSecure ? ['Secure'] : []),
       ...(token === '' ? ['Max-Age=0'] : []),
     ].join('; ')
+  }
+
+  /** Drops each session's credentials when it expires. All last equally long, so the oldest expires first. */
+  #endExpired(): void {
+    this.#expiry = undefined
+    for (const session of this.#sessions.values()) {
+      const leftMs = session.expiresAtMs - this.#clock.monotonicMs()
+      if (leftMs > 0) {
+        this.#expiry = this.#clock.setTimer(Math.min(leftMs, TIMER_MS_MAX), () =>
+          this.#endExpired(),
+        )
+        return
+      }
+      this.end(session)
+    }
   }
 }
 

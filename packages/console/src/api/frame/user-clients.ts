@@ -1,10 +1,12 @@
 import type { Clock } from '@samsa/base'
-import { Admin } from '@samsa/client'
+import { Admin, type ClusterOptions } from '@samsa/client'
 import type { KafkaClientOptions } from '@samsa/service'
 
 /** Someone is waiting at the page, so Kafka's default of a minute is too long. */
 const OPERATION_MS_DEFAULT = 10_000
 const CACHED_RESULTS_MAX = 256
+/** How long lists are cached: long enough for typing a search or paging, and shorter than a page's polling. */
+export const CACHE_MS = 2000
 
 interface Closable {
   close(): void | Promise<void>
@@ -27,12 +29,15 @@ export class UserClients {
 
   constructor({ admin, consumer, producer }: KafkaClientOptions) {
     const operationMsMax = admin.operationMsMax ?? OPERATION_MS_DEFAULT
-    const common = { allowsTopicCreation: false, operationMsMax }
-    this.options = {
-      admin: { ...admin, ...common },
-      consumer: { ...consumer, ...common },
-      producer: { ...producer, ...common },
-    }
+    // The operation's limit is checked only between attempts, so a broker that hangs needs a limit for each request.
+    const requestMsMax = Math.max(operationMsMax, OPERATION_MS_DEFAULT)
+    const limit = <Options extends ClusterOptions>(options: Options): Options => ({
+      ...options,
+      allowsTopicCreation: false,
+      operationMsMax,
+      requestMsMax: options.requestMsMax ?? requestMsMax,
+    })
+    this.options = { admin: limit(admin), consumer: limit(consumer), producer: limit(producer) }
     this.admin = new Admin(this.options.admin)
     this.#clock = admin.clock
   }

@@ -12,7 +12,7 @@ import { ProblemError } from '../frame/problem.ts'
 import { int64, integer, list, nullable, object, oneOf, optional } from '../frame/shape.ts'
 import { parseOffset, PARTITIONS_MAX } from '../topics/change-topic.ts'
 import { findTopic, topicName } from '../topics/read-topic.ts'
-import { findGroup, groupIdShape } from './read-groups.ts'
+import { findGroup, groupIdShape, selectAdmin } from './read-groups.ts'
 import type { GroupContract, GroupName, ResetInput, ResetMove, ResetQuery } from './types.ts'
 
 export const previewReset: Operation<GroupContract['groups.previewReset']> = {
@@ -25,9 +25,9 @@ export const previewReset: Operation<GroupContract['groups.previewReset']> = {
     value: optional(int64()),
   }),
   async run(query, context) {
-    const { admin } = context.kafka
     const to = parseTarget(query)
     const group = await findGroup(context, query.groupId)
+    const admin = selectAdmin(context, group.type)
     const resets = (await selectPartitions(admin, group, query)).map(({ topic, partition }) => ({
       topic,
       partition,
@@ -70,14 +70,15 @@ export const resetOffsets: Operation<GroupContract['groups.reset']> = {
       PARTITIONS_MAX,
     ),
   }),
+  describeChange: ({ moves }) => ({ topics: [...new Set(moves.map(({ topic }) => topic))].join() }),
   async run({ groupId, moves }, context) {
-    const { admin } = context.kafka
     const resets = moves.map(({ topic, partition, after }) => ({
       topic,
       partition,
       to: { offset: parseOffset(after) },
     }))
     const group = await findGroup(context, groupId)
+    const admin = selectAdmin(context, group.type)
     // A preview can stay open for long, while a consumer runs or retention deletes records.
     const stale = (await plan(admin, group, resets)).find(
       ({ before, offset }, index) =>
@@ -105,8 +106,8 @@ export const deleteGroup: Operation<GroupContract['groups.delete']> = {
   kind: 'write',
   input: object<GroupName>({ groupId: groupIdShape }),
   async run({ groupId }, context) {
-    await findGroup(context, groupId)
-    valueOf((await context.kafka.admin.deleteGroups([groupId])).get(groupId)!)
+    const { type } = await findGroup(context, groupId)
+    valueOf((await selectAdmin(context, type).deleteGroups([groupId])).get(groupId)!)
     return {}
   },
 }

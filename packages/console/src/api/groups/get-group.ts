@@ -16,7 +16,7 @@ export const getGroup: Operation<GroupContract['groups.get']> = {
   async run({ groupId }, context) {
     const { admin } = context.kafka
     const { clock } = context.service.doors
-    const group = (await readGroups(admin, [await findGroup(context, groupId)]))[0]!
+    const group = (await readGroups(context, [await findGroup(context, groupId)]))[0]!
     if (group.failure !== undefined) throw group.failure
     const { type, state, protocolType, members = [] } = group
     const sampledAtMs = clock.wallMs()

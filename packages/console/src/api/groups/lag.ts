@@ -6,7 +6,7 @@ import { orUnknown } from '../frame/or-unknown.ts'
 import { listOnline, lookUpOffsets } from '../topics/read-topic.ts'
 import { createNextRecords, type NextRecord, type Unread } from './next-records.ts'
 import type { GroupState, Position } from './read-groups.ts'
-import type { GroupLag, GroupPartition, Hold } from './types.ts'
+import type { GroupLag, GroupPartition, LagCause } from './types.ts'
 
 const SEARCH_WAIT_MS = 2000
 
@@ -109,7 +109,12 @@ export interface PartitionFacts {
 
 export function describePartition(facts: PartitionFacts, nowMs: number): GroupPartition {
   const { group, position, range, next } = facts
-  const isDrained = next !== undefined && range !== undefined && next.offset >= range.endOffset
+  // Deleted records that the group has not read stay in the lag, as in Kafka's tools.
+  const isDrained =
+    next !== undefined &&
+    range !== undefined &&
+    next.offset >= range.endOffset &&
+    position.offset! >= range.startOffset
   const lag = isDrained ? 0 : countLag(group, position, range)
   const timeMs = lag === 0 ? undefined : next?.timeMs
   return {
@@ -125,67 +130,73 @@ export function describePartition(facts: PartitionFacts, nowMs: number): GroupPa
   }
 }
 
-function hold(tone: Hold['tone'], label: string, explanation: string): Hold {
+function createCause(tone: LagCause['tone'], label: string, explanation: string): LagCause {
   return { tone, label, explanation }
 }
 
-function explainDelivery({ delivery, position }: PartitionFacts): Hold | undefined {
+function explainDelivery({ delivery, position }: PartitionFacts): LagCause | undefined {
   if (delivery === undefined) return undefined
   // A share group's member IDs are random, so the client ID says more.
   const holder = position.members.find(({ memberId }) => memberId === delivery.oldest.memberId)
   const named = { ...delivery.oldest, memberId: holder?.clientId || delivery.oldest.memberId }
   const oldest = `The record at ${describeOldestRecord({ ...delivery, oldest: named })}, and has been the oldest for ${formatDuration(delivery.oldest.ageMs)}.`
   if (delivery.deadLetterFailure !== null)
-    return hold(
+    return createCause(
       'danger',
       'Dead letters fail',
       `Dead letters cannot be written: ${delivery.deadLetterFailure.replace(/\.$/, '')}. ${oldest}`,
     )
   if (isStuck(delivery))
-    return hold(
+    return createCause(
       'danger',
       'At the lock limit',
       `No new records are delivered until the oldest is acknowledged. ${oldest}`,
     )
-  return hold('neutral', 'In delivery', oldest)
+  return createCause('neutral', 'In delivery', oldest)
 }
 
 function explainOffset(
   { group, position, range, next }: PartitionFacts,
   lag: number | null,
-): Hold | null {
+): LagCause | null {
   const { offset, members } = position
   if (range === undefined)
-    return hold(
+    return createCause(
       'warning',
       'Unavailable',
       'The partition has no leader, was deleted, or is hidden by ACLs.',
     )
+  if (position.failure !== undefined)
+    return createCause('warning', 'Unavailable', position.failure.message)
   if (offset === null)
     return range.endOffset === range.startOffset
       ? null
-      : hold('neutral', 'No offset yet', 'The group has no offset here yet, so its lag is unknown.')
+      : createCause(
+          'neutral',
+          'No offset yet',
+          'The group has no offset here yet, so its lag is unknown.',
+        )
   if (offset > range.endOffset)
-    return hold(
+    return createCause(
       'warning',
       'Past the end',
       'The offset is past the end of the log, which was truncated or created again. Reset it, or new records may be skipped.',
     )
   if (offset < range.startOffset)
-    return hold(
+    return createCause(
       'warning',
       'Records deleted',
       `${formatCount(range.startOffset - offset, 'offset')} left the log before the group read them. The log now starts at ${range.startOffset}.`,
     )
   if (lag === 0 && next !== undefined)
-    return hold(
+    return createCause(
       'neutral',
       'Nothing left to read',
       `Only transaction markers or aborted records remain. Kafka's tools count them as a lag of ${countLag(group, position, range)}.`,
     )
   if (!lag) return null
   if (next !== undefined && next.timeMs === undefined && next.offset >= range.stableOffset)
-    return hold(
+    return createCause(
       'warning',
       'Open transaction',
       `A transaction that began at offset ${range.stableOffset} is still open. Consumers with read_committed wait for it to end.`,
@@ -196,7 +207,7 @@ function explainOffset(
     group.members.some((it) => it.undecodedAssignment)
   )
     return null
-  return hold(
+  return createCause(
     'warning',
     'No consumer',
     group.members.length === 0

@@ -3,15 +3,10 @@ import type { GroupListing } from '@samsa/client'
 import type { Operation, OperationContext } from '../frame/operation.ts'
 import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
 import { list, object, optional } from '../frame/shape.ts'
+import { CACHE_MS } from '../frame/user-clients.ts'
 import { topicName } from '../topics/read-topic.ts'
 import { countLag, measureLag, readLogRanges, sumLag } from './lag.ts'
-import {
-  CACHE_MS,
-  groupIdShape,
-  type GroupState,
-  listAllGroups,
-  readGroups,
-} from './read-groups.ts'
+import { groupIdShape, type GroupState, listAllGroups, readGroups } from './read-groups.ts'
 import type { GroupContract, GroupListInput, LagsInput } from './types.ts'
 
 const LAGS_MAX = 500
@@ -57,7 +52,7 @@ export const listLags: Operation<GroupContract['groups.lags']> = {
   async run({ groupIds, topic }, context) {
     const wanted = new Set(groupIds)
     const listings = (await listAllGroups(context)).filter(({ groupId }) => wanted.has(groupId))
-    const groups = keepTopic(await readGroups(context.kafka.admin, listings), topic)
+    const groups = keepTopic(await readGroups(context, listings), topic)
     const sampledAtMs = context.service.doors.clock.wallMs()
     const partitions = await measureLag(context, groups)
     return { rows: groups.map((group, index) => sumLag(group, partitions[index]!)), sampledAtMs }
@@ -69,7 +64,7 @@ async function readAllGroups(
   topic: string | undefined,
 ): Promise<readonly GroupState[]> {
   const { kafka } = context
-  const load = async () => readGroups(kafka.admin, await listAllGroups(context))
+  const load = async () => readGroups(context, await listAllGroups(context))
   return keepTopic(await kafka.cached('group offsets', CACHE_MS, load), topic)
 }
 

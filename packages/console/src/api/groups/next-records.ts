@@ -9,7 +9,7 @@ import {
   type TopicPartition,
   type Uuid,
 } from '@samsa/base'
-import { PartitionReader, type ReadResult } from '@samsa/client'
+import { isRetriable, PartitionReader, type ReadResult } from '@samsa/client'
 import type { UserClients } from '../frame/user-clients.ts'
 
 /** A response has up to 1 MiB. A search that reaches a limit continues in the next call. */
@@ -112,8 +112,10 @@ export class NextRecords {
       const targets = round.map((it) => ({ ...it, offset: this.get(it).offset, lastEpoch: -1 }))
       const results = await this.#reader.fetch(round[0]!.leaderId, targets, 0)
       for (const [index, result] of results.entries())
-        if (result !== undefined)
+        if (result !== undefined && !isRetriable(result.error))
           this.#results.set(keyOf(round[index]!), findFirst(result, targets[index]!.offset))
+      // After a change of leader, the next search has new metadata.
+      if (results.some((result) => isRetriable(result?.error))) return
     }
   }
 }

@@ -1,11 +1,17 @@
 /** Reads the members and offsets of groups of all types, with one batch of requests per broker. */
-import { comparePartitions, partitionNameOf, type TopicPartition } from '@samsa/base'
-import type { Admin, ClientError, GroupListing, GroupMember, Outcome } from '@samsa/client'
+import { comparePartitions, failure, partitionNameOf, type TopicPartition } from '@samsa/base'
+import {
+  Admin,
+  ClientError,
+  type GroupListing,
+  type GroupMember,
+  type Outcome,
+} from '@samsa/client'
 import type { OperationContext } from '../frame/operation.ts'
+import { orUnknown } from '../frame/or-unknown.ts'
 import { ProblemError } from '../frame/problem.ts'
 import { type Shape, text } from '../frame/shape.ts'
-
-export const CACHE_MS = 2000
+import { CACHE_MS, type UserClients } from '../frame/user-clients.ts'
 
 export const groupIdShape: Shape<string> = text(32_767)
 
@@ -17,6 +23,8 @@ export interface Position extends TopicPartition {
   readonly offset: number | null
   /** The lag that a share coordinator reports. */
   readonly shareLag: number | null
+  /** Why a share coordinator did not report the start offset. */
+  readonly failure?: ClientError | undefined
   readonly members: readonly Member[]
 }
 
@@ -47,6 +55,18 @@ export async function findGroup(context: OperationContext, groupId: string): Pro
   throw new ProblemError('notFound', `Group ${groupId} does not exist${access}.`)
 }
 
+function createShareAdmin({ options }: UserClients): Admin {
+  return new Admin(options.admin)
+}
+
+/**
+ * Returns the client that reads and changes the offsets of groups of this type. A share group's requests block while a
+ * share coordinator is down, and on the shared connection they would delay every other page.
+ */
+export function selectAdmin({ kafka }: OperationContext, type: string): Admin {
+  return type === 'share' ? kafka.own(createShareAdmin) : kafka.admin
+}
+
 type Offset = Omit<Position, 'members'>
 type Described = { readonly state: string; readonly members: readonly Member[] } & (
   | { readonly protocol: string }
@@ -54,27 +74,38 @@ type Described = { readonly state: string; readonly members: readonly Member[] }
 )
 
 export async function readGroups(
-  admin: Admin,
+  context: OperationContext,
   listings: readonly GroupListing[],
 ): Promise<readonly GroupState[]> {
+  const { admin } = context.kafka
   const shareIds = listings.filter(({ type }) => type === 'share').map(({ groupId }) => groupId)
   const otherIds = listings.filter(({ type }) => type !== 'share').map(({ groupId }) => groupId)
   const [others, committed, shares, started] = await Promise.all([
     admin.describeGroups(otherIds),
     admin.listGroupOffsets(otherIds),
     admin.describeShareGroups(shareIds),
-    admin.listShareGroupOffsets(shareIds),
+    orUnknown(
+      context.service.doors.clock,
+      selectAdmin(context, 'share').listShareGroupOffsets(shareIds),
+    ),
   ])
+  const late = failure(
+    new ClientError(
+      'CLIENT_TIMED_OUT',
+      "the share group's offsets were not reported in time, as when a partition of __share_group_state is offline",
+    ),
+  )
   return listings.map((listing) => {
     const { groupId } = listing
     const described: Outcome<Described> = others.get(groupId) ?? shares.get(groupId)!
-    const listed = committed.get(groupId) ?? started.get(groupId)!
+    const listed = committed.get(groupId) ?? started?.get(groupId) ?? late
     const group = described.ok ? described.value : undefined
     const offsets = (listed.ok ? listed.value : []).map((it): Offset => ({
       topic: it.topic,
       partition: it.partition,
       offset: 'offset' in it ? it.offset : it.startOffset,
       shareLag: 'lag' in it ? it.lag : null,
+      failure: 'failure' in it ? it.failure : undefined,
     }))
     return {
       ...listing,

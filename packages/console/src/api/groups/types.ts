@@ -1,4 +1,5 @@
 import type { Empty, Int64Text, Page, PageQuery, Read, Write } from '../frame/types.ts'
+import type { Content } from '../records/types.ts'
 
 export interface GroupContract {
   'groups.list': Read<GroupListInput, Page<GroupRow>>
@@ -8,6 +9,7 @@ export interface GroupContract {
   'groups.reset': Write<ResetInput, Empty>
   'groups.delete': Write<GroupName, Empty>
   'deadLetters.list': Read<GroupName, DeadLetterList>
+  'deadLetters.values': Read<ValuesInput, { readonly rows: readonly LetterValue[] }>
   'deadLetters.preview': Read<RedriveQuery, RedrivePlan>
   'deadLetters.redrive': Write<RedriveInput, RedriveResult>
 }
@@ -55,7 +57,7 @@ export interface GroupLags {
 }
 
 /** Why a partition's lag does not shrink, or differs from the difference of its offsets. */
-export interface Hold {
+export interface LagCause {
   readonly tone: 'neutral' | 'warning' | 'danger'
   readonly label: string
   readonly explanation: string
@@ -74,7 +76,7 @@ export interface GroupPartition {
   /** The offset of that record. */
   readonly nextRecordOffset: Int64Text | null
   readonly clientIds: readonly string[]
-  readonly hold: Hold | null
+  readonly hold: LagCause | null
 }
 
 export interface MemberRow {
@@ -142,7 +144,18 @@ export interface DeadLetterRow {
   readonly letter: RecordRef
   readonly cause: 'rejected' | 'delivery-limit' | null
   readonly timeMs: number
-  readonly isSent: boolean
+  /** Null if the user may not read the topic that lists the sent records. */
+  readonly isSent: boolean | null
+}
+
+export interface ValuesInput extends GroupName {
+  /** Positions in the dead-letter topic. */
+  readonly letters: readonly Omit<RecordRef, 'topic'>[]
+}
+
+/** The start of the value of a dead letter's record. A record that is deleted or hidden by ACLs has no such row. */
+export interface LetterValue extends Omit<RecordRef, 'topic'> {
+  readonly value: Content | null
 }
 
 export interface DeadLetterList {

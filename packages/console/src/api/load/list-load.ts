@@ -1,17 +1,18 @@
 import { createHash } from 'node:crypto'
-import type { TopicPartition } from '@samsa/base'
-import type { Admin, LogDirectory } from '@samsa/client'
+import type { LogDirectory } from '@samsa/client'
 import type { Operation } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
 import { object } from '../frame/shape.ts'
 import type { Empty } from '../frame/types.ts'
+import { sumEndOffsets } from '../topics/read-topic.ts'
 import type { BrokerLoad, LoadContract } from './types.ts'
 
 export const listLoad: Operation<LoadContract['load.list']> = {
   kind: 'read',
   input: object<Empty>({}),
-  async run(_, { kafka: { admin }, service }) {
-    const { clock } = service.doors
+  async run(_, context) {
+    const { admin } = context.kafka
+    const { clock } = context.service.doors
     const [cluster, topics, directories] = await Promise.all([
       admin.describeCluster({ includesFenced: true }),
       admin.listTopics(),
@@ -42,7 +43,7 @@ export const listLoad: Operation<LoadContract['load.list']> = {
           replicas: replicas.get(id)?.length ?? 0,
           leaders: led.length,
           ...measureDisks(outcome?.ok ? outcome.value : []),
-          endOffsetSum: (await orUnknown(clock, sumEndOffsets(admin, led))) ?? null,
+          endOffsetSum: await sumEndOffsets(context, led),
           leadershipHash: createHash('sha256').update(names.sort().join()).digest('base64'),
         }
       })
@@ -62,21 +63,4 @@ function measureDisks(
       directories.length === 0 ? null : replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
     diskUsage: usages.length === 0 ? null : Math.max(...usages),
   }
-}
-
-async function sumEndOffsets(
-  admin: Admin,
-  partitions: readonly TopicPartition[],
-): Promise<string | null> {
-  let sum = 0n
-  const queries = partitions.map(({ topic, partition }) => ({
-    topic,
-    partition,
-    at: 'latest' as const,
-  }))
-  for (const outcome of await admin.listOffsets(queries)) {
-    if (!outcome.ok) return null
-    sum += BigInt(outcome.value.offset)
-  }
-  return sum.toString()
 }

@@ -5,9 +5,9 @@ import { orUnknown } from '../frame/or-unknown.ts'
 import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
 import { object } from '../frame/shape.ts'
 import type { PageQuery } from '../frame/types.ts'
+import { CACHE_MS } from '../frame/user-clients.ts'
 import type { AclRow, QuotaRow, SecurityContract } from './types.ts'
 
-const CACHE_MS = 2000
 const USER_PREFIX = 'User:'
 
 export const listAcls: Operation<SecurityContract['acls.list']> = {

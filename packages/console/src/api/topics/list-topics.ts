@@ -1,12 +1,12 @@
+import { partitionName } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
 import type { Operation, OperationContext } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
 import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
 import { boolean, object, optional } from '../frame/shape.ts'
+import { CACHE_MS } from '../frame/user-clients.ts'
+import { listOnline, lookUpOffsets } from './read-topic.ts'
 import type { TopicContract, TopicList, TopicListInput, TopicRow } from './types.ts'
-
-/** Long enough for typing a search or paging, and shorter than the page's polling. */
-const CACHE_MS = 2000
 
 interface OffsetSums {
   readonly start: bigint
@@ -23,10 +23,8 @@ export const listTopics: Operation<TopicContract['topics.list']> = {
 }
 
 /** Offsets and configs are read only for the shown page, unless the sort order needs all offsets. */
-async function run(
-  input: TopicListInput,
-  { kafka, service }: OperationContext,
-): Promise<TopicList> {
+async function run(input: TopicListInput, context: OperationContext): Promise<TopicList> {
+  const { kafka, service } = context
   const { admin } = kafka
   const { clock } = service.doors
   const [all, sizes] = await Promise.all([
@@ -41,9 +39,7 @@ async function run(
   const found = listed.filter(({ name }) => matches(name))
   const sizeOf = ({ name }: TopicDescription): number | null =>
     sizes === undefined ? null : (sizes.get(name) ?? 0)
-  const readOffsetsOf = (topics: readonly TopicDescription[]) =>
-    orUnknown(clock, readOffsets(admin, topics))
-  const allOffsets = input.sort === 'records' ? await readOffsetsOf(found) : undefined
+  const allOffsets = input.sort === 'records' ? await readOffsets(context, found) : undefined
   const sortValues = {
     name: ({ name }: TopicDescription) => name.toLowerCase(),
     partitions: ({ partitions }: TopicDescription) => partitions.length,
@@ -55,7 +51,7 @@ async function run(
   const sampledAtMs = clock.wallMs()
   const keys = ['cleanup.policy', 'retention.ms']
   const [offsets, configs] = await Promise.all([
-    allOffsets ?? readOffsetsOf(page.rows),
+    allOffsets ?? readOffsets(context, page.rows),
     orUnknown(
       clock,
       admin.describeConfigs(page.rows.map(({ name }) => ({ type: 'topic', name, keys }))),
@@ -70,8 +66,8 @@ async function run(
       isInternal: isInternal(topic),
       ...countPartitions([topic]),
       replicationFactor: replicationFactorOf(topic),
-      recordsMax: countRecords(offsets?.get(topic.name))?.toString() ?? null,
-      endOffsetSum: offsets?.get(topic.name)?.end.toString() ?? null,
+      recordsMax: countRecords(offsets.get(topic.name))?.toString() ?? null,
+      endOffsetSum: offsets.get(topic.name)?.end.toString() ?? null,
       sizeBytes: sizeOf(topic),
       cleanupPolicy: configOf('cleanup.policy'),
       retentionMs: configOf('retention.ms'),
@@ -126,30 +122,23 @@ async function readSizes(admin: Admin): Promise<ReadonlyMap<string, number> | un
   return sizes
 }
 
-/** Leaves out a topic if any of its offsets is unknown. A partition without a leader would delay all others. */
-export async function readOffsets(
-  admin: Admin,
+/** Leaves out a topic if any of its offsets is unknown. */
+async function readOffsets(
+  context: OperationContext,
   topics: readonly TopicDescription[],
 ): Promise<ReadonlyMap<string, OffsetSums>> {
-  const partitions = topics
-    .filter((topic) => topic.partitions.every(({ leaderId }) => leaderId >= 0))
-    .flatMap((topic) => topic.partitions.map(({ partition }) => ({ topic: topic.name, partition })))
+  const online = topics.flatMap(listOnline)
   const [starts, ends] = await Promise.all([
-    admin.listOffsets(partitions.map((partition) => ({ ...partition, at: 'earliest' }))),
-    admin.listOffsets(partitions.map((partition) => ({ ...partition, at: 'latest' }))),
+    lookUpOffsets(context, online, 'earliest'),
+    lookUpOffsets(context, online, 'latest'),
   ])
   const sums = new Map<string, OffsetSums>()
-  const incomplete = new Set<string>()
-  for (const [index, { topic }] of partitions.entries()) {
-    const [start, end] = [starts[index]!, ends[index]!]
-    const sum = sums.get(topic) ?? { start: 0n, end: 0n }
-    if (start.ok && end.ok)
-      sums.set(topic, {
-        start: sum.start + BigInt(start.value.offset),
-        end: sum.end + BigInt(end.value.offset),
-      })
-    else incomplete.add(topic)
+  for (const { name, partitions } of topics) {
+    const names = partitions.map(({ partition }) => partitionName(name, partition))
+    const sum = (offsets: ReadonlyMap<string, number>): bigint =>
+      names.reduce((total, each) => total + BigInt(offsets.get(each)!), 0n)
+    if (names.every((each) => starts.has(each) && ends.has(each)))
+      sums.set(name, { start: sum(starts), end: sum(ends) })
   }
-  for (const topic of incomplete) sums.delete(topic)
   return sums
 }

@@ -14,7 +14,10 @@ const HISTORY_MS_MAX = 31 * 86_400_000
 
 export const topicName: Shape<string> = text(249, 1)
 
-export async function findTopic(admin: Admin, name: string): Promise<TopicDescription> {
+export async function findTopic(
+  admin: Pick<Admin, 'describeTopics'>,
+  name: string,
+): Promise<TopicDescription> {
   const outcome = (await admin.describeTopics([name])).get(name)
   if (outcome === undefined || failedWith('UNKNOWN_TOPIC_OR_PARTITION', outcome))
     throw new ProblemError('notFound', `Topic ${name} does not exist. It may have been deleted.`)
@@ -46,6 +49,16 @@ export async function lookUpOffsets(
       return outcome?.ok ? [[partitionName(topic, partition), outcome.value.offset] as const] : []
     }),
   )
+}
+
+/** Returns null unless every end offset is known in time. */
+export async function sumEndOffsets(
+  context: OperationContext,
+  partitions: readonly TopicPartition[],
+): Promise<string | null> {
+  const ends = await lookUpOffsets(context, partitions, 'latest')
+  if (ends.size < partitions.length) return null
+  return String(ends.values().reduce((sum, end) => sum + BigInt(end), 0n))
 }
 
 function sumAll(values: readonly (string | null)[]): string | null {

@@ -2,9 +2,9 @@ import type { Operation, OperationContext } from '../frame/operation.ts'
 import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
 import { object } from '../frame/shape.ts'
 import type { PageQuery } from '../frame/types.ts'
+import { CACHE_MS } from '../frame/user-clients.ts'
 import type { TransactionColumn, TransactionContract, TransactionRow } from './types.ts'
 
-const CACHE_MS = 2000
 const OPEN_STATE = /^(Ongoing|Prepare)/
 
 export const listTransactions: Operation<TransactionContract['transactions.list']> = {

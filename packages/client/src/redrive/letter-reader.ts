@@ -1,0 +1,156 @@
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import {
+  type Admin,
+  ClientError,
+  type ConsumedRecord,
+  Producer,
+  type ProducerOptions,
+} from '../index.ts'
+import { type DeadLetter, parseDeadLetter } from './dead-letter.ts'
+import { type Content, findRecords } from './originals.ts'
+import { PageReader, type Source } from './page-reader.ts'
+import { RedriveLog } from './redrive-log.ts'
+import type { RedriveOptions } from './redrive.ts'
+
+export interface LetterReaderOptions extends Pick<
+  RedriveOptions,
+  'groupId' | 'deadLetterTopic' | 'topics' | 'timeoutMs'
+> {
+  readonly signal: AbortSignal
+}
+
+/** Where a dead letter is in the dead-letter topic. */
+export interface LetterPosition {
+  readonly partition: number
+  readonly offset: number
+}
+
+export interface ListedLetter {
+  /** Has no copy, which would keep a whole Fetch response in memory. */
+  readonly letter: DeadLetter
+  readonly position: LetterPosition
+}
+
+/** Reads a group's dead letters for display. Its memory does not grow with the topics. */
+export class LetterReader {
+  readonly #options: LetterReaderOptions
+  readonly #reader: PageReader
+  readonly #producer: Producer
+  readonly #log: RedriveLog
+
+  constructor(admin: Admin, client: ProducerOptions, options: LetterReaderOptions) {
+    this.#options = options
+    this.#reader = new PageReader(client, options.timeoutMs)
+    this.#producer = new Producer(client)
+    const clients = { admin, reader: this.#reader, producer: this.#producer }
+    this.#log = new RedriveLog(options.deadLetterTopic.name, options.groupId, clients, client)
+  }
+
+  /** Lists up to `countMax` dead letters among the last `offsetsMax` offsets of each partition, newest first. */
+  async listNewest(
+    countMax: number,
+    offsetsMax: number,
+  ): Promise<{ readonly letters: readonly ListedLetter[]; readonly isPartial: boolean }> {
+    let letters: ListedLetter[] = []
+    let isPartial = false
+    for (const { partition } of this.#options.deadLetterTopic.partitions) {
+      const { start, stable } = await this.#reader.bounds(this.#sourceOf(partition))
+      const first = Math.max(start, stable - offsetsMax)
+      for await (const page of this.#reader.readRange(this.#sourceOf(partition), first, stable)) {
+        this.#options.signal.throwIfAborted()
+        for (const record of page.records) {
+          const letter = this.#parse(record)
+          const position = { partition, offset: record.offset }
+          if (letter) letters.unshift({ letter: { ...letter, copy: undefined }, position })
+        }
+      }
+      isPartial ||= first > start || letters.length > countMax
+      letters = letters
+        .sort((one, other) => other.letter.timeMs - one.letter.timeMs)
+        .slice(0, countMax)
+    }
+    return { letters, isPartial }
+  }
+
+  /** Returns whether each letter's record was sent back; null if the redrive log or the record's topic is unknown. */
+  async findSent(letters: readonly DeadLetter[]): Promise<readonly (boolean | null)[]> {
+    const { signal, topics } = this.#options
+    const keyOf = (partition: TopicPartition, offset: number): string =>
+      `${partitionNameOf(partition)} ${offset}`
+    const keys = new Set(letters.map((letter) => keyOf(letter, letter.offset)))
+    try {
+      if (keys.size > 0)
+        await this.#log.load({ includes: (...record) => keys.has(keyOf(...record)), signal })
+    } catch (error) {
+      if (error instanceof ClientError) return letters.map(() => null)
+      throw error
+    }
+    return letters.map((letter) => {
+      const topic = topics.get(letter.topic)
+      return topic === undefined ? null : this.#log.has(letter, topic.topicId)
+    })
+  }
+
+  /** Yields the record of each of these dead letters, or else its copy. A letter with neither is left out. */
+  async *readContents(
+    positions: readonly LetterPosition[],
+  ): AsyncGenerator<readonly [LetterPosition, Content], void> {
+    const letters = await this.#readLetters(positions)
+    for (const ofPartition of Map.groupBy(letters.keys(), partitionNameOf).values()) {
+      const { topic, partition } = ofPartition[0]!
+      const described = this.#options.topics.get(topic)
+      const left = new Set(ofPartition)
+      try {
+        if (described?.partitions.some((it) => it.partition === partition && it.leaderId >= 0)) {
+          const source = { topic, partition, topicId: described.topicId }
+          for await (const [letter, found] of findRecords(this.#reader, source, ofPartition)) {
+            this.#options.signal.throwIfAborted()
+            left.delete(letter)
+            if (found.from !== 'nowhere') yield [letters.get(letter)!, found.content]
+          }
+        }
+      } catch (error) {
+        // Without a Read ACL on one topic, the letters of the others are still shown.
+        if (!(error instanceof ClientError)) throw error
+      }
+      for (const letter of left)
+        if (letter.copy !== undefined) yield [letters.get(letter)!, { ...letter.copy, headers: [] }]
+    }
+  }
+
+  close(): void {
+    this.#producer.abort()
+    this.#reader.close()
+  }
+
+  async #readLetters(
+    positions: readonly LetterPosition[],
+  ): Promise<ReadonlyMap<DeadLetter, LetterPosition>> {
+    const letters = new Map<DeadLetter, LetterPosition>()
+    for (const [partition, wanted] of Map.groupBy(positions, (it) => it.partition)) {
+      if (partition >= this.#options.deadLetterTopic.partitions.length) continue
+      const { start, stable } = await this.#reader.bounds(this.#sourceOf(partition))
+      let page = { records: [] as readonly ConsumedRecord[], nextOffset: start }
+      for (const position of wanted.sort((one, other) => one.offset - other.offset)) {
+        this.#options.signal.throwIfAborted()
+        const { offset } = position
+        if (offset >= page.nextOffset && offset < stable)
+          page = await this.#reader.read(this.#sourceOf(partition), offset)
+        const record = page.records.find((it) => it.offset === offset)
+        const letter = record && this.#parse(record)
+        if (letter) letters.set(letter, position)
+      }
+    }
+    return letters
+  }
+
+  #parse(record: ConsumedRecord): DeadLetter | undefined {
+    const letter = parseDeadLetter(record)
+    return letter?.groupId === this.#options.groupId ? letter : undefined
+  }
+
+  #sourceOf(partition: number): Source {
+    const { name: topic, topicId } = this.#options.deadLetterTopic
+    return { topic, partition, topicId }
+  }
+}
