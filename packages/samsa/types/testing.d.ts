@@ -12,7 +12,7 @@ export interface TopicOptions {
   readonly configs?: Configs | undefined
 }
 
-/** The HTTP Bridge, the Prometheus exporter, a Kafka Connect worker, the schema registry, or the web console. */
+/** The HTTP Bridge, the Prometheus exporter, the balancer, a Kafka Connect worker, the schema registry, or the web console. */
 export type ServiceName = 'bridge' | 'exporter' | 'balancer' | 'connect' | 'registry' | 'console'
 
 export interface KafkaOptions {
