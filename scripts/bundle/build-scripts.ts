@@ -17,6 +17,7 @@ export const scriptNames: readonly string[] = [
   'schemas',
   'connectors',
   'schema-worker',
+  'search-worker',
   LAUNCHER,
 ]
 
@@ -26,6 +27,7 @@ const specialEntries: Readonly<Record<string, string>> = {
   schemas: 'packages/serde/src/text.ts',
   connectors: `${ENTRIES}/connectors.ts`,
   'schema-worker': 'packages/registry/src/node/schema-worker.ts',
+  'search-worker': 'packages/console/src/node/search-worker.ts',
 }
 
 const launcherEntries: Readonly<Record<string, string>> = {

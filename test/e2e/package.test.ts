@@ -79,6 +79,7 @@ const scripts = {
   registry: { kibMax: 2550, marks: ['ignoreDuplicateSlashes', 'samsa.highest.id'] },
   console: { kibMax: 2250, marks: ['ignoreDuplicateSlashes', 'samsa_session'] },
   'schema-worker': { kibMax: 450, marks: [] },
+  'search-worker': { kibMax: 480, marks: [] },
   connectors: { kibMax: 3800, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 900, marks: [] },
   'connect-api': { kibMax: 24, marks: [] },

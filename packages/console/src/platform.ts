@@ -1,4 +1,5 @@
-import type { TlsSettings } from '@samsa/base'
+import type { Clock, TlsSettings } from '@samsa/base'
+import type { SearchRunner } from './api/records/search-task.ts'
 
 /** The browser's files. Each name contains a hash of the file's text. */
 export interface UiBuild {
@@ -13,6 +14,7 @@ export interface UiBuild {
 /** The real I/O that the console needs besides the doors. `node/` implements it. */
 export interface ConsolePlatform {
   loadUi(): Promise<UiBuild>
+  createSearchRunner(clock: Clock): SearchRunner
   /** Sends one request to the registry or Connect, and follows no redirect. */
   sendHttp(request: {
     readonly method: string | undefined

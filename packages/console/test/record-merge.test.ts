@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
+import type { ScannedRecord, ScanVisitor, Span } from '../src/api/records/batch-scan.ts'
 import { quoteCsv } from '../src/api/records/export-records.ts'
 import { RecordMerge } from '../src/api/records/record-merge.ts'
-import type { ScannedRecord, ScanVisitor, Span, TopicScan } from '../src/api/records/topic-scan.ts'
+import type { TopicScan } from '../src/api/records/topic-scan.ts'
 
 const END = 400
 const OFFSETS_PER_FETCH = 37
@@ -95,6 +96,17 @@ test.for([
     expect(byPartition(unordered)).toEqual(byPartition(expected))
   },
 )
+
+test('a last record without a timestamp does not hide the newest records of its partition', async () => {
+  const timestampOf = (partition: number, offset: number): number =>
+    partition === 1 ? offset : offset === END - 1 ? -1 : 1000 + offset
+  const listed = await readPages(
+    fakeScan(timestampOf, () => true),
+    2,
+    true,
+  )
+  expect(listed.findIndex(([partition]) => partition === 1)).toBe(END)
+})
 
 test('a CSV cell cannot start a formula, wherever a spreadsheet splits it', () => {
   const texts = ['=1', ' +1', '-1+1', '@a', '\t=1', 'a;"=1', 'a\n=1', '-1.5', 'a=b']

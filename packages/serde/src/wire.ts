@@ -18,14 +18,15 @@ export function frame(schemaId: number, payload: Uint8Array): Buffer {
 }
 
 export function unframe(bytes: Uint8Array): { schemaId: number; payload: Buffer } {
-  if (bytes.length < PREFIX_BYTES || bytes[0] !== 0)
+  const schemaId = findSchemaName(bytes)
+  if (typeof schemaId !== 'number')
     throw new SerdeError(
       'record',
       'Unknown magic byte: the data does not start with a zero byte and a schema ID, ' +
         'so it was not written with a schema registry.',
     )
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  return { schemaId: buffer.readInt32BE(1), payload: buffer.subarray(PREFIX_BYTES) }
+  return { schemaId, payload: buffer.subarray(PREFIX_BYTES) }
 }
 
 /** Returns the header that names the schema of a record's key or value, if the record has one. */
@@ -33,8 +34,26 @@ export function findSchemaHeader(
   headers: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[],
   part: 'key' | 'value',
 ): Uint8Array | undefined {
-  if (headers.length === 0) return undefined
-  return headers.findLast(({ key }) => HEADER_NAMES[part].equals(key))?.value ?? undefined
+  const name = part === 'key' ? HEADER_NAMES.key : HEADER_NAMES.value
+  for (let index = headers.length - 1; index >= 0; index--) {
+    const { key, value } = headers[index]!
+    if (key.length === name.length && name.equals(key)) return value ?? undefined
+  }
+  return undefined
+}
+
+/** Returns the schema's ID or GUID, which is in `header` if there is one, and else at the start of `bytes`. */
+export function findSchemaName(
+  bytes: Uint8Array,
+  header?: Uint8Array,
+): number | string | undefined {
+  if (header?.[0] === 1 && header.length >= GUID_PREFIX_BYTES)
+    return Buffer.from(header.subarray(1, GUID_PREFIX_BYTES))
+      .toString('hex')
+      .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+  const prefix = header ?? bytes
+  if (prefix.length < PREFIX_BYTES || prefix[0] !== 0) return undefined
+  return (prefix[1]! << 24) | (prefix[2]! << 16) | (prefix[3]! << 8) | prefix[4]!
 }
 
 /** Like `unframe` for a record whose prefix is in a header. The schema's ID is then a GUID, unless it is a number. */
@@ -42,17 +61,12 @@ export function unframeHeader(
   header: Uint8Array,
   bytes: Uint8Array,
 ): { schemaId: number | string; payload: Buffer } {
-  const hasGuid = header[0] === 1 && header.length >= GUID_PREFIX_BYTES
-  if (!hasGuid && (header[0] !== 0 || header.length < PREFIX_BYTES))
+  const schemaId = findSchemaName(bytes, header)
+  if (schemaId === undefined)
     throw new SerdeError('record', 'The schema header has neither a schema GUID nor a schema ID.')
   // Protobuf's message indexes are in the header too.
-  const joined = Buffer.concat([header, bytes])
-  if (!hasGuid) return unframe(joined)
-  const hex = joined.toString('hex', 1, GUID_PREFIX_BYTES)
-  return {
-    schemaId: hex.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
-    payload: joined.subarray(GUID_PREFIX_BYTES),
-  }
+  const indexes = header.subarray(typeof schemaId === 'number' ? PREFIX_BYTES : GUID_PREFIX_BYTES)
+  return { schemaId, payload: Buffer.concat([indexes, bytes]) }
 }
 
 /** Reads the zigzag varints of Avro and of Protobuf's message indexes, and never past the end. */

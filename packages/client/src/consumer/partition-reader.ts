@@ -62,6 +62,8 @@ export type ReadResult =
       readonly endOffset: number
       /** Set if the leader lacks the batch of `lastEpoch`: its log differs from this offset on, or earlier. */
       readonly divergingOffset: number | undefined
+      /** The record batches as they were received, of which the last may be incomplete. */
+      readonly bytes: Uint8Array
       /** Visits the records, and returns the position at which to continue. Throws `ClientError` for an old format. */
       visit(visitor: RecordVisitor): Pick<ReadTarget, 'offset' | 'lastEpoch'>
       /** Yields every batch, including control batches and aborted ones. Throws `ClientError` for an old format. */
@@ -174,6 +176,7 @@ export class PartitionReader {
     return {
       endOffset: isCommitted ? result.lastStableOffset : result.highWatermark,
       divergingOffset: epoch >= 0 ? endOffset : undefined,
+      bytes: result.records?.pieces[0] ?? new Uint8Array(),
       visit: (visitor) => visitRecords(target, result, this.#tools, visitor),
       batches: () => walkFetched(result),
     }

@@ -1,13 +1,8 @@
 import type { Operation } from '../frame/operation.ts'
 import { object } from '../frame/shape.ts'
+import type { ScanVisitor, Span } from './batch-scan.ts'
 import { EVENT_INTERVAL_MS } from './read-records.ts'
-import {
-  countOffsets,
-  type ScanVisitor,
-  selectionFields,
-  type Span,
-  TopicScan,
-} from './topic-scan.ts'
+import { countOffsets, selectionFields, TopicScan } from './topic-scan.ts'
 import type { RecordContract, RecordKind, Selection } from './types.ts'
 
 const totalOf = {
@@ -30,7 +25,7 @@ export const countRecords: Operation<RecordContract['records.count']> = {
     const visitor: ScanVisitor<Span> = {
       // A batch's header has its number of records, so only a filter or a partial batch needs them decompressed.
       onBatch({ from, to }, batch, kind) {
-        if (scan.hasFilter || batch.baseOffset < from || batch.nextOffset > to) return true
+        if (scan.batches.hasFilter || batch.baseOffset < from || batch.nextOffset > to) return true
         totals[totalOf[kind]] += batch.recordsCount
         return false
       },
@@ -41,11 +36,10 @@ export const countRecords: Operation<RecordContract['records.count']> = {
     }
     const report = () => emit({ ...totals, progress: scan.describeProgress(spans) })
     let dueMs = 0
-    await scan.readAll(spans, visitor, async () => {
-      if (clock.monotonicMs() < dueMs) return true
+    await scan.readAll(spans, visitor, () => {
+      if (clock.monotonicMs() < dueMs) return undefined
       dueMs = clock.monotonicMs() + EVENT_INTERVAL_MS
-      await report()
-      return true
+      return report()
     })
     await report()
   },

@@ -2,16 +2,12 @@ import { isUtf8 } from 'node:buffer'
 import type { Operation } from '../frame/operation.ts'
 import { object, oneOf } from '../frame/shape.ts'
 import { ProblemError } from '../frame/problem.ts'
+import type { ScannedRecord, ScanVisitor, Span } from './batch-scan.ts'
 import { EVENT_INTERVAL_MS } from './read-records.ts'
-import { isMarker, viewBytes } from './record-view.ts'
-import { bufferOf, type Part } from './schema-codec.ts'
-import {
-  type ScannedRecord,
-  type ScanVisitor,
-  selectionFields,
-  type Span,
-  TopicScan,
-} from './topic-scan.ts'
+import { isMarker, requireWholeSize, viewBytes } from './record-view.ts'
+import { bufferOf } from './schema-codec.ts'
+import type { Part } from './schema-decoder.ts'
+import { selectionFields, TopicScan } from './topic-scan.ts'
 import type { ExportFormat, ExportInput, RecordContract } from './types.ts'
 
 /** The browser holds the whole file in memory. */
@@ -33,6 +29,7 @@ export const exportRecords: Operation<RecordContract['records.export']> = {
       )
     const scan = new TopicScan(input, context)
     const spans = await scan.open()
+    warnOfMissing(scan)
     const pending: ScannedRecord[] = []
     let text = format === 'csv' ? CSV_HEAD : ''
     let [records, length, dueMs] = [0, 0, 0]
@@ -58,12 +55,23 @@ export const exportRecords: Operation<RecordContract['records.export']> = {
         }
       },
     }
-    await scan.readAll(spans, visitor, async () => {
-      if (clock.monotonicMs() >= dueMs) await send()
-      return true
-    })
+    await scan.readAll(spans, visitor, () => (clock.monotonicMs() < dueMs ? undefined : send()))
     await send()
   },
+}
+
+function warnOfMissing({ missing: { heldBack, removed }, warnings }: TopicScan): void {
+  if (heldBack > 0)
+    warnings.add(
+      'heldBack',
+      `An open transaction holds back ${formatOffsets(heldBack)}, so the file lacks them.`,
+    )
+  if (removed > 0)
+    warnings.add('removed', `The file lacks ${formatOffsets(removed)}, because they were deleted.`)
+}
+
+function formatOffsets(count: number): string {
+  return `the records of ${count.toLocaleString('en-US')} ${count === 1 ? 'offset' : 'offsets'}`
 }
 
 async function formatRecord(
@@ -71,12 +79,13 @@ async function formatRecord(
   format: ExportFormat,
   scan: TopicScan,
 ): Promise<string> {
+  requireWholeSize(record)
   const { topic, partition, offset, exactTimestamp, kind } = record
   const decode = async (part: Part): Promise<string | undefined> => {
     const decoded =
       format === 'original' || isMarker(record) ? undefined : await scan.codec.decode(record, part)
     if (decoded?.problem !== undefined)
-      scan.warn(
+      scan.warnings.add(
         'export',
         `Some records were saved as bytes, because they cannot be decoded. ${decoded.problem}`,
       )

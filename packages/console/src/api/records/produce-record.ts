@@ -14,9 +14,11 @@ import {
   type Shape,
   text,
 } from '../frame/shape.ts'
-import { addressFields, findRecord, HEADERS_MAX, rejectMarker } from './get-record.ts'
-import { type RecordParts, SchemaCodec } from './schema-codec.ts'
-import { describeTopic, partitionShape, requirePartition, topicShape } from './topic-scan.ts'
+import { findTopic, topicName } from '../topics/read-topic.ts'
+import { HEADERS_MAX, knownRecordFields, rejectMarker, withRecord } from './get-record.ts'
+import { SchemaCodec } from './schema-codec.ts'
+import type { RecordParts } from './schema-decoder.ts'
+import { partitionShape, requirePartition } from './topic-scan.ts'
 import type {
   KeyHash,
   KeyRoute,
@@ -50,9 +52,9 @@ function routeKey(key: Uint8Array | null, partitionCount: number): KeyRoute {
 
 export const routeRecord: Operation<RecordContract['records.route']> = {
   kind: 'read',
-  input: object<RouteInput>({ topic: topicShape, key: nullable(payloadShape) }),
+  input: object<RouteInput>({ topic: topicName, key: nullable(payloadShape) }),
   async run({ topic, key }, context) {
-    const { partitions } = await describeTopic(context.kafka.admin, topic)
+    const { partitions } = await findTopic(context.kafka.admin, topic)
     return routeKey(await new SchemaCodec(context).encode(topic, 'key', key), partitions.length)
   },
 }
@@ -60,7 +62,7 @@ export const routeRecord: Operation<RecordContract['records.route']> = {
 export const produceRecord: Operation<RecordContract['records.produce']> = {
   kind: 'write',
   input: object<ProduceInput>({
-    topic: topicShape,
+    topic: topicName,
     partition: anyOf(partitionShape as Shape<number | KeyHash>, oneOf('murmur2', 'crc32')),
     key: nullable(payloadShape),
     value: nullable(payloadShape),
@@ -70,7 +72,7 @@ export const produceRecord: Operation<RecordContract['records.produce']> = {
     ),
   }),
   async run(input, context) {
-    const topic = await describeTopic(context.kafka.admin, input.topic)
+    const topic = await findTopic(context.kafka.admin, input.topic)
     const codec = new SchemaCodec(context)
     const key = await codec.encode(topic.name, 'key', input.key)
     const value = await codec.encode(topic.name, 'value', input.value)
@@ -88,18 +90,18 @@ export const produceRecord: Operation<RecordContract['records.produce']> = {
 export const resendRecord: Operation<RecordContract['records.resend']> = {
   kind: 'write',
   input: object<ResendInput>({
-    ...addressFields,
-    toTopic: optional(topicShape),
+    ...knownRecordFields,
+    toTopic: optional(topicName),
     toPartition: optional(partitionShape),
   }),
-  async run(input, context) {
-    const record = await findRecord(input, context)
-    rejectMarker(record)
-    const topic = await describeTopic(context.kafka.admin, input.toTopic ?? input.topic)
-    const partition =
-      input.toPartition ?? (topic.name === input.topic ? input.partition : 'murmur2')
-    return send(topic, partition, record, context)
-  },
+  run: (input, context) =>
+    withRecord(input, context, async (record) => {
+      rejectMarker(record)
+      const topic = await findTopic(context.kafka.admin, input.toTopic ?? input.topic)
+      const partition =
+        input.toPartition ?? (topic.name === input.topic ? input.partition : 'murmur2')
+      return send(topic, partition, record, context)
+    }),
 }
 
 async function send(

@@ -1,15 +1,11 @@
 import { sleep } from '@samsa/base'
+import { isRetriable } from '@samsa/client'
 import type { Operation, OperationContext } from '../frame/operation.ts'
 import { integer, object, oneOf } from '../frame/shape.ts'
+import type { ScannedRecord, ScanVisitor, Span } from './batch-scan.ts'
 import { RecordMerge } from './record-merge.ts'
 import { viewRecord } from './record-view.ts'
-import {
-  type ScannedRecord,
-  type ScanVisitor,
-  selectionFields,
-  type Span,
-  TopicScan,
-} from './topic-scan.ts'
+import { describeOffline, selectionFields, TopicScan } from './topic-scan.ts'
 import type { ReadEvent, ReadInput, RecordContract, RecordView } from './types.ts'
 
 export const EVENT_INTERVAL_MS = 250
@@ -22,6 +18,8 @@ const BEFORE_TAIL_MS_MAX = 2000
 const TAIL_ROWS_MAX = 50
 const TAIL_PENDING_BYTES_MAX = 4 * 1024 * 1024
 const METADATA_MS = 10_000
+/** The interval for metadata while a partition cannot be read, and the time after which a warning says so. */
+const OFFLINE_MS = 1000
 
 type Emit = (event: ReadEvent) => Promise<void>
 
@@ -34,10 +32,12 @@ export const readRecords: Operation<RecordContract['records.read']> = {
   }),
   async run(input, context, emit) {
     const scan = new TopicScan(input, context)
+    const startMs = context.service.doors.clock.wallMs()
     // A tail waits for each transaction's outcome, because it cannot relabel a row that it has sent.
     const spans = await scan.open(input.order === 'live' || !input.includesHidden)
     await readPage(scan, spans, input, context, emit)
-    if (input.order === 'live') await followTail(scan, spans, input, context, emit)
+    if (input.order !== 'live') return
+    await followTail(scan, new TailPartitions(scan, spans, input, startMs), context, emit)
   },
 }
 
@@ -61,11 +61,15 @@ async function readPage(
     const { rest } = merge
     const nowMs = clock.monotonicMs()
     const isLast =
-      wanted === 0 || rest.length === 0 || nowMs > deadlineMs || scan.bytes > SEARCH_BYTES_MAX
+      wanted === 0 ||
+      rest.length === 0 ||
+      nowMs > deadlineMs ||
+      scan.batches.bytes > SEARCH_BYTES_MAX
     if (isLast || nowMs >= dueMs) {
       dueMs = nowMs + EVENT_INTERVAL_MS
       await emit({
         kind: 'page',
+        topicId: scan.topic.topicId,
         rows: rows.splice(0),
         rest: rest.map(({ partition, from, to }) => ({
           partition,
@@ -75,7 +79,7 @@ async function readPage(
         progress: scan.describeProgress(rest),
         partitionCount: scan.topic.partitions.length,
         heldBack: scan.heldBack,
-        texts: scan.filter.texts,
+        texts: scan.texts,
       })
     }
     if (isLast) return
@@ -139,29 +143,81 @@ class TailBuffer implements ScanVisitor<TailSpan> {
   }
 }
 
+/** The partitions that a tail follows. One that cannot be read does not stop the others. */
+class TailPartitions {
+  readonly #scan: TopicScan
+  readonly #spans: TailSpan[]
+  readonly #startMs: number
+  /** The partitions that had no leader when the tail started, and so have no position yet. */
+  readonly #unstarted = new Set<number>()
+  /** Infinity if the tail follows only some partitions, and so no new ones. */
+  #count: number
+  #failingSinceMs = new Map<number, number>()
+
+  constructor(scan: TopicScan, read: readonly Span[], input: ReadInput, startMs: number) {
+    this.#scan = scan
+    this.#spans = []
+    this.#startMs = startMs
+    for (const { partition, to } of read) this.#follow(partition, to)
+    for (const partition of scan.offline) this.#unstarted.add(partition)
+    const isWhole = input.partition === undefined && input.ranges === undefined
+    this.#count = isWhole ? scan.topic.partitions.length : Infinity
+  }
+
+  get isComplete(): boolean {
+    return this.#unstarted.size === 0 && this.#failingSinceMs.size === 0
+  }
+
+  /** Returns whether a partition has more to read already. */
+  async read(buffer: TailBuffer, nowMs: number): Promise<boolean> {
+    const { warnings } = this.#scan
+    const { failures, hasMore } = await this.#scan.fetchOnce(this.#spans, buffer)
+    // A full response leaves out the last partitions of the request, so each takes its turn at the front.
+    this.#spans.push(...this.#spans.splice(0, 1))
+    this.#failingSinceMs = new Map(
+      [...failures.keys()].map((each) => [each, this.#failingSinceMs.get(each) ?? nowMs]),
+    )
+    const failing = [...this.#failingSinceMs].filter(([, sinceMs]) => nowMs - sinceMs >= OFFLINE_MS)
+    const offline = [...this.#unstarted, ...failing.map(([partition]) => partition)]
+    warnings.remove('offline')
+    if (offline.length > 0) warnings.add('offline', describeOffline(offline))
+    return hasMore
+  }
+
+  async refresh(): Promise<void> {
+    await this.#scan.refresh()
+    const { partitions } = this.#scan.topic
+    while (this.#count < partitions.length) this.#follow(this.#count++, 0)
+    for (const partition of this.#unstarted) {
+      if (partitions[partition]!.leaderId < 0) continue
+      try {
+        // Producers may have written to it before the new leader was noticed.
+        this.#follow(partition, await this.#scan.findOffset(partition, this.#startMs))
+        this.#unstarted.delete(partition)
+      } catch (error) {
+        if (!isRetriable(error)) throw error
+      }
+    }
+  }
+
+  #follow(partition: number, from: number): void {
+    this.#spans.push({ partition, from, to: Infinity, reachedMs: -1 })
+  }
+}
+
 /** Polls instead of waiting at the broker, so that all of a user's views can share one connection. */
 async function followTail(
   scan: TopicScan,
-  read: readonly Span[],
-  input: ReadInput,
+  partitions: TailPartitions,
   { service, signal }: OperationContext,
   emit: Emit,
 ): Promise<void> {
   const { clock } = service.doors
-  const follow = (partition: number, from: number): TailSpan => ({
-    partition,
-    from,
-    to: Infinity,
-    reachedMs: -1,
-  })
-  const spans = read.map(({ partition, to }) => follow(partition, to))
   const buffer = new TailBuffer(scan)
-  let partitionCount = scan.topic.partitions.length
-  let [sentMs, refreshedMs] = [clock.monotonicMs(), clock.monotonicMs()]
+  let sentMs = clock.monotonicMs()
+  let [refreshedMs, resetMs] = [sentMs, sentMs]
   while (!signal.aborted) {
-    const hasMore = await scan.step(spans, buffer)
-    // A full response leaves out the last partitions of the request, so each takes its turn at the front.
-    spans.push(spans.shift()!)
+    const hasMore = await partitions.read(buffer, clock.monotonicMs())
     if (!hasMore) await sleep(clock, sentMs + EVENT_INTERVAL_MS - clock.monotonicMs(), signal)
     const nowMs = clock.monotonicMs()
     if (hasMore && nowMs < sentMs + EVENT_INTERVAL_MS) continue
@@ -169,14 +225,16 @@ async function followTail(
       kind: 'tail',
       ...(await buffer.take()),
       elapsedMs: nowMs - sentMs,
-      warnings: scan.warnings,
+      warnings: scan.warnings.list(),
     })
     sentMs = nowMs
-    if (nowMs < refreshedMs + METADATA_MS) continue
+    if (nowMs >= resetMs + METADATA_MS) {
+      resetMs = nowMs
+      scan.codec.reset()
+      scan.batches.resetSchemas()
+    }
+    if (nowMs < refreshedMs + (partitions.isComplete ? METADATA_MS : OFFLINE_MS)) continue
     refreshedMs = nowMs
-    scan.codec.reset()
-    await scan.refresh()
-    if (input.partition !== undefined) continue
-    while (partitionCount < scan.topic.partitions.length) spans.push(follow(partitionCount++, 0))
+    await partitions.refresh()
   }
 }

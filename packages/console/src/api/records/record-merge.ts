@@ -2,36 +2,31 @@
  * Merges a topic's partitions by timestamp, and keeps each partition in offset order. Kafka reads only forward, so
  * "newest first" reads a window of offsets before the end, then the window before that, and so on.
  *
- * Each `Lane` has unread offsets, and a queue of the rows that precede them in the list's order. A row is listed once
- * no lane with an empty queue can still hold an earlier one, so a search shows matches while it runs.
+ * Each `PartitionCursor` has unread offsets, and a queue of the rows that precede them in the list's order. A row is listed once
+ * no cursor with an empty queue can still hold an earlier one, so a search shows matches while it runs.
  */
+import type { ScannedRecord, ScanVisitor, Span } from './batch-scan.ts'
 import { viewRecord } from './record-view.ts'
-import {
-  FETCH_BYTES_MAX,
-  type ScannedRecord,
-  type ScanVisitor,
-  type Span,
-  type TopicScan,
-} from './topic-scan.ts'
+import { FETCH_BYTES_MAX, type TopicScan } from './topic-scan.ts'
 import type { RecordView } from './types.ts'
 
-const LANES_PER_STEP_MAX = 64
+const PARTITIONS_PER_STEP_MAX = 64
 const FIRST_FETCH_BYTES = 128 * 1024
 /** The last Fetch of a window reads past its end, so a window is several times the size of a Fetch. */
 const WINDOW_BYTES = 8 * FETCH_BYTES_MAX
 
-interface Lane {
+interface PartitionCursor {
   readonly unread: Span
   queue: RecordView[]
   /** The rank of the timestamp that reading has reached. A lower rank is listed earlier. */
-  frontier: number
+  reachedRank: number
   /** The number of offsets in the next window. */
   width: number
   window: Window | undefined
 }
 
 interface Window extends Span {
-  readonly lane: Lane
+  readonly cursor: PartitionCursor
   readonly start: number
   rows: RecordView[]
   pending: ScannedRecord[]
@@ -42,9 +37,9 @@ interface Window extends Span {
 
 export class RecordMerge {
   readonly #scan: TopicScan
-  readonly #lanes: readonly Lane[]
+  readonly #cursors: readonly PartitionCursor[]
   readonly #isBackward: boolean
-  /** Bounds the memory of a topic with many partitions. A lane that needs more rows reads again. */
+  /** Bounds the memory of a topic with many partitions. A cursor that needs more rows reads again. */
   readonly #queuedMax: number
   #fetchBytes = FIRST_FETCH_BYTES
 
@@ -54,10 +49,10 @@ export class RecordMerge {
     this.#scan = scan
     this.#isBackward = isBackward
     this.#queuedMax = width
-    this.#lanes = filled.map((span) => ({
+    this.#cursors = filled.map((span) => ({
       unread: { ...span },
       queue: [],
-      frontier: -Infinity,
+      reachedRank: -Infinity,
       width,
       window: undefined,
     }))
@@ -65,7 +60,7 @@ export class RecordMerge {
 
   /** The offsets that have not been listed. */
   get rest(): Span[] {
-    return this.#lanes
+    return this.#cursors
       .map(({ unread, queue: [next] }): Span => {
         if (next === undefined) return { ...unread }
         return this.#isBackward
@@ -79,10 +74,10 @@ export class RecordMerge {
   take(countMax: number): RecordView[] {
     const rows: RecordView[] = []
     while (rows.length < countMax) {
-      let first: Lane | undefined
-      for (const lane of this.#lanes) {
-        if (lane.queue.length === 0 && lane.unread.from >= lane.unread.to) continue
-        if (first === undefined || this.#rankOf(lane) < this.#rankOf(first)) first = lane
+      let first: PartitionCursor | undefined
+      for (const cursor of this.#cursors) {
+        if (cursor.queue.length === 0 && cursor.unread.from >= cursor.unread.to) continue
+        if (first === undefined || this.#rankOf(cursor) < this.#rankOf(first)) first = cursor
       }
       const row = first?.queue.shift()
       if (row === undefined) break
@@ -91,13 +86,13 @@ export class RecordMerge {
     return rows
   }
 
-  /** Reads on in the lanes that keep `take` from returning more. */
+  /** Reads on in the cursors that keep `take` from returning more. */
   async read(): Promise<void> {
-    const windows = this.#lanes
+    const windows = this.#cursors
       .filter(({ queue, unread }) => queue.length === 0 && unread.from < unread.to)
-      .toSorted((one, other) => one.frontier - other.frontier || 0)
-      .slice(0, LANES_PER_STEP_MAX)
-      .map((lane) => (lane.window ??= this.#openWindow(lane)))
+      .toSorted((one, other) => one.reachedRank - other.reachedRank || 0)
+      .slice(0, PARTITIONS_PER_STEP_MAX)
+      .map((cursor) => (cursor.window ??= this.#openWindow(cursor)))
     await this.#scan.step(windows, this.#visitor, this.#fetchBytes)
     this.#fetchBytes = Math.min(FETCH_BYTES_MAX, this.#fetchBytes * 2)
     for (const window of windows) {
@@ -110,7 +105,7 @@ export class RecordMerge {
     onBatch: (window, batch) => {
       window.bytes += batch.sizeBytes
       window.firstTimestamp ??= batch.maxTimestamp
-      if (!this.#isBackward) window.lane.frontier = batch.maxTimestamp
+      if (!this.#isBackward) window.cursor.reachedRank = this.#rankTime(batch.maxTimestamp)
       return true
     },
     onRecord: (window, record) => {
@@ -127,16 +122,22 @@ export class RecordMerge {
     window.rows = window.rows.slice(-this.#queuedMax)
   }
 
-  #rankOf({ queue: [next], frontier }: Lane): number {
-    if (next === undefined) return frontier
-    return this.#isBackward ? -Number(next.timestamp) : Number(next.timestamp)
+  #rankOf({ queue: [next], reachedRank }: PartitionCursor): number {
+    if (next === undefined) return reachedRank
+    return this.#rankTime(Number(next.timestamp))
   }
 
-  #openWindow(lane: Lane): Window {
-    const { partition, from, to } = lane.unread
-    const start = this.#isBackward ? Math.max(from, to - lane.width) : from
+  /** A record without a timestamp is listed at once, because the rest of its partition waits behind it. */
+  #rankTime(timestamp: number): number {
+    if (timestamp < 0) return -Infinity
+    return this.#isBackward ? -timestamp : timestamp
+  }
+
+  #openWindow(cursor: PartitionCursor): Window {
+    const { partition, from, to } = cursor.unread
+    const start = this.#isBackward ? Math.max(from, to - cursor.width) : from
     return {
-      lane,
+      cursor,
       partition,
       start,
       from: start,
@@ -149,22 +150,22 @@ export class RecordMerge {
     }
   }
 
-  #closeWindow({ lane, start, from, to, rows, matched, bytes, firstTimestamp }: Window): void {
-    lane.window = undefined
-    lane.queue = this.#isBackward ? rows.toReversed() : rows
+  #closeWindow({ cursor, start, from, to, rows, matched, bytes, firstTimestamp }: Window): void {
+    cursor.window = undefined
+    cursor.queue = this.#isBackward ? rows.toReversed() : rows
     if (!this.#isBackward) {
-      lane.unread.from = from
+      cursor.unread.from = from
     } else if (matched > rows.length) {
       // The window's older matches were dropped, so they count as unread.
-      lane.unread.to = Number(rows[0]!.offset)
-      lane.width = to - lane.unread.to
-      lane.frontier = -Number(rows[0]!.timestamp)
+      cursor.unread.to = Number(rows[0]!.offset)
+      cursor.width = to - cursor.unread.to
+      cursor.reachedRank = this.#rankTime(Number(rows[0]!.timestamp))
     } else {
-      lane.unread.to = start
-      if (firstTimestamp !== undefined) lane.frontier = -firstTimestamp
+      cursor.unread.to = start
+      if (firstTimestamp !== undefined) cursor.reachedRank = this.#rankTime(firstTimestamp)
       const growth =
         matched === this.#queuedMax ? 1 : Math.min(matched === 0 ? 8 : 2, WINDOW_BYTES / bytes)
-      lane.width = Math.ceil(lane.width * growth)
+      cursor.width = Math.ceil(cursor.width * growth)
     }
   }
 }

@@ -1,9 +1,19 @@
 import { isUtf8 } from 'node:buffer'
-import { bufferOf, type Part, type SchemaCodec } from './schema-codec.ts'
-import type { ScannedRecord } from './topic-scan.ts'
+import { crc32 } from 'node:zlib'
+import { ProblemError } from '../frame/problem.ts'
+import type { ScannedRecord } from './batch-scan.ts'
+import { bufferOf, type SchemaCodec } from './schema-codec.ts'
+import type { Part } from './schema-decoder.ts'
 import type { Content, GetInput, RecordView } from './types.ts'
 
 export type ViewForm = GetInput['form'] | 'row'
+
+/** The largest record that is shown whole, decoded or downloaded. Its text and its JSON are several times as large. */
+export const WHOLE_MIB_MAX = 32
+export const WHOLE_BYTES_MAX: number = WHOLE_MIB_MAX * 1024 * 1024
+/** A list decodes many records, and other requests wait while one is decoded. */
+const ROW_DECODED_BYTES_MAX = 1024 * 1024
+const FINGERPRINT_BYTES = 4096
 
 const WHOLE = { partBytes: Infinity, headers: Infinity, headerBytes: Infinity }
 const limits = {
@@ -38,10 +48,12 @@ export async function viewRecord(
 ): Promise<RecordView> {
   const { partBytes, headers, headerBytes } = limits[form]
   const isOriginal = form === 'original'
+  const decodedBytesMax = form === 'row' ? ROW_DECODED_BYTES_MAX : WHOLE_BYTES_MAX
   const viewPart = async (part: Part): Promise<Content | null> => {
     const bytes = record[part]
     if (bytes === null) return null
-    const decoded = isOriginal || isMarker(record) ? undefined : await codec.decode(record, part)
+    const decoded =
+      isOriginal || isMarker(record) ? undefined : await codec.decode(record, part, decodedBytesMax)
     if (decoded?.json === undefined)
       return { ...viewBytes(bytes, partBytes, isOriginal), ...decoded }
     const shown = viewBytes(Buffer.from(decoded.json), partBytes)
@@ -50,6 +62,7 @@ export async function viewRecord(
   return {
     partition: record.partition,
     offset: String(record.offset),
+    fingerprint: computeFingerprint(record),
     timestamp: String(record.exactTimestamp),
     isLogAppendTime: record.isLogAppendTime,
     kind: record.kind,
@@ -62,6 +75,33 @@ export async function viewRecord(
       value: value && viewBytes(value, headerBytes, isOriginal),
     })),
   }
+}
+
+/**
+ * The topic ID and the leader epoch identify the record at an offset. The rest covers brokers before Kafka 2.8, which
+ * have no topic IDs, and a broker that has lost the end of its log and kept its epoch.
+ */
+export function computeFingerprint(record: ScannedRecord): string {
+  const { topicId, leaderEpoch, exactTimestamp, key, value } = record
+  const hashes = [key, value].map((bytes) => bytes && crc32(bytes.subarray(0, FINGERPRINT_BYTES)))
+  return [topicId, leaderEpoch, exactTimestamp, measureRecord(record), ...hashes].join('.')
+}
+
+/** Returns the size of the key, the value and the headers. */
+export function measureRecord({ key, value, headers }: ScannedRecord): number {
+  let sizeBytes = (key?.length ?? 0) + (value?.length ?? 0)
+  for (const header of headers) sizeBytes += header.key.length + (header.value?.length ?? 0)
+  return sizeBytes
+}
+
+/** Rejects a record that is too large to show whole or to download. */
+export function requireWholeSize(record: ScannedRecord): void {
+  if (measureRecord(record) <= WHOLE_BYTES_MAX) return
+  const { topic, partition, offset } = record
+  throw new ProblemError(
+    'invalid',
+    `The record at offset ${offset} of partition ${partition} is larger than the console's limit of ${WHOLE_MIB_MAX} MiB. Read it with samsa consume ${topic} -p ${partition} --from ${offset} -c 1.`,
+  )
 }
 
 export function isMarker({ kind }: Pick<ScannedRecord, 'kind'>): boolean {

@@ -5,7 +5,7 @@ export interface RecordContract {
   'records.count': Stream<Selection, CountEvent>
   'records.export': Stream<ExportInput, ExportEvent>
   'records.get': Read<GetInput, RecordView>
-  'records.draft': Read<RecordAddress, RecordDraft>
+  'records.draft': Read<KnownRecord, RecordDraft>
   'records.route': Read<RouteInput, KeyRoute>
   'records.produce': Write<ProduceInput, RecordAddress>
   'records.resend': Write<ResendInput, RecordAddress>
@@ -15,6 +15,12 @@ export interface RecordAddress {
   readonly topic: string
   readonly partition: number
   readonly offset: Int64Text
+}
+
+/** A record that the user has seen. */
+export interface KnownRecord extends RecordAddress {
+  /** From its `RecordView`. If the offset has another record by now, the operation is rejected. */
+  readonly fingerprint: string
 }
 
 /** The offsets from `from` up to, but not including, `to`. */
@@ -27,6 +33,8 @@ export interface OffsetRange {
 /** The records of a topic that meet all the given conditions. */
 export interface Selection {
   readonly topic: string
+  /** The topic to which `ranges` belong. A new topic of the same name is rejected. */
+  readonly topicId?: string | undefined
   readonly partition?: number | undefined
   readonly fromOffset?: Int64Text | undefined
   readonly fromTimeMs?: number | undefined
@@ -57,12 +65,14 @@ export interface Content {
   readonly problem?: string | undefined
 }
 
-/** `open` is a record of a transaction whose outcome the broker does not report yet. */
+/** `open` is any record from the last stable offset on, which a read_committed consumer does not get yet. */
 export type RecordKind = 'record' | 'aborted' | 'open' | 'commit' | 'abort' | 'control'
 
 export interface RecordView {
   readonly partition: number
   readonly offset: Int64Text
+  /** Differs for another record at the same offset, after the topic was recreated or the log was truncated. */
+  readonly fingerprint: string
   readonly timestamp: Int64Text
   readonly isLogAppendTime: boolean
   readonly kind: RecordKind
@@ -88,6 +98,7 @@ export interface ScanProgress {
 
 export interface PageEvent {
   readonly kind: 'page'
+  readonly topicId: string
   /** The next rows, in the requested order. */
   readonly rows: readonly RecordView[]
   /** The offsets that are left after these rows. Pass them as `ranges` to continue. */
@@ -107,6 +118,7 @@ export interface TailEvent {
   /** The matching records since the last event, of which `rows` has only the newest. */
   readonly matched: number
   readonly elapsedMs: number
+  /** All that still apply, including those of the first page. */
   readonly warnings: readonly string[]
 }
 
@@ -137,6 +149,8 @@ export interface ExportEvent {
 }
 
 export interface GetInput extends RecordAddress {
+  /** As in `KnownRecord`. A link to a record has none. */
+  readonly fingerprint?: string | undefined
   /** `original` is whole too, and has every part in base64. */
   readonly form: 'preview' | 'whole' | 'original'
 }
@@ -177,7 +191,7 @@ export interface ProduceInput extends RecordDraft {
   readonly partition: number | KeyHash
 }
 
-export interface ResendInput extends RecordAddress {
+export interface ResendInput extends KnownRecord {
   readonly toTopic?: string | undefined
   /** The default is the record's own partition in its own topic, and that of its key's murmur2 hash in another. */
   readonly toPartition?: number | undefined

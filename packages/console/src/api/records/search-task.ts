@@ -1,0 +1,255 @@
+/**
+ * Compares the records of Fetch responses with a filter. This runs in a thread of its own, because one record can
+ * take seconds with a regular expression, and neither that nor decompressing a batch can be interrupted.
+ */
+import { BrokerError } from '@samsa/base'
+import {
+  type BatchTools,
+  type BatchView,
+  BatchWalker,
+  CODEC_NONE,
+  decompressPayload,
+  ensureValid,
+  RecordCursor,
+} from '@samsa/protocol'
+import { compileFilter, type FilteredRecord, type RecordFilter } from '@samsa/serde/filter'
+import type { TextSerde } from '@samsa/serde/text'
+import {
+  type Decoded,
+  type Part,
+  SchemaDecoder,
+  type SchemaFailure,
+  type SchemaName,
+} from './schema-decoder.ts'
+
+/** A task returns what it has after this long, so that progress is shown and other searches get the thread. */
+const TASK_MS = 200
+/** The clock is read after this many bytes of records. */
+const CLOCK_BYTES = 4096
+/** A task also returns once it holds this many decompressed bytes. */
+const PAYLOADS_BYTES = 16 * 1024 * 1024
+const SEARCHES_KEPT_MAX = 16
+
+export interface SearchTask {
+  /** Tasks with the same ID belong to one request, and share the schemas that its user may see. */
+  readonly searchId: string
+  readonly filter: string
+  readonly topic: string
+  /** The registry client's properties; undefined if the console has no registry. */
+  readonly registry: readonly (readonly [string, string])[] | undefined
+  readonly partitions: readonly FetchedPartition[]
+}
+
+export interface FetchedPartition {
+  readonly partition: number
+  /** Record batches, of which the last may be incomplete. */
+  readonly bytes: Uint8Array
+  readonly from: number
+  readonly to: number
+}
+
+export interface BatchMatches {
+  /** In ascending order. */
+  readonly offsets: readonly number[]
+  /** The decompressed records, if the batch is compressed. */
+  readonly payload: Uint8Array<ArrayBuffer> | undefined
+  /** Why the rest of the batch cannot be read. */
+  readonly problem: string | undefined
+}
+
+export interface PartitionMatches {
+  /** Every record below this offset was compared. */
+  readonly nextOffset: number
+  /** The batches with a match or a problem, by base offset. */
+  readonly batches: ReadonlyMap<number, BatchMatches>
+}
+
+export interface SearchResult {
+  /** In the task's order. */
+  readonly partitions: readonly PartitionMatches[]
+  readonly records: number
+  /** The first reason for which a record was compared as bytes. */
+  readonly decodingProblem: string | undefined
+}
+
+/** Resolves with undefined if the user may see the schema. */
+export type AuthorizeSchema = (name: SchemaName) => Promise<SchemaFailure | undefined>
+
+export interface SearchRunner {
+  /** Rejects with `ProblemError` if the task exceeds a limit, or if it does not end soon after the signal. */
+  run(task: SearchTask, authorize: AuthorizeSchema, signal: AbortSignal): Promise<SearchResult>
+  close(): Promise<void>
+}
+
+interface Search {
+  readonly filter: RecordFilter
+  readonly decoder: SchemaDecoder
+}
+
+type MutableRecord = { -readonly [Key in keyof FilteredRecord]: FilteredRecord[Key] }
+
+const NO_HEADERS: FilteredRecord['headers'] = []
+
+/** Runs one task at a time. */
+export class Searcher {
+  readonly #tools: BatchTools
+  readonly #nowMs: () => number
+  readonly #authorize: AuthorizeSchema
+  readonly #searches = new Map<string, Search>()
+  readonly #cursor = new RecordCursor()
+  /** Reused for every record. */
+  readonly #record: MutableRecord = {
+    topic: '',
+    partition: 0,
+    offset: 0,
+    timestamp: 0,
+    exactTimestamp: 0,
+    key: null,
+    value: null,
+    headers: NO_HEADERS,
+  }
+  #serde: TextSerde | undefined
+  #deadlineMs = 0
+  #unclockedBytes = 0
+  #payloadsBytes = 0
+  #records = 0
+  #isOver = false
+  #decodingProblem: string | undefined
+
+  constructor(tools: BatchTools, nowMs: () => number, authorize: AuthorizeSchema) {
+    this.#tools = tools
+    this.#nowMs = nowMs
+    this.#authorize = authorize
+  }
+
+  async run(task: SearchTask): Promise<SearchResult> {
+    const search = this.#searches.get(task.searchId) ?? this.#createSearch(task)
+    this.#deadlineMs = this.#nowMs() + TASK_MS
+    this.#payloadsBytes = this.#records = 0
+    this.#isOver = false
+    this.#decodingProblem = undefined
+    this.#record.topic = task.topic
+    const partitions: PartitionMatches[] = []
+    for (const fetched of task.partitions)
+      partitions.push(await this.#searchPartition(search, fetched))
+    return { partitions, records: this.#records, decodingProblem: this.#decodingProblem }
+  }
+
+  #createSearch({ searchId, filter, registry }: SearchTask): Search {
+    const compiled = compileFilter(filter)
+    if (!compiled.ok) throw new Error('the filter of a search task was not validated')
+    const openSchema = async (name: SchemaName): Promise<TextSerde> => {
+      const failure = await this.#authorize(name)
+      if (failure !== undefined) throw Object.assign(new Error(), failure)
+      const { TextSerde } = await import('@samsa/serde/text')
+      return (this.#serde ??= new TextSerde(registry!, 'plain'))
+    }
+    const search = { filter: compiled.value, decoder: new SchemaDecoder(registry && openSchema) }
+    if (this.#searches.set(searchId, search).size > SEARCHES_KEPT_MAX)
+      this.#searches.delete(this.#searches.keys().next().value!)
+    return search
+  }
+
+  async #searchPartition(
+    search: Search,
+    { partition, bytes, from, to }: FetchedPartition,
+  ): Promise<PartitionMatches> {
+    const batches = new Map<number, BatchMatches>()
+    const walker = new BatchWalker(bytes)
+    const { batch } = walker
+    let nextOffset = from
+    this.#record.partition = partition
+    while (!this.#isOver && nextOffset < to && hasNextBatch(walker)) {
+      if (batch.nextOffset <= nextOffset) continue
+      if (batch.baseOffset >= to) return { nextOffset: to, batches }
+      const offsets: number[] = []
+      let [payload, problem]: [Uint8Array | undefined, string | undefined] = [undefined, undefined]
+      try {
+        payload = this.#openBatch(batch)
+        // Only a schema that is not loaded yet interrupts the comparison.
+        for (let pending; (pending = this.#compare(search, batch, nextOffset, to, offsets));)
+          await pending
+      } catch (error) {
+        if (!(error instanceof BrokerError)) throw error
+        problem = error.message
+      }
+      const isPartial = problem === undefined && this.#isOver
+      nextOffset = Math.min(to, isPartial ? this.#cursor.offset + 1 : batch.nextOffset)
+      if (offsets.length === 0 && problem === undefined) continue
+      const isKept = offsets.length > 0 && batch.codec !== CODEC_NONE
+      const kept = isKept ? new Uint8Array(payload!) : undefined
+      batches.set(batch.baseOffset, { offsets, payload: kept, problem })
+      this.#isOver ||= (this.#payloadsBytes += kept?.length ?? 0) > PAYLOADS_BYTES
+    }
+    return { nextOffset, batches }
+  }
+
+  #openBatch(batch: BatchView): Uint8Array {
+    ensureValid(batch, this.#tools.checksum)
+    const { buffer, byteOffset, length } = decompressPayload(batch, this.#tools.compression)
+    // A record needs several views, and those of a plain array cost less than those of a Buffer.
+    const payload = new Uint8Array(buffer, byteOffset, length)
+    this.#cursor.begin(batch, payload)
+    return payload
+  }
+
+  /** Adds the matches among the cursor's next records to `offsets`. If it returns a promise, call it again after that. */
+  #compare(
+    { filter, decoder }: Search,
+    { isControl }: BatchView,
+    from: number,
+    to: number,
+    offsets: number[],
+  ): Promise<void> | undefined {
+    const [cursor, record] = [this.#cursor, this.#record]
+    const { matches, readsKey, readsValue } = filter
+    while (!this.#isOver && cursor.next()) {
+      const { offset } = cursor
+      if (offset < from) continue
+      if (offset >= to) break
+      record.offset = offset
+      record.timestamp = cursor.timestamp
+      record.exactTimestamp = cursor.exactTimestamp
+      record.key = readsKey ? cursor.key : null
+      record.value = readsValue ? cursor.value : null
+      record.headers = cursor.headersCount === 0 ? NO_HEADERS : cursor.headers
+      this.#records++
+      const key = isControl ? undefined : decoder.decode(record, 'key')
+      const value = isControl ? undefined : decoder.decode(record, 'value')
+      if (key instanceof Promise || value instanceof Promise)
+        return this.#compareLater(filter, key, value, offsets)
+      if (key !== undefined) this.#replace('key', key)
+      if (value !== undefined) this.#replace('value', value)
+      if (matches(record)) offsets.push(offset)
+      if ((this.#unclockedBytes += cursor.sizeBytes) < CLOCK_BYTES) continue
+      this.#unclockedBytes = 0
+      this.#isOver = this.#nowMs() > this.#deadlineMs
+    }
+    return undefined
+  }
+
+  async #compareLater(
+    { matches }: RecordFilter,
+    key: Promise<Decoded> | Decoded | undefined,
+    value: Promise<Decoded> | Decoded | undefined,
+    offsets: number[],
+  ): Promise<void> {
+    if (key !== undefined) this.#replace('key', await key)
+    if (value !== undefined) this.#replace('value', await value)
+    if (matches(this.#record)) offsets.push(this.#record.offset)
+  }
+
+  #replace(part: Part, { json, problem }: Decoded): void {
+    if (json === undefined) this.#decodingProblem ??= problem
+    else this.#record[part] = Buffer.from(json)
+  }
+}
+
+/** Stops at a batch that is invalid or in an old format, which the scan reports when it reaches it. */
+function hasNextBatch(walker: BatchWalker): boolean {
+  try {
+    return walker.next() && walker.batch.magic === 2
+  } catch {
+    return false
+  }
+}
