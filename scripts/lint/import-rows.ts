@@ -199,7 +199,7 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^packages\/console\/src\/ui\//,
     may: /^(preact(\/hooks)?|@preact\/signals)$/,
-    within: /^packages\/console\/src\/ui\//,
+    within: /^packages\/console\/src\/(ui|commands)\//,
     withinTypes: /^packages\/console\/src\/(ui|api)\//,
   },
   // This file imports the UI's build by a computed name, which keeps esbuild out of the bundle.

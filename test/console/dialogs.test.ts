@@ -63,7 +63,9 @@ test('a write that fails after the user has gone back is still reported', async 
   await tab.page.goBack()
   await tab.page.getByRole('table', { name: 'Groups' }).waitFor()
   await route.abort()
-  await tab.page.getByText(/Create a topic: .*may have taken effect/).waitFor()
+  expect(await tab.page.locator('.toasts .notice').textContent()).toMatch(
+    /Create a topic: .*may have taken effect/,
+  )
 })
 
 test('lowering retention needs the typed name, and a failed poll keeps the edit', async () => {
@@ -129,7 +131,7 @@ test('a live chart continues after a visit to another tab', async () => {
   await tab.check('group-members')
   await page.route('**/api/groups.*', () => {})
   await page.getByRole('link', { name: 'Lag' }).click()
-  await page.locator('figure.chart').first().waitFor()
+  await expect.poll(() => page.locator('figure.chart').count()).toBeGreaterThan(0)
 })
 
 test('a live tail resumes after an outage, and shows hidden characters, Latin-1 and integers', async () => {

@@ -86,12 +86,13 @@ export const shownCommands = {
     invoke('consume', [topic], { '--group': 'my-group' }),
 
   deleteGroup: (groupId: string): Invocation => invoke('group delete', [groupId]),
+  /** Takes a time in ISO 8601. */
   resetGroup: ({ groupId, topic, partition, to, value }: ResetQuery): Invocation =>
     invoke('group reset', [groupId], {
       '--topic': topic === undefined || partition === undefined ? topic : `${topic}:${partition}`,
       '--to-earliest': to === 'earliest',
       '--to-latest': to === 'latest',
-      '--to-datetime': to === 'time' && new Date(Number(value)).toISOString(),
+      '--to-datetime': to === 'time' && value,
       '--to-offset': to === 'offset' && value,
       '--shift-by': to === 'shift' && value,
     }),

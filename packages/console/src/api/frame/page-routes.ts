@@ -77,7 +77,8 @@ function formatPage({ icon, preloads, script, stylesheet }: UiBuild, basePath: s
 ${preloads.map((name) => `<link rel="modulepreload" href="${assets}/${name}">`).join('\n')}
 <script type="module" src="${assets}/${script}"></script>
 </head>
-<body><noscript>The Samsa console needs JavaScript.</noscript></body>
+<body><noscript>The Samsa console needs JavaScript.</noscript>
+<p id="unloaded">The console's files did not load. Behind a proxy with a path prefix, set samsa.console.base.path.</p></body>
 </html>
 `
 }

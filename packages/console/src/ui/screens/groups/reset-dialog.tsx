@@ -150,7 +150,13 @@ export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: 
     <FormDialog
       title={`Reset the offsets of ${groupId}`}
       action={moves.length === 0 ? 'Reset' : `Reset ${formatPlural(moves.length, 'offset')}`}
-      command={input && samsaCommand('resetGroup', input)}
+      command={
+        input &&
+        samsaCommand(
+          'resetGroup',
+          to === 'time' ? { ...input, value: new Date(Number(value)).toISOString() } : input,
+        )
+      }
       isDestructive
       isReady={moves.length > 0 && problem === undefined}
       onClose={onClose}

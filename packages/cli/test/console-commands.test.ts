@@ -1,14 +1,9 @@
-/** Pastes every command that a page can show into a shell, and gives its arguments to the command line's parser. */
+/** Pastes every command that the console can show into a shell, and gives its arguments to the command line's parser. */
 import { execFileSync } from 'node:child_process'
+import { formatCommand, type Invocation, quoteWord, shownCommands } from '@samsa/console/commands'
 import { expect, test } from 'vitest'
-import { findCommand, loadCommand } from '../../packages/cli/src/find-command.ts'
-import { parseCommandLine } from '../../packages/cli/src/frame/parse.ts'
-import { shownCommands } from '../../packages/console/src/commands/commands.table.ts'
-import {
-  formatCommand,
-  type Invocation,
-  quoteWord,
-} from '../../packages/console/src/commands/format-command.ts'
+import { findCommand, loadCommand } from '../src/find-command.ts'
+import { parseCommandLine } from '../src/frame/parse.ts'
 
 type Commands = typeof shownCommands
 type Samples = { readonly [Name in keyof Commands]: readonly Parameters<Commands[Name]>[] }
@@ -54,7 +49,7 @@ function listSamples(topic: string, name: string): Samples {
     resetGroup: [
       [{ ...group, to: 'earliest' }],
       [{ ...group, to: 'latest', topic }],
-      [{ ...group, to: 'time', value: '1700000000000' }],
+      [{ ...group, to: 'time', value: '2026-05-01T09:30:00.000Z' }],
       [{ ...group, to: 'offset', value: '5', topic, partition: 0 }],
       [{ ...group, to: 'shift', value: '-5' }],
     ],
