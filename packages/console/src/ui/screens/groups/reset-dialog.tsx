@@ -77,6 +77,11 @@ function parseValue(to: ResetKind, text: string): string | undefined {
   return text.length >= 16 && ms >= 0 && formatTime(ms).startsWith(text) ? String(ms) : undefined
 }
 
+function buildCommand(query: ResetQuery): string | undefined {
+  const value = query.to === 'time' ? new Date(Number(query.value)).toISOString() : query.value
+  return samsaCommand('resetGroup', { ...query, value })
+}
+
 /** The empty string selects all topics, or all partitions. */
 interface Scope {
   readonly topic: string
@@ -150,13 +155,7 @@ export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: 
     <FormDialog
       title={`Reset the offsets of ${groupId}`}
       action={moves.length === 0 ? 'Reset' : `Reset ${formatPlural(moves.length, 'offset')}`}
-      command={
-        input &&
-        samsaCommand(
-          'resetGroup',
-          to === 'time' ? { ...input, value: new Date(Number(value)).toISOString() } : input,
-        )
-      }
+      command={input && buildCommand(input)}
       isDestructive
       isReady={moves.length > 0 && problem === undefined}
       onClose={onClose}

@@ -138,6 +138,17 @@ const formatHints: Readonly<Record<ExportFormat, string>> = {
   csv: 'Text that a spreadsheet would run as a formula gets an apostrophe in front.',
 }
 
+/** No command writes CSV or markers, or filters by decoded fields while it prints the original bytes. */
+function formatDownload(
+  selection: Selection,
+  format: ExportFormat,
+  rows: readonly RecordView[],
+): string | undefined {
+  if (selection.includesHidden || format === 'csv') return undefined
+  if (format === 'json') return formatConsume(selection, rows)
+  return selection.filter ? undefined : formatConsume(selection, [])
+}
+
 export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
   const [scope, setScope] = useState<'shown' | 'all'>(rows.length > 0 ? 'shown' : 'all')
   const [format, setFormat] = useState<ExportFormat>('json')
@@ -145,11 +156,6 @@ export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
   const abort = useMemo(() => new AbortController(), [])
   useEffect(() => () => abort.abort(), [])
   const includesHidden = selection.includesHidden && format !== 'original'
-  // No command writes CSV, markers or the listed range, or filters by decoded fields while it prints the bytes.
-  const hasCommand =
-    scope === 'all' &&
-    !includesHidden &&
-    (format === 'json' || (format === 'original' && !selection.filter))
   const download = async (): Promise<void> => {
     const events: ExportEvent[] = []
     const input = {
@@ -178,9 +184,7 @@ export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
       title="Download records"
       action="Download"
       command={
-        hasCommand
-          ? formatConsume({ ...selection, includesHidden }, format === 'json' ? rows : [])
-          : undefined
+        scope === 'all' ? formatDownload({ ...selection, includesHidden }, format, rows) : undefined
       }
       isCancellable
       onSubmit={download}
