@@ -151,7 +151,7 @@ export function compareDecimals(left: string, right: string): number {
 }
 
 /** The number is `sign × 0.digits × 10^exponent`, and `digits` neither begins nor ends with a zero. */
-function splitDecimal(text: string): { sign: number; digits: string; exponent: number } {
+export function splitDecimal(text: string): { sign: number; digits: string; exponent: number } {
   const [, sign, whole = '', fraction = '', exponent = '0'] = NUMBER.exec(text)!
   const all = (whole + fraction).replace(/^0+/, '')
   let length = all.length

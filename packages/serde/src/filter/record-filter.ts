@@ -2,6 +2,7 @@
 // its time is linear in the size of a record.
 import { failure, type Result, success } from '@samsa/base'
 import { compileCondition, type FilteredRecord, type RecordTest } from './conditions.ts'
+import { compilePrefilter, type Prefilter } from './prefilter.ts'
 import { type FilterNode, FilterSyntaxError, parseFilterSyntax } from './syntax.ts'
 
 export { FILTER_LENGTH_MAX } from './syntax.ts'
@@ -10,6 +11,8 @@ export type { FilteredRecord }
 export interface RecordFilter {
   /** Never throws, whatever the record's bytes are. Decode keys and values that have a schema to JSON first. */
   readonly matches: RecordTest
+  /** Rules out many records at once, unless they must be decoded first. Undefined if it could rule out none. */
+  readonly mayMatchWithin: Prefilter | undefined
   /** False if the result does not depend on the key, which then need not be decoded. */
   readonly readsKey: boolean
   readonly readsValue: boolean
@@ -52,7 +55,7 @@ export function compileFilter(text: string): Result<RecordFilter, FilterFailure>
   try {
     const root = parseFilterSyntax(text)
     const matches = root === undefined ? () => true : compile(root, false)
-    return success({ matches, ...summary })
+    return success({ matches, mayMatchWithin: root && compilePrefilter(root), ...summary })
   } catch (error) {
     if (!(error instanceof FilterSyntaxError)) throw error
     return failure({ message: error.message, start: error.start, end: error.end })

@@ -29,6 +29,7 @@ const CLOCK_BYTES = 4096
 /** A task also returns once it holds this many decompressed bytes. */
 const PAYLOADS_BYTES = 16 * 1024 * 1024
 const SEARCHES_KEPT_MAX = 16
+const SCHEMA_HEADER_SUFFIX = '_schema_id'
 
 export interface SearchTask {
   /** Tasks with the same ID belong to one request, and share the schemas that its user may see. */
@@ -163,9 +164,14 @@ export class Searcher {
       if (batch.nextOffset <= nextOffset) continue
       if (batch.baseOffset >= to) return { nextOffset: to, batches }
       const offsets: number[] = []
-      let [payload, problem]: [Uint8Array | undefined, string | undefined] = [undefined, undefined]
+      let payload: Uint8Array | undefined
+      let problem: string | undefined
       try {
         payload = this.#openBatch(batch)
+        if (this.#rulesOut(search.filter, batch, payload)) {
+          nextOffset = this.#skipBatch(batch, payload, nextOffset, to)
+          continue
+        }
         // Only a schema that is not loaded yet interrupts the comparison.
         for (let pending; (pending = this.#compare(search, batch, nextOffset, to, offsets));)
           await pending
@@ -191,6 +197,28 @@ export class Searcher {
     const payload = new Uint8Array(buffer, byteOffset, length)
     this.#cursor.begin(batch, payload)
     return payload
+  }
+
+  #rulesOut({ mayMatchWithin }: RecordFilter, batch: BatchView, payload: Uint8Array): boolean {
+    if (mayMatchWithin === undefined || mayHaveSchemaPrefix(payload, batch.recordsCount))
+      return false
+    const text = Buffer.from(payload.buffer, payload.byteOffset, payload.length).toString('latin1')
+    return !mayMatchWithin(text) && !text.includes(SCHEMA_HEADER_SUFFIX)
+  }
+
+  /** Counts a batch's records as compared, and returns the offset at which to continue. */
+  #skipBatch(batch: BatchView, { length }: Uint8Array, from: number, to: number): number {
+    const cursor = this.#cursor
+    if (batch.baseOffset >= from && batch.nextOffset <= to) this.#records += batch.recordsCount
+    else while (cursor.next()) if (cursor.offset >= from && cursor.offset < to) this.#records++
+    this.#chargeBytes(length)
+    return Math.min(batch.nextOffset, to)
+  }
+
+  #chargeBytes(sizeBytes: number): void {
+    if ((this.#unclockedBytes += sizeBytes) < CLOCK_BYTES) return
+    this.#unclockedBytes = 0
+    this.#isOver = this.#nowMs() > this.#deadlineMs
   }
 
   /** Adds the matches among the cursor's next records to `offsets`. If it returns a promise, call it again after that. */
@@ -221,9 +249,7 @@ export class Searcher {
       if (key !== undefined) this.#replace('key', key)
       if (value !== undefined) this.#replace('value', value)
       if (matches(record)) offsets.push(offset)
-      if ((this.#unclockedBytes += cursor.sizeBytes) < CLOCK_BYTES) continue
-      this.#unclockedBytes = 0
-      this.#isOver = this.#nowMs() > this.#deadlineMs
+      this.#chargeBytes(cursor.sizeBytes)
     }
     return undefined
   }
@@ -243,6 +269,36 @@ export class Searcher {
     if (json === undefined) this.#decodingProblem ??= problem
     else this.#record[part] = Buffer.from(json)
   }
+}
+
+/**
+ * Whether a key or a value starts with a zero byte, or the records are malformed. `RecordCursor` would take several
+ * times as long as the prefilter.
+ */
+function mayHaveSchemaPrefix(payload: Uint8Array, count: number): boolean {
+  let at = 0
+  const readVarint = (): number => {
+    let raw = 0
+    let shift = 0
+    for (; payload[at]! >= 0x80; shift += 7) raw |= (payload[at++]! & 0x7f) << shift
+    raw |= payload[at++]! << shift
+    return (raw >>> 1) ^ -(raw & 1)
+  }
+  for (let index = 0; index < count; index++) {
+    const length = readVarint()
+    const end = at + length
+    if (length <= 0 || end > payload.length) return true
+    // The attributes, the timestamp delta and the offset delta
+    at++
+    readVarint()
+    readVarint()
+    const keyBytes = readVarint()
+    if (keyBytes > 0 && payload[at] === 0) return true
+    at += Math.max(0, keyBytes)
+    if (readVarint() > 0 && payload[at] === 0) return true
+    at = end
+  }
+  return at !== payload.length
 }
 
 /** Stops at a batch that is invalid or in an old format, which the scan reports when it reaches it. */
