@@ -11,6 +11,7 @@ import { chooseProgram, parseProgramChoice, PROGRAM_USAGE } from './compare/sams
 import { compareSaturation } from './compare/saturation.ts'
 import { compareTools } from './tools/command.ts'
 import { compareConnect } from './connect/command.ts'
+import { measureConsole } from './console/command.ts'
 import { compareCoordinators } from './coordinators/command.ts'
 import { embed } from './embed/command.ts'
 import { measureExporter } from './exporter/command.ts'
@@ -36,6 +37,7 @@ const USAGE = `usage: pnpm bench COMMAND [--help]
   threads              several nodes in one process: startup, memory, CPU, isolation
   embed                time from startKafka to the first acknowledged record
   exporter             scrape time of samsa exporter with 10,000 partitions and 5,000 groups
+  console              the web console's pages, live tail and search, in Chromium
   network-threads      one event loop against network threads: throughput and CPU per thread
   stalls               stalls during five minutes of saturation
 
@@ -87,6 +89,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['threads', threads],
   ['embed', embed],
   ['exporter', withProgramOptions(measureExporter)],
+  ['console', withProgramOptions(measureConsole)],
   ['network-threads', withProgramOptions(networkThreads)],
   ['stalls', withProgramOptions(stalls)],
   ['compare-targets', withProgramOptions(compareTargets)],
