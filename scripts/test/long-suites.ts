@@ -130,7 +130,7 @@ export const longSuites: readonly LongSuite[] = [
   },
   { name: 'bridge', kind: 'real', script: ['bridge:test'] },
   { name: 'registry', kind: 'real', script: ['registry:test'], requires: [apacheKafka] },
-  { name: 'console', kind: 'real', script: ['console:test'], requires: [chromium] },
+  { name: 'console', kind: 'real', script: ['console:test'], requires: [chromium, apacheKafka] },
   { name: 'exporter', kind: 'real', script: ['exporter:test'] },
   { name: 'connect', kind: 'real', script: ['connect:test'] },
   { name: 'mirror', kind: 'real', script: ['mirror:test'] },

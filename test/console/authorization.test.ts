@@ -7,6 +7,8 @@ import { operations } from '@samsa/console'
 import { frame } from '@samsa/serde'
 import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { ApiClient, type ApiResponse } from './support/api-client.ts'
+import { createDeadLetters, quickShareConfigs } from './support/group-data.ts'
 import { listInputs } from './support/sample-inputs.ts'
 import { clientOptionsOf, registerRecord, sendJson } from './support/service-data.ts'
 import { startConsole } from './support/start-console.ts'
@@ -15,15 +17,19 @@ const users = {
   admin: 'password',
   guest: 'password',
   reader: 'password',
+  watcher: 'password',
+  worker: 'password',
+  outsider: 'password',
   'secret-user': 'password',
 }
 /** The names of resources are secret too, but an error may repeat one that the caller has sent. */
-const SECRET = /secret[-_](topic|group|connector|user|transaction|record|field|config|client)/g
+const SECRET =
+  /secret[-_](topic|group|share|connector|user|transaction|record|field|config|client)/g
 const fieldValues = {
   topic: ['secret-topic', 'new-topic'],
   toTopic: ['secret-topic'],
-  name: ['secret-topic', 'secret-group', '1'],
-  groupId: ['secret-group'],
+  name: ['secret-topic', 'secret-group', 'secret-share', '1'],
+  groupId: ['secret-group', 'secret-share'],
   subject: ['secret-topic-value'],
   connector: ['secret-connector'],
   schema: ['"string"'],
@@ -34,6 +40,11 @@ const fieldValues = {
   partitions: [3],
   offset: ['0', '1'],
   limit: [10],
+  countMax: [10],
+  newestMs: [Date.now() + 3_600_000],
+  before: ['1'],
+  fingerprint: [] as string[],
+  topicId: [] as string[],
   changes: [{ 'tasks.max': '2' }],
 }
 
@@ -47,6 +58,7 @@ beforeAll(async () => {
     await startKafka({
       storage: 'memory',
       users,
+      configs: quickShareConfigs,
       acls: true,
       with: ['registry', 'connect'],
       topics: { 'secret-topic': 1, own: 1 },
@@ -64,6 +76,11 @@ beforeAll(async () => {
   await admin.alterGroupOffsets('secret-group', [
     { topic: 'secret-topic', partition: 0, offset: 1 },
   ])
+  await createDeadLetters(admin, options, {
+    groupId: 'secret-share',
+    topic: 'secret-topic',
+    count: 2,
+  })
   await admin.alterClientQuotas([
     { entity: { 'client-id': 'secret-client' }, set: { producer_byte_rate: 1e6 } },
   ])
@@ -95,44 +112,48 @@ beforeAll(async () => {
       await startConsole(kafka.brokers, { ...configs, 'samsa.console.read.only': 'true' }),
     ).url,
   }
+  // With the right values, nothing but authorization keeps the writes from taking effect.
+  const asAdmin = await logIn(urls.readOnly, 'admin')
+  const record = { topic: 'secret-topic', partition: 0, offset: '0', form: 'preview' } as const
+  fieldValues.fingerprint.push((await asAdmin.call('records.get', record)).fingerprint)
+  fieldValues.topicId.push((await admin.describeTopic('secret-topic')).topicId)
 }, 180_000)
 afterAll(() => resources.disposeAsync())
 
-type Call = (
-  name: string,
-  input: unknown,
-) => Promise<{ readonly status: number; readonly text: string }>
+const logIn = (url: string, name: keyof typeof users) => ApiClient.logIn(url, name, users[name])
 
-/** Without a name, the calls have no session. */
-async function logIn(url: string, name?: keyof typeof users): Promise<Call> {
-  const post = (operation: string, input: unknown, cookie = '') =>
-    fetch(`${url}/api/${operation}`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json', cookie },
-      body: JSON.stringify(input),
-    })
-  const login = name && (await post('session.logIn', { name, password: users[name] }))
-  const cookie = login?.headers.get('set-cookie')!.split(';')[0]
-  return async (operation, input) => {
-    const response = await post(operation, input, cookie)
-    let text = ''
-    for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
-      text += chunk
-      // A live stream has no end.
-      if ((input as { order?: string }).order === 'live' && text.includes('data:')) break
-    }
-    return { status: response.status, text }
-  }
+type Grant = readonly [Acl['resourceType'], string, Acl['operation'], Acl['permission']?]
+
+/** Resolves once the broker applies the ACLs. */
+async function grant(user: keyof typeof users, ...grants: readonly Grant[]): Promise<void> {
+  const before = (await admin.describeAcls()).length
+  const acls = grants.map(([resourceType, resourceName, operation, permission = 'allow']): Acl => ({
+    resourceType,
+    resourceName,
+    operation,
+    permission,
+    principal: `User:${user}`,
+    host: '*',
+    patternType: 'literal',
+  }))
+  ;(await admin.createAcls(acls)).forEach(valueOf)
+  await poll(() => admin.describeAcls()).toHaveLength(before + acls.length)
 }
 
-async function walk(call: Call) {
+const poll = <Value>(read: () => Value) => expect.poll(read, { timeout: 15_000, interval: 250 })
+
+async function walk(
+  api: { send(name: string, input: unknown): Promise<ApiResponse> },
+  table = Object.entries(operations),
+) {
   const results = []
-  for (const [name, { input: shape, kind }] of Object.entries(operations)) {
+  for (const [name, { input: shape, kind }] of table) {
     for (const input of listInputs(shape.schema, fieldValues)) {
-      const { status, text } = await call(name, input)
+      const { status, text } = await api.send(name, input)
       const sent = JSON.stringify(input)
       const secrets = (text.match(SECRET) ?? []).filter((secret) => !sent.includes(secret))
-      results.push({ name, kind, sent, status, secrets, text: text.slice(0, 300) })
+      const isWorking = status === 200 && !text.includes('event: problem')
+      results.push({ name, kind, sent, status, isWorking, secrets, text: text.slice(0, 300) })
     }
   }
   return results
@@ -155,10 +176,12 @@ async function readState() {
     ends: await admin.listOffsets(partitions.map((each) => ({ ...each, at: 'latest' }))),
     groups: (await admin.listGroups()).map(({ groupId }) => groupId).sort(),
     offsets: await admin.listGroupOffsets(['secret-group']),
+    shareOffsets: await admin.listShareGroupOffsets(['secret-share']),
     transactions: await admin.listTransactions(),
     configs: await admin.describeConfigs([
       { type: 'topic', name: 'secret-topic' },
       { type: 'group', name: 'secret-group' },
+      { type: 'group', name: 'secret-share' },
       { type: 'broker', name: '1' },
     ]),
     acls: await admin.describeAcls(),
@@ -168,7 +191,7 @@ async function readState() {
 }
 
 test('without a session, every operation is rejected', async () => {
-  expect((await walk(await logIn(urls.writable))).filter(({ status }) => status !== 401)).toEqual(
+  expect((await walk(new ApiClient(urls.writable))).filter(({ status }) => status !== 401)).toEqual(
     [],
   )
 })
@@ -186,12 +209,11 @@ test('in read-only mode a super user sees everything, and no operation changes a
   expect(new Set(results.flatMap(({ secrets }) => secrets)).size).toBe(
     SECRET.source.split('|').length,
   )
-  const working = new Set(results.filter(({ status }) => status === 200).map(({ name }) => name))
-  // The fixture has no share group.
-  const idle = results.filter(
-    ({ kind, name }) => kind !== 'write' && !working.has(name) && !name.startsWith('deadLetters.'),
-  )
-  expect(idle).toEqual([])
+  const working = new Set(results.filter(({ isWorking }) => isWorking).map(({ name }) => name))
+  expect(results.filter(({ kind, name }) => kind !== 'write' && !working.has(name))).toEqual([])
+  expect(
+    results.filter(({ name }) => name === 'deadLetters.values').flatMap(({ secrets }) => secrets),
+  ).toContain('secret-record')
   expect(await readState()).toEqual(before)
 }, 180_000)
 
@@ -201,9 +223,12 @@ test('a user without an ACL sees and changes nothing, even directly after a supe
     await logIn(urls.writable, 'admin'),
     await logIn(urls.writable, 'guest'),
   ]
-  const results = await walk(async (name, input) => {
-    if (operations[name as keyof typeof operations].kind === 'read') await asAdmin(name, input)
-    return asGuest(name, input)
+  const results = await walk({
+    async send(name, input) {
+      if (operations[name as keyof typeof operations].kind !== 'write')
+        await asAdmin.send(name, input)
+      return asGuest.send(name, input)
+    },
   })
   expect(results.filter(({ secrets }) => secrets.length > 0)).toEqual([])
   expect(results.filter(({ status }) => status >= 500)).toEqual([])
@@ -218,43 +243,148 @@ test('a user without an ACL sees and changes nothing, even directly after a supe
   expect(await readState()).toEqual(before)
 }, 180_000)
 
+test('a user who may only describe topics and groups sees lag, but no record and no cluster status, and changes nothing', async () => {
+  await grant(
+    'watcher',
+    ['topic', '*', 'describe'],
+    ['group', '*', 'describe'],
+    ['group', '*', 'describeConfigs'],
+  )
+  const before = await readState()
+  const api = await logIn(urls.writable, 'watcher')
+  const results = await walk(api)
+  // Describe on a topic also shows its schemas.
+  expect(new Set(results.flatMap(({ secrets }) => secrets))).toEqual(
+    new Set(['secret-topic', 'secret-group', 'secret-share', 'secret_field']),
+  )
+  expect(results.filter(({ status }) => status >= 500)).toEqual([])
+  expect(results.filter(({ kind, status }) => kind === 'write' && status === 200)).toEqual([])
+  expect(await readState()).toEqual(before)
+
+  expect(await api.call('groups.get', { groupId: 'secret-group' })).toMatchObject({
+    lag: '1',
+    lagMs: null,
+  })
+  expect(await api.call('groups.get', { groupId: 'secret-share' })).toMatchObject({ lag: '0' })
+  expect(await api.call('cluster.status', {})).toEqual({ status: null })
+  expect(await api.call('cluster.brokers', {})).toMatchObject({
+    rows: [{ nodeId: 1, directories: null }],
+  })
+  expect((await api.call('cluster.traffic', {})).endOffsetSum).not.toBeNull()
+  expect(await api.call('topics.get', { topic: 'secret-topic' })).toMatchObject({
+    recordsMax: '2',
+    sizeBytes: null,
+    cleanupPolicy: null,
+  })
+}, 180_000)
+
+test("dead letters need Read on their topic, their values Read on the original's, and a redrive Write", async () => {
+  const groupId = 'secret-share'
+  await grant(
+    'worker',
+    ['group', groupId, 'describe'],
+    ['group', groupId, 'describeConfigs'],
+    ['topic', 'secret-topic', 'describe'],
+    ['topic', `dlq.${groupId}`, 'read'],
+  )
+  const api = await logIn(urls.writable, 'worker')
+  const { rows } = await api.call('deadLetters.list', { groupId })
+  expect(rows).toMatchObject([{ isSent: null }, { isSent: null }])
+  const letters = rows.map(({ letter: { partition, offset } }) => ({ partition, offset }))
+  expect(await api.call('deadLetters.values', { groupId, letters })).toEqual({ rows: [] })
+
+  await grant(
+    'worker',
+    ['topic', 'secret-topic', 'read'],
+    ['topic', `dlq.${groupId}.redriven`, 'all'],
+  )
+  expect((await api.call('deadLetters.list', { groupId })).rows).toMatchObject([
+    { isSent: false },
+    { isSent: false },
+  ])
+  const values = await api.call('deadLetters.values', { groupId, letters })
+  expect(values.rows.map(({ value }) => value!.text)).toEqual([
+    'secret-record',
+    '{"secret_field":1}',
+  ])
+  const { limits } = await api.call('deadLetters.preview', { groupId })
+  await expect(api.call('deadLetters.redrive', { groupId, ...limits })).rejects.toThrow(/authoriz/i)
+  expect(await kafka.read('secret-topic')).toHaveLength(2)
+})
+
+test('a denied subject is not reached through a repeated context prefix or an alias', async () => {
+  await grant(
+    'outsider',
+    ['topic', '*', 'describe'],
+    ['topic', 'own', 'write'],
+    ['topic', 'secret-topic', 'all', 'deny'],
+  )
+  const registry = kafka.urlOf('registry')
+  await registerRecord(registry, 'own-value', 'Own', [])
+  await registerRecord(registry, 'other-value', 'Other', [])
+  await sendJson('PUT', `${registry}/config/own-value`, { alias: 'secret-topic-value' })
+  await sendJson('PUT', `${registry}/config/renamed-value`, { alias: 'other-value' })
+  const api = await logIn(urls.writable, 'outsider')
+  for (const subject of [
+    ':.::.:secret-topic-value',
+    ':.:secret-topic-value',
+    'own-value',
+    ':.::.:own-value',
+  ]) {
+    expect((await api.send('schemas.get', { subject })).status, subject).toBe(403)
+    expect((await api.send('schemas.check', { subject, schema: '"int"' })).status, subject).toBe(
+      403,
+    )
+  }
+  const value = { encoding: 'schema', text: '{}' }
+  const produced = await api.send('records.produce', {
+    topic: 'own',
+    partition: 0,
+    key: null,
+    value,
+    headers: [],
+  })
+  expect(produced).toEqual({ status: 403, text: expect.not.stringMatching(SECRET.source) })
+  expect((await api.call('schemas.list', {})).rows).toMatchObject([
+    { subject: 'other-value', version: 1 },
+    { subject: 'own-value', version: null },
+  ])
+  expect((await api.call('schemas.get', { subject: 'renamed-value' })).text).toContain('Other')
+})
+
 test("each ACL opens only its part of the registry and Connect, and a record cannot borrow another topic's schema", async () => {
-  const call = await logIn(urls.writable, 'reader')
-  const allow = async (
-    resourceType: Acl['resourceType'],
-    resourceName: string,
-    operation: Acl['operation'],
-  ) =>
-    (
-      await admin.createAcls([
-        {
-          resourceType,
-          resourceName,
-          operation,
-          principal: 'User:reader',
-          host: '*',
-          permission: 'allow',
-          patternType: 'literal',
-        },
-      ])
-    ).map(valueOf)
-  const poll = (name: string, input: object) =>
-    expect.poll(() => call(name, input), { timeout: 15_000, interval: 250 })
-  const record = { topic: 'own', partition: 0, offset: '0', form: 'whole' }
-  await allow('topic', 'own', 'read')
-  await poll('records.get', record).toMatchObject({ status: 200 })
-  expect((await call('records.get', record)).text).not.toContain('secret_field')
-  await allow('topic', 'secret-topic', 'describe')
-  await poll('records.get', record).toMatchObject({ text: expect.stringContaining('secret_field') })
-  expect((await call('schemas.list', {})).text).toContain('secret-topic-value')
+  const api = await logIn(urls.writable, 'reader')
+  const record = { topic: 'own', partition: 0, offset: '0', form: 'whole' } as const
+  const readRecord = async () => JSON.stringify(await api.call('records.get', record))
+  await grant('reader', ['topic', 'own', 'read'])
+  expect(await readRecord()).not.toContain('secret_field')
+  await grant('reader', ['topic', 'secret-topic', 'describe'])
+  await poll(readRecord).toContain('secret_field')
+  expect((await api.send('schemas.list', {})).text).toContain('secret-topic-value')
 
   const connector = { connector: 'secret-connector' }
-  await allow('cluster', 'kafka-cluster', 'describe')
-  await allow('cluster', 'kafka-cluster', 'describeConfigs')
-  await poll('connectors.get', connector).toMatchObject({
-    text: expect.stringContaining('"canChange":false'),
+  await grant(
+    'reader',
+    ['cluster', 'kafka-cluster', 'describe'],
+    ['cluster', 'kafka-cluster', 'describeConfigs'],
+  )
+  await poll(() => api.call('connectors.get', connector)).toMatchObject({
+    canChange: false,
+    maskingNote: null,
   })
-  expect((await call('connectors.pause', connector)).status).toBe(403)
-  await allow('cluster', 'kafka-cluster', 'alter')
-  await poll('connectors.pause', connector).toMatchObject({ status: 200 })
+  expect((await api.send('connectors.pause', connector)).status).toBe(403)
+  await grant('reader', ['cluster', 'kafka-cluster', 'alter'])
+  await poll(() => api.call('connectors.pause', connector)).toEqual({})
 }, 90_000)
+
+// This test destroys the fixture, so it comes last.
+test("a super user's every write succeeds with the same inputs, so only authorization has stopped the others", async () => {
+  const rankOf = (name: string): number =>
+    ['topics.empty', 'groups.delete', 'topics.delete'].indexOf(name)
+  const writes = Object.entries(operations)
+    .filter(([, { kind }]) => kind === 'write')
+    .sort(([one], [other]) => rankOf(one) - rankOf(other))
+  const results = await walk(await logIn(urls.writable, 'admin'), writes)
+  const working = new Set(results.filter(({ isWorking }) => isWorking).map(({ name }) => name))
+  expect(results.filter(({ name }) => !working.has(name))).toEqual([])
+}, 180_000)

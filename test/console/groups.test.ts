@@ -236,16 +236,17 @@ test('dead letters are sent back one at a time or all together, and each only on
   const { page } = tab
   await page
     .getByRole('row', { name: 'jobs-0 at 1' })
-    .getByRole('button', { name: 'Send back' })
+    .getByRole('button', { name: 'Redrive' })
     .click()
   await page.getByText('Every other group that reads jobs').waitFor()
   expect((await admin.listTopics()).map(({ name }) => name)).not.toContain('dlq.workers.redriven')
-  await page.getByRole('button', { name: 'Send 1 record' }).click()
-  await page.getByRole('row', { name: 'jobs-0 at 1' }).getByText('Sent back').waitFor()
+  await page.getByRole('button', { name: 'Redrive 1 record' }).click()
+  await page.getByRole('row', { name: 'jobs-0 at 1' }).getByText('Redriven').waitFor()
+  await page.getByRole('row', { name: 'jobs-0 at 1' }).getByText('b', { exact: true }).waitFor()
   await tab.check('dead-letters')
-  await page.getByRole('button', { name: 'Send all back' }).click()
-  await page.getByRole('button', { name: 'Send 2 records' }).click()
-  await page.getByText('Sent 2 records back').waitFor()
+  await page.getByRole('button', { name: 'Redrive all' }).click()
+  await page.getByRole('button', { name: 'Redrive 2 records' }).click()
+  await page.getByText('Redrove 2 records').waitFor()
   expect((await kafka.read('jobs')).map(({ value }) => value).join('')).toBe('abcbac')
   await page.getByRole('link', { name: 'Lag' }).click()
   await expect
