@@ -83,7 +83,7 @@ test('lowering retention needs the typed name, and a failed poll keeps the edit'
     await request
   ).fulfill({ status: 409, json: { kind: 'conflict', message: 'Rebalancing.' } })
   await page.getByText('Rebalancing.').waitFor()
-  await page.getByLabel('Type orders to confirm').fill('orders')
+  await page.getByLabel('Type “orders” to confirm').fill('orders')
   await tab.check('config-lower-retention')
   await button(tab, 'Save').click()
   await page.getByText('Saved retention.ms').waitFor()
@@ -92,10 +92,12 @@ test('lowering retention needs the typed name, and a failed poll keeps the edit'
 test('a reopened preview cannot be submitted until it is read again', async () => {
   await using tab = await Tab.open(browser, `${url}/groups/billing`)
   await button(tab, 'Reset offsets').click()
+  await tab.page.getByLabel('Reset to').selectOption('The start')
   await button(tab, 'Reset 1 offset').waitFor()
   await button(tab, 'Cancel').click()
   const { request } = await hold(tab, 'groups.previewReset')
   await button(tab, 'Reset offsets').click()
+  await tab.page.getByLabel('Reset to').selectOption('The start')
   const route = await request
   expect(await button(tab, 'Reset').isDisabled()).toBe(true)
   await route.continue()

@@ -102,6 +102,9 @@ test('a group that has only a transaction marker left has no lag, and one with r
       ['billing', 'Classic', 'Empty', '0', '3', '≥ 2 h'],
       ['done', 'Classic', 'Empty', '0', '0', '0 s'],
     ])
+  await tab.page.goto(service.url)
+  await tab.page.getByText('Group billing is 2 h behind and has no members.').waitFor()
+  await tab.check('overview-attention')
 })
 
 test('a reset commits exactly its preview, spares repartition topics, and rejects a stale preview', async () => {
@@ -114,7 +117,11 @@ test('a reset commits exactly its preview, spares repartition topics, and reject
   await using tab = await openGroup('app')
   const { page } = tab
   await page.getByRole('button', { name: 'Reset offsets' }).click()
-  await expect.poll(() => tab.readTable('Preview')).toEqual([['words-0', '2', '0', 'Repeats 2']])
+  expect(await page.getByRole('button', { name: 'Reset', exact: true }).isDisabled()).toBe(true)
+  await page.getByLabel('Reset to').selectOption('The start')
+  await expect
+    .poll(() => tab.readTable('Preview'))
+    .toEqual([['words-0', '2', '0', 'Reads 2 again']])
   await page.getByText('Not resetting app-counts-repartition').waitFor()
   await tab.check('group-reset')
   expect(await readOffsets('app')).toEqual([2, 2])
@@ -135,7 +142,7 @@ test('a reset commits exactly its preview, spares repartition topics, and reject
   expect(await readOffsets('app')).toEqual([3, 3])
 
   await page.getByRole('button', { name: 'Delete', exact: true }).click()
-  await page.getByLabel('Type app to confirm').fill('app')
+  await page.getByLabel('Type “app” to confirm').fill('app')
   await page.getByRole('button', { name: 'Delete the group' }).click()
   await page.getByText('Deleted group app').waitFor()
   expect(await readOffsets('app')).toEqual([])
@@ -235,14 +242,17 @@ test('dead letters are sent back one at a time or all together, and each only on
   await using tab = await openGroup('workers/dead-letters')
   const { page } = tab
   await page
-    .getByRole('row', { name: 'jobs-0 at 1' })
+    .getByRole('row', { name: 'jobs-0, offset 1' })
     .getByRole('button', { name: 'Redrive' })
     .click()
   await page.getByText('Every other group that reads jobs').waitFor()
   expect((await admin.listTopics()).map(({ name }) => name)).not.toContain('dlq.workers.redriven')
   await page.getByRole('button', { name: 'Redrive 1 record' }).click()
-  await page.getByRole('row', { name: 'jobs-0 at 1' }).getByText('Redriven').waitFor()
-  await page.getByRole('row', { name: 'jobs-0 at 1' }).getByText('b', { exact: true }).waitFor()
+  await page.getByRole('row', { name: 'jobs-0, offset 1' }).getByText('Redriven').waitFor()
+  await page
+    .getByRole('row', { name: 'jobs-0, offset 1' })
+    .getByText('b', { exact: true })
+    .waitFor()
   await tab.check('dead-letters')
   await page.getByRole('button', { name: 'Redrive all' }).click()
   await page.getByRole('button', { name: 'Redrive 2 records' }).click()

@@ -98,7 +98,7 @@ test('the newest 50 are found behind markers and aborted records, and a scan cou
   await click(tab, 'Load older records')
   await poll(tab, 'value').toEqual(newest(60))
 
-  await click(tab, 'Count all')
+  await click(tab, 'Count exactly')
   await page.getByText('Exactly 60 records').waitFor()
   expect(await page.locator('dialog dd').allTextContents()).toEqual(['120', '1', '2', '0', '183'])
   await tab.check('record-count')
@@ -188,7 +188,7 @@ test("a key's partition is shown before producing, by Java's hash and by librdka
     await page.getByLabel('Key', { exact: true }).fill('123456789')
     await expect
       .poll(() => page.locator(`option[value=${hash}]`).textContent(), patiently)
-      .toMatch(`Partition ${partition},`)
+      .toMatch(`Partition ${partition} (`)
     await page.getByLabel('Partition', { exact: true }).selectOption(hash)
     await click(tab, 'Produce')
     await page.getByText(`Produced to keyed, partition ${partition},`).waitFor()

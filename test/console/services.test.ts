@@ -144,8 +144,8 @@ test(
     await poll(async () =>
       (await tab.readTable('Connectors')).map((row) => row.slice(0, 2)),
     ).toEqual([
-      ['Failed', expect.stringMatching(/^orders-export.*ENOENT/)],
-      ['Running', 'archive'],
+      [expect.stringMatching(/^orders-export.*ENOENT/), 'Failed'],
+      ['archive', 'Running'],
     ])
     await tab.check('connectors')
     await page.getByRole('link', { name: 'orders-export' }).click()
@@ -257,8 +257,8 @@ test(
     await tab.check('users')
     await page.getByRole('link', { name: 'Quotas', exact: true }).click()
     await poll(() => tab.readTable('Quotas')).toEqual([
-      ['User billingClient ID etl', '', '5.0 MiB/s'],
-      ['User default', '1.0 MiB/s', ''],
+      ['User billingClient ID etl', '–', '5.0 MiB/s'],
+      ['User default', '1.0 MiB/s', '–'],
     ])
     expect(page.url()).toBe(`${url}/quotas`)
     await tab.check('quotas')
@@ -280,8 +280,8 @@ test(
     await poll(async () => (await tab.readTable('Transactions'))[0]?.slice(0, 4)).toEqual([
       'settlement-1',
       'Ongoing',
-      expect.stringContaining('of 1 min'),
-      'payments [1]',
+      expect.stringContaining('timeout 1 min'),
+      'payments 1',
     ])
     await tab.check('transactions')
 

@@ -19,7 +19,7 @@ test('the list of topics keeps its search and order in the URL, and reports a br
 
   await expect.poll(readCounts).toEqual([
     ['customersCompacted', '≤ 1'],
-    ['orders', '3'],
+    ['orders', '≤ 3'],
     ['payments', '0'],
   ])
   await tab.check('topics')
@@ -28,7 +28,7 @@ test('the list of topics keeps its search and order in the URL, and reports a br
   await page.keyboard.press('/')
   await page.keyboard.type('ERS')
   const sorted = [
-    ['orders', '3'],
+    ['orders', '≤ 3'],
     ['customersCompacted', '≤ 1'],
   ]
   await expect.poll(readCounts).toEqual(sorted)
@@ -38,6 +38,9 @@ test('the list of topics keeps its search and order in the URL, and reports a br
   await page.keyboard.press('Control+k')
   await page.getByRole('option', { name: 'Topics' }).waitFor()
   await tab.check('go-to')
+  await page.keyboard.type('c')
+  await page.getByRole('option', { name: 'customers' }).waitFor()
+  expect(await page.getByRole('option').first().textContent()).toMatch(/^c/i)
   await page.keyboard.press('Escape')
 
   tab.allowErrors(/503/)

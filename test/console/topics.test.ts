@@ -94,7 +94,7 @@ test('emptying spares the records that came after the dialog, and deleting spare
   await using tab = await Tab.open(browser, `${service.url}/topics/scratch/configs`)
   const { page } = tab
   const confirm = async (action: string): Promise<void> => {
-    await page.getByLabel('Type scratch to confirm').fill('scratch')
+    await page.getByLabel('Type “scratch” to confirm').fill('scratch')
     await page.getByRole('button', { name: action }).click()
   }
   await page.getByRole('button', { name: 'Empty topic' }).click()
@@ -145,6 +145,6 @@ test('the overview reports a broker that is offline, and leads to the quorum, a 
   await page.goto(`${own.url}/brokers/${controller.id}?q=node.id`)
   await expect
     .poll(() => tab.readTable('Configs'))
-    .toMatchObject([['node.id', String(controller.id), 'Broker, at start', 'Static']])
+    .toMatchObject([['node.id', String(controller.id), 'Broker config', 'Read-only']])
   await tab.check('broker')
 })

@@ -70,7 +70,7 @@ test('failed connectors and tasks come first with the root cause, and no secret 
   const cause = 'SQLException: login with [hidden] and [hidden] failed'
   expect(list.rows).toMatchObject([{ name: 'z', health: 'failed', cause }, { name: 'a' }])
   const connector = await getConnector.run({ connector: 'z' }, context)
-  expect(connector.jobs.map(({ task }) => task)).toEqual([1, null, 0])
+  expect(connector.instances.map(({ task }) => task)).toEqual([1, null, 0])
   expect(connector.config).toContainEqual({ key: 'api.token', value: stored['api.token'] })
   expect(connector.config).toContainEqual({ key: 'batch.size', value: stored['batch.size'] })
   expect(JSON.stringify([list, connector])).not.toMatch(/hunter2|swordfish|opensesame/)

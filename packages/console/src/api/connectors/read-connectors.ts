@@ -10,7 +10,7 @@ import type {
   ConnectorContract,
   ConnectorInput,
   ConnectorRow,
-  Job,
+  InstanceStatus,
 } from './types.ts'
 
 const CAUSE_LENGTH_MAX = 2000
@@ -59,7 +59,10 @@ export const listConnectors: Operation<ConnectorContract['connectors.list']> = {
     const rows = page.rows.map(async ({ info, row, status }) =>
       row.health === 'normal' || info === undefined
         ? row
-        : { ...row, cause: findCause((await describeJobs(context, status, info.config)).jobs) },
+        : {
+            ...row,
+            cause: findCause((await describeInstances(context, status, info.config)).instances),
+          },
     )
     const sum = (count: (row: ConnectorRow) => number): number =>
       all.reduce((total, { row }) => total + count(row), 0)
@@ -95,12 +98,16 @@ export const getConnector: Operation<ConnectorContract['connectors.get']> = {
       get('topics').catch(ignoreStatuses(403, 404)),
     ])
     const status = (found ?? unassigned) as Status
-    const { jobs, maskedConfig, maskingNote } = await describeJobs(context, status, config)
+    const { instances, maskedConfig, maskingNote } = await describeInstances(
+      context,
+      status,
+      config,
+    )
     const [tracked] = Object.values((used ?? {}) as Record<string, { topics: string[] }>)
     return {
       ...summarize(status, config),
-      cause: findCause(jobs),
-      jobs,
+      cause: findCause(instances),
+      instances,
       config: maskedConfig,
       maskingNote,
       topics: tracked?.topics.toSorted() ?? null,
@@ -126,25 +133,25 @@ function summarize({ name, type, connector, tasks }: Status, config: Properties)
   }
 }
 
-async function describeJobs(context: OperationContext, status: Status, config: Properties) {
+async function describeInstances(context: OperationContext, status: Status, config: Properties) {
   const { hide, ...masked } = await findSecrets(context, config)
-  const jobs = [status.connector, ...status.tasks].map((job): Job => {
-    const trace = job.trace ? hide(job.trace) : null
-    const { activity, done, total } = job.progress ?? {}
+  const instances = [status.connector, ...status.tasks].map((instance): InstanceStatus => {
+    const trace = instance.trace ? hide(instance.trace) : null
+    const { activity, done, total } = instance.progress ?? {}
     const amount = done === undefined ? '' : `: ${done}${total === undefined ? '' : ` of ${total}`}`
     return {
-      task: job.id ?? null,
-      state: job.state,
-      worker: job.worker_id,
+      task: instance.id ?? null,
+      state: instance.state,
+      worker: instance.worker_id,
       causes: trace === null ? [] : listCauses(trace),
       trace,
       activity: activity === undefined ? null : hide(activity) + amount,
-      warnings: (job.warnings ?? []).map(hide),
+      warnings: (instance.warnings ?? []).map(hide),
     }
   })
-  const rankOf = ({ state, trace }: Job): number =>
+  const rankOf = ({ state, trace }: InstanceStatus): number =>
     state === 'FAILED' ? 0 : trace === null ? 2 : 1
-  return { jobs: jobs.sort((one, other) => rankOf(one) - rankOf(other)), ...masked }
+  return { instances: instances.sort((one, other) => rankOf(one) - rankOf(other)), ...masked }
 }
 
 /** Returns the messages of a Java or JavaScript stack trace, without its frames and the packages of its classes. */
@@ -162,6 +169,6 @@ function listCauses(trace: string): readonly string[] {
   )
 }
 
-function findCause(jobs: readonly Job[]): string | null {
-  return jobs[0]?.causes.at(-1) ?? null
+function findCause(instances: readonly InstanceStatus[]): string | null {
+  return instances[0]?.causes.at(-1) ?? null
 }

@@ -48,7 +48,7 @@ export interface ConnectorList extends Page<ConnectorRow> {
 }
 
 /** The connector's own instance, or one of its tasks. Secrets are hidden in all texts. */
-export interface Job {
+export interface InstanceStatus {
   /** Null for the connector's own instance. */
   readonly task: number | null
   readonly state: string
@@ -69,7 +69,7 @@ export interface ConfigProperty {
 
 export interface Connector extends ConnectorRow {
   /** Failed ones first. */
-  readonly jobs: readonly Job[]
+  readonly instances: readonly InstanceStatus[]
   readonly config: readonly ConfigProperty[]
   /** Why more than the secrets is hidden; null if it is not. */
   readonly maskingNote: string | null

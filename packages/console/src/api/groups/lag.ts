@@ -126,7 +126,7 @@ export function describePartition(facts: PartitionFacts, nowMs: number): GroupPa
     lagMs: lag === 0 ? 0 : timeMs === undefined || timeMs < 0 ? null : Math.max(0, nowMs - timeMs),
     nextRecordOffset: timeMs === undefined ? null : String(next!.offset),
     clientIds: position.members.map(({ clientId, memberId }) => clientId || memberId),
-    hold: explainDelivery(facts) ?? explainOffset(facts, lag),
+    lagCause: explainDelivery(facts) ?? explainOffset(facts, lag),
   }
 }
 

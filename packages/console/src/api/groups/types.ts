@@ -76,7 +76,7 @@ export interface GroupPartition {
   /** The offset of that record. */
   readonly nextRecordOffset: Int64Text | null
   readonly clientIds: readonly string[]
-  readonly hold: LagCause | null
+  readonly lagCause: LagCause | null
 }
 
 export interface MemberRow {

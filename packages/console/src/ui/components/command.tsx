@@ -21,10 +21,10 @@ export function Command({ text }: { text: string | undefined }) {
     <div class="command">
       <Icon name="terminal" />
       <code>
-        {/* A line must not break after the dash of an option. */}
+        {/* A line breaks neither inside a word nor between an option and its value. */}
         {text
-          .split(/( )/)
-          .map((word, index) => (word.startsWith('-') ? <span key={index}>{word}</span> : word))}
+          .split(/(?<!\S)(-\S+ [^\s|-]\S*|[^\s-]*-\S*)/)
+          .map((part, index) => (index % 2 === 1 ? <span key={index}>{part}</span> : part))}
       </code>
       <CopyButton text={text} label="Copy the command" />
     </div>

@@ -139,7 +139,7 @@ export function ConfirmDialog({
       <Notice tone="danger">{destroys}</Notice>
       {children}
       {typedName !== undefined && (
-        <TextField label={`Type ${typedName} to confirm`} value={typed} onChange={setTyped} />
+        <TextField label={`Type “${typedName}” to confirm`} value={typed} onChange={setTyped} />
       )}
     </FormDialog>
   )

@@ -4,7 +4,7 @@ import { queryParam, setQuery } from '../frame/router.ts'
 import { Button } from './button.tsx'
 import { Card } from './page.tsx'
 import { EmptyState } from './states.tsx'
-import { type Column, Pager, Table, TableSearch } from './table.tsx'
+import { type Column, isSearchable, Pager, Table, TableSearch } from './table.tsx'
 
 interface ListCardProps<Row, Sort extends string> {
   label: string
@@ -33,7 +33,7 @@ export function ListCard<Row, Sort extends string>({
     </EmptyState>
   )
   return (
-    <Card actions={<TableSearch label={`Search ${plural}`} />}>
+    <Card actions={isSearchable(page) ? <TableSearch label={`Search ${plural}`} /> : undefined}>
       <Table {...table} rows={page.rows} empty={search === undefined ? empty : noMatch} />
       <Pager page={page}>{note}</Pager>
     </Card>

@@ -1,9 +1,11 @@
 import type { ComponentChildren } from 'preact'
 import type { Problem, ProblemKind } from '../../api/frame/types.ts'
 import type { Query } from '../frame/query.ts'
+import { route } from '../frame/router.ts'
 import type { Tone } from './badge.tsx'
 import { Button } from './button.tsx'
 import { Icon, type IconName } from './icon.tsx'
+import { Link } from './link.tsx'
 
 export function Notice({ tone = 'info', children }: { tone?: Tone; children: ComponentChildren }) {
   const isAlert = tone === 'danger' || tone === 'warning'
@@ -48,6 +50,7 @@ const titles: Readonly<Record<ProblemKind, string>> = {
 }
 
 export function ErrorState({ problem, onRetry }: { problem: Problem; onRetry?: () => void }) {
+  const [, list, name] = route.value.path.split('/')
   return (
     <div class="card failed" role="alert">
       <EmptyState
@@ -55,11 +58,18 @@ export function ErrorState({ problem, onRetry }: { problem: Problem; onRetry?: (
         title={titles[problem.kind]}
       >
         <p>{problem.message}</p>
-        {onRetry && (
-          <Button icon="refresh" onClick={onRetry}>
-            Retry
-          </Button>
-        )}
+        <div class="row">
+          {problem.kind === 'notFound' && name !== undefined && (
+            <Link class="button" to={`/${list}`}>
+              All {list}
+            </Link>
+          )}
+          {onRetry && (
+            <Button icon="refresh" onClick={onRetry}>
+              Retry
+            </Button>
+          )}
+        </div>
       </EmptyState>
     </div>
   )

@@ -39,6 +39,16 @@ export function readPageQuery<Row, Sort extends string>(
   }
 }
 
+/** A list that is empty without a search has nothing to search in. */
+export function isSearchable({ total }: Page<unknown>): boolean {
+  // Clearing a search without matches keeps the old, empty page for a moment, and must keep the field.
+  return (
+    total > 0 ||
+    queryParam('q') !== undefined ||
+    document.activeElement?.closest('.search') instanceof Element
+  )
+}
+
 /** The search that `readPageQuery` reads. */
 export function TableSearch({ label }: { label: string }) {
   return (
@@ -148,7 +158,7 @@ export function Pager({
   page: Page<unknown>
   children?: ComponentChildren
 }) {
-  if (total === 0) return null
+  if (total === 0 || (total <= pageSize && !children)) return null
   const first = (page - 1) * pageSize + 1
   const goTo = (wanted: number): void => {
     navigate(withQuery({ page: wanted > 1 && wanted }))

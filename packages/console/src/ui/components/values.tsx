@@ -28,6 +28,11 @@ export function Count({ value }: { value: Integer | null }) {
   )
 }
 
+/** An offset is a position that gets pasted into commands, so its digits are not grouped. */
+export function Offset({ value }: { value: Integer | null }) {
+  return value === null ? <Unknown /> : <span class="number">{String(value)}</span>
+}
+
 export function Bytes({ value }: { value: number | null }) {
   if (value === null) return <Unknown />
   return (

@@ -2,7 +2,7 @@ import type { ComponentType } from 'preact'
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks'
 import type { Problem } from '../../api/frame/types.ts'
 import { Link } from '../components/link.tsx'
-import { Page } from '../components/page.tsx'
+import { Card, Page } from '../components/page.tsx'
 import { EmptyState, ErrorState, Loading } from '../components/states.tsx'
 import { navigation, screens } from '../screens.table.ts'
 import { call, problemOf, session, setSession } from './api.ts'
@@ -65,11 +65,13 @@ function CurrentScreen({ path }: { path: string }) {
 function NotFound() {
   return (
     <Page title="Page not found">
-      <EmptyState icon="search" title="The console has no page at this address">
-        <Link class="button" to={navigation[0]!.path}>
-          Go to {navigation[0]!.label}
-        </Link>
-      </EmptyState>
+      <Card>
+        <EmptyState icon="search" title="The console has no page at this address">
+          <Link class="button" to={navigation[0]!.path}>
+            Go to {navigation[0]!.label}
+          </Link>
+        </EmptyState>
+      </Card>
     </Page>
   )
 }

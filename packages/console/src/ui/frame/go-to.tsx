@@ -7,6 +7,12 @@ import type { Destination, NavigationEntry } from './screen.ts'
 
 const TYPING_PAUSE_MS = 100
 
+/** Enter opens the first result, so a whole name comes before its start, and that before its middle. */
+function rank(label: string, text: string): number {
+  const [name, typed] = [label.toLowerCase(), text.trim().toLowerCase()]
+  return name === typed ? 0 : name.startsWith(typed) ? 1 : 2
+}
+
 function useDestinations(
   text: string,
   entries: readonly NavigationEntry[],
@@ -29,10 +35,12 @@ function useDestinations(
     }
   }, [text])
   const words = text.toLowerCase().split(/\s+/)
-  return [...entries.map(({ label, path }) => ({ label, path, kind: 'Page' })), ...found].filter(
-    ({ label, path }) =>
-      hasScreen(path) && words.every((word) => label.toLowerCase().includes(word)),
-  )
+  return [...entries.map(({ label, path }) => ({ label, path, kind: 'Page' })), ...found]
+    .filter(
+      ({ label, path }) =>
+        hasScreen(path) && words.every((word) => label.toLowerCase().includes(word)),
+    )
+    .sort((one, other) => rank(one.label, text) - rank(other.label, text))
 }
 
 interface GoToProps {
@@ -77,7 +85,7 @@ export function GoTo({ entries, onClose }: GoToProps) {
           aria-expanded
           aria-controls="go-to-list"
           aria-activedescendant={destinations.length > 0 ? `go-to-${selected}` : undefined}
-          placeholder="Type a name"
+          placeholder="Go to a topic, group, schema, connector or page"
           value={text}
           onInput={({ currentTarget }) => {
             setText(currentTarget.value)

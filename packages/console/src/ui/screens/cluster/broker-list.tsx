@@ -78,9 +78,9 @@ const columns: readonly Column<BrokerRow>[] = [
     hint: 'With internal topics',
     cell: ({ replicas }) => <Count value={replicas} />,
   },
-  { label: 'Used', isNumeric: true, cell: (row) => <Bytes value={sumUsedBytes(row)} /> },
+  { label: 'Size', isNumeric: true, cell: (row) => <Bytes value={sumUsedBytes(row)} /> },
   {
-    label: 'Free',
+    label: 'Disk free',
     isNumeric: true,
     isSecondary: true,
     hint: 'On the fullest disk',
@@ -90,13 +90,18 @@ const columns: readonly Column<BrokerRow>[] = [
 
 export function BrokerTable({ rows }: { rows: readonly BrokerRow[] }) {
   return (
-    <Table
-      label="Brokers"
-      columns={columns}
-      rows={rows}
-      keyOf={({ nodeId }) => nodeId}
-      empty={null}
-    />
+    <>
+      <Table
+        label="Brokers"
+        columns={columns}
+        rows={rows}
+        keyOf={({ nodeId }) => nodeId}
+        empty={null}
+      />
+      <div class="pager secondary">
+        <small>Leaders, replicas and size include internal topics.</small>
+      </div>
+    </>
   )
 }
 

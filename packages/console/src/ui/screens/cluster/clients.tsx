@@ -43,7 +43,7 @@ function Settings(connection: Connection) {
               </span>,
             ],
             ['Encryption', usesTls ? 'TLS' : 'None'],
-            ['Login', saslMechanism === null ? 'No SASL' : `SASL ${saslMechanism}`],
+            ['Login', saslMechanism === null ? 'None (no SASL)' : `SASL ${saslMechanism}`],
           ]}
         />
       </Card>

@@ -1,20 +1,24 @@
 import type { ClusterStatus } from '../../../api/cluster/types.ts'
 import { LineChart } from '../../components/charts.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
-import { formatInteger, formatPlural, formatRate } from '../../components/format.ts'
+import { formatDuration, formatInteger, formatPlural, formatRate } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { Card, Page, Stat, Stats } from '../../components/page.tsx'
 import { trackRates } from '../../components/rates.ts'
 import { EmptyState, Loaded, Notice } from '../../components/states.tsx'
 import { Table } from '../../components/table.tsx'
+import { access } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
-import { groupColumns, useLagRows } from '../groups/group-list.tsx'
+import { pathTo } from '../../frame/router.ts'
+import { groupColumns, type LagRow, useLagRows } from '../groups/group-list.tsx'
+import { HIGH_LAG_MS } from '../groups/group-values.tsx'
 import { CreateTopicButton } from '../topics/create-topic.tsx'
 import { BrokerTable } from './broker-list.tsx'
 import './cluster.css'
 
 const SENTENCES_MAX = 12
 const GROUPS_MAX = 5
+const CONNECT_POLL_MS = 15_000
 
 const lagColumns = groupColumns
   .filter(({ label }) => ['Group', 'Lag', 'Time lag'].includes(label))
@@ -85,6 +89,8 @@ function Sentences({
 
 function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boolean }) {
   const { problems, warnings, brokers, topics, partitions, groups } = status
+  const { rows } = useLagRows(status.laggingGroups)
+  const lagging = rows.filter(({ figures }) => figures?.lag !== '0').slice(0, GROUPS_MAX)
   const online = brokers.filter(({ address }) => address !== null).length
   const [tone, health] = !isCurrent
     ? (['warning', 'Unknown'] as const)
@@ -96,15 +102,7 @@ function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boole
       <Sentences tone="danger" noun="problem" sentences={problems} />
       <Sentences tone="warning" noun="warning" sentences={warnings} />
       <Stats>
-        <Stat
-          label="Status"
-          tone={tone}
-          note={
-            <>
-              As in <code>samsa status</code>
-            </>
-          }
-        >
+        <Stat label="Cluster" tone={tone} note="Brokers and partitions">
           {health}
         </Stat>
         <Stat
@@ -125,18 +123,58 @@ function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boole
           {formatInteger(groups)}
         </Stat>
       </Stats>
+      <Attention groups={lagging} />
       {topics === 0 ? (
         <NoTopics />
       ) : (
         <div class="columns">
           <Writes />
-          <LaggingGroups {...status} />
+          <LaggingGroups rows={lagging} />
         </div>
       )}
       <Card title="Brokers">
         <BrokerTable rows={brokers} />
       </Card>
     </>
+  )
+}
+
+/** Failed connectors and groups that are far behind, which a healthy cluster can have too. */
+function Attention({ groups }: { groups: readonly LagRow[] }) {
+  const { data, problem } = useQuery(
+    'connectors.list',
+    access.value.services.includes('connect') ? { pageSize: 1 } : undefined,
+    { pollMs: CONNECT_POLL_MS },
+  )
+  const failed = data?.summary.failed ?? 0
+  const isConnectDown = problem?.kind === 'unavailable'
+  const behind = groups.filter(({ figures }) => (figures?.lagMs ?? 0) >= HIGH_LAG_MS)
+  if (failed === 0 && !isConnectDown && behind.length === 0) return null
+  return (
+    <Notice tone="warning">
+      <strong>Needs attention</strong>
+      <ul class="cluster-problems">
+        {isConnectDown ? (
+          <li>
+            <Link to="/connectors">Kafka Connect</Link> is not reachable.
+          </li>
+        ) : (
+          failed > 0 && (
+            <li>
+              <Link to="/connectors">{formatPlural(failed, 'connector')}</Link>{' '}
+              {failed === 1 ? 'has' : 'have'} failures.
+            </li>
+          )
+        )}
+        {behind.map(({ groupId, figures }) => (
+          <li key={groupId}>
+            Group <Link to={pathTo('groups', groupId)}>{groupId}</Link> is{' '}
+            {formatDuration(figures!.lagMs!)} behind
+            {figures!.memberCount === 0 && ' and has no members'}.
+          </li>
+        ))}
+      </ul>
+    </Notice>
   )
 }
 
@@ -192,14 +230,13 @@ function Writes() {
   )
 }
 
-function LaggingGroups({ laggingGroups }: ClusterStatus) {
-  const { rows } = useLagRows(laggingGroups)
+function LaggingGroups({ rows }: { rows: readonly LagRow[] }) {
   return (
     <Card title="Highest lag" actions={<Link to="/groups?sort=lag">All groups</Link>}>
       <Table
         label="Highest lag"
         columns={lagColumns}
-        rows={rows.filter(({ figures }) => figures?.lag !== '0').slice(0, GROUPS_MAX)}
+        rows={rows}
         keyOf={({ groupId }) => groupId}
         empty={<EmptyState icon="check" title="No group has lag" />}
       />

@@ -22,7 +22,7 @@ const sourceLabels: Readonly<Record<string, string>> = {
   DYNAMIC_GROUP_CONFIG: 'This group',
   DYNAMIC_BROKER_CONFIG: 'Broker, dynamic',
   DYNAMIC_DEFAULT_BROKER_CONFIG: 'All brokers',
-  STATIC_BROKER_CONFIG: 'Broker, at start',
+  STATIC_BROKER_CONFIG: 'Broker config',
   DEFAULT_CONFIG: 'Default',
 }
 
@@ -90,7 +90,7 @@ function listColumns(setEdited: (row: ConfigRow) => void): readonly Column<Confi
       isNumeric: true,
       cell: (row) =>
         row.isReadOnly ? (
-          <small title="Changing this key needs a restart">Static</small>
+          <small title="Changing this key needs a restart">Read-only</small>
         ) : (
           <IconButton
             writes
@@ -214,7 +214,8 @@ function EditDialog({
         <>
           <Notice tone="danger">
             The brokers delete the records that the new setting does not keep. Changing it back does
-            not restore them. It is now {explain(key, row.value) ?? row.value ?? 'not set'}.
+            not restore them. The current value is{' '}
+            {explain(key, row.value) ?? row.value ?? 'not set'}.
           </Notice>
           <TextField label={`Type ${name} to confirm`} value={typed} onChange={setTyped} />
         </>

@@ -12,7 +12,6 @@ import { ConnectorBadge } from './state-badge.tsx'
 import './connectors.css'
 
 const columns: readonly Column<ConnectorRow, ConnectorColumn>[] = [
-  { label: 'State', sort: 'state', cell: (row) => <ConnectorBadge connector={row} /> },
   {
     label: 'Name',
     sort: 'name',
@@ -24,6 +23,12 @@ const columns: readonly Column<ConnectorRow, ConnectorColumn>[] = [
         {cause !== null && <small class="connector-cause">{cause}</small>}
       </>
     ),
+  },
+  {
+    label: 'State',
+    sort: 'state',
+    isDefaultSort: true,
+    cell: (row) => <ConnectorBadge connector={row} />,
   },
   {
     label: 'Type',

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { Connector, Job } from '../../../api/connectors/types.ts'
+import type { Connector, InstanceStatus } from '../../../api/connectors/types.ts'
 import { CopyButton, IconButton } from '../../components/button.tsx'
 import { Link } from '../../components/link.tsx'
 import { Card } from '../../components/page.tsx'
@@ -10,8 +10,8 @@ import type { ScreenProps } from '../../frame/screen.ts'
 import { ConnectorPage, RestartDialog } from './connector-page.tsx'
 import { StateBadge } from './state-badge.tsx'
 
-const nameOf = ({ task }: Job): string => (task === null ? 'Connector' : `Task ${task}`)
-const stateOf = ({ state, trace }: Job): string =>
+const nameOf = ({ task }: InstanceStatus): string => (task === null ? 'Connector' : `Task ${task}`)
+const stateOf = ({ state, trace }: InstanceStatus): string =>
   state === 'RUNNING' && trace !== null ? 'RETRYING' : state
 
 export function Screen({ params }: ScreenProps) {
@@ -23,25 +23,25 @@ export function Screen({ params }: ScreenProps) {
 }
 
 function Status({ connector }: { connector: Connector }) {
-  const { jobs, name, topics, type } = connector
+  const { instances, name, topics, type } = connector
   // Tasks usually fail for the same reason, which is then shown once.
   const failures = Map.groupBy(
-    jobs.filter(({ trace }) => trace !== null),
-    (job) => JSON.stringify([stateOf(job), job.causes]),
+    instances.filter(({ trace }) => trace !== null),
+    (instance) => JSON.stringify([stateOf(instance), instance.causes]),
   )
   return (
     <>
       {[...failures].map(([key, same]) => (
-        <Failure key={key} name={name} jobs={same} />
+        <Failure key={key} name={name} instances={same} />
       ))}
-      {jobs.flatMap((job) =>
-        job.warnings.map((warning) => (
-          <Notice key={nameOf(job) + warning} tone="warning">
-            {nameOf(job)}: {warning}
+      {instances.flatMap((instance) =>
+        instance.warnings.map((warning) => (
+          <Notice key={nameOf(instance) + warning} tone="warning">
+            {nameOf(instance)}: {warning}
           </Notice>
         )),
       )}
-      <Jobs connector={connector} />
+      <Instances connector={connector} />
       {topics !== null && topics.length > 0 && (
         <Card
           title={type === 'sink' ? 'Topics that it has read' : 'Topics that it has written'}
@@ -60,12 +60,12 @@ function Status({ connector }: { connector: Connector }) {
   )
 }
 
-function Failure({ name, jobs }: { name: string; jobs: readonly Job[] }) {
-  const { causes, state, trace } = jobs[0]!
+function Failure({ name, instances }: { name: string; instances: readonly InstanceStatus[] }) {
+  const { causes, state, trace } = instances[0]!
   const isFailed = state === 'FAILED'
   return (
     <Card
-      title={`${jobs.map(nameOf).join(', ')} ${isFailed ? 'failed' : 'had an error'}`}
+      title={`${instances.map(nameOf).join(', ')} ${isFailed ? 'failed' : 'had an error'}`}
       actions={<CopyButton text={trace!} label="Copy the stack trace" />}
       isPadded
     >
@@ -98,15 +98,15 @@ function Failure({ name, jobs }: { name: string; jobs: readonly Job[] }) {
   )
 }
 
-function Jobs({ connector: { canChange, jobs, name } }: { connector: Connector }) {
+function Instances({ connector: { canChange, instances, name } }: { connector: Connector }) {
   const [task, setTask] = useState<number>()
-  const columns: Column<Job>[] = [
+  const columns: Column<InstanceStatus>[] = [
     { label: 'Task', cell: nameOf },
     {
       label: 'State',
-      cell: (job) => (
+      cell: (instance) => (
         <span class="row">
-          <StateBadge state={stateOf(job)} /> <small>{job.activity}</small>
+          <StateBadge state={stateOf(instance)} /> <small>{instance.activity}</small>
         </span>
       ),
     },
@@ -118,21 +118,21 @@ function Jobs({ connector: { canChange, jobs, name } }: { connector: Connector }
     {
       label: 'Actions',
       isNumeric: true,
-      cell: (job) =>
+      cell: (instance) =>
         canChange &&
-        job.task !== null && (
+        instance.task !== null && (
           <IconButton
             writes
             icon="refresh"
-            label={`Restart task ${job.task}`}
-            onClick={() => setTask(job.task!)}
+            label={`Restart task ${instance.task}`}
+            onClick={() => setTask(instance.task!)}
           />
         ),
     },
   ]
   return (
     <Card title="Tasks">
-      <Table label="Tasks" columns={columns} rows={jobs} keyOf={nameOf} empty={null} />
+      <Table label="Tasks" columns={columns} rows={instances} keyOf={nameOf} empty={null} />
       {task !== undefined && (
         <RestartDialog input={{ connector: name, task }} onClose={() => setTask(undefined)} />
       )}

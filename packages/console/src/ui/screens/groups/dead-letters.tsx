@@ -113,13 +113,12 @@ function listColumns(
       label: 'Original record',
       cell: ({ original }) => (
         <Link class="row-link" to={pathOf(original)}>
-          {original.topic}-{original.partition} at {original.offset}
+          {original.topic}-{original.partition}, offset {original.offset}
         </Link>
       ),
     },
     {
       label: 'Value',
-      isSecondary: true,
       cell: (row) => values && <Value row={row} values={values} />,
     },
     {
@@ -129,7 +128,7 @@ function listColumns(
         cause === null ? <span class="muted">Not recorded</span> : causes[cause],
     },
     {
-      label: 'Dead letter',
+      label: 'Failed',
       isSecondary: true,
       cell: ({ letter, timeMs }) => (
         <Link to={pathOf(letter)}>
@@ -215,7 +214,7 @@ function RedriveDialog({ selection, onClose }: { selection: RedriveQuery; onClos
     <FormDialog
       title={
         only
-          ? `Redrive ${only.topic}-${only.partition} at ${only.offset}`
+          ? `Redrive ${only.topic}-${only.partition}, offset ${only.offset}`
           : 'Redrive all dead letters'
       }
       action={plan?.sent ? `Redrive ${formatPlural(plan.sent, 'record')}` : 'Redrive'}

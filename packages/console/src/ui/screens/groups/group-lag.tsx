@@ -1,14 +1,14 @@
 import type { GroupDetails, GroupPartition } from '../../../api/groups/types.ts'
 import { Badge } from '../../components/badge.tsx'
 import { LineChart, type Point } from '../../components/charts.tsx'
-import { formatInteger, formatDuration, formatPlural, formatRate } from '../../components/format.ts'
+import { formatDuration, formatPlural, formatRate } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { takeRows } from '../../components/local-page.ts'
 import { Card, Stat, Stats } from '../../components/page.tsx'
 import { trackRates, trackSamples } from '../../components/rates.ts'
 import { EmptyState, Notice } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
-import { Count, Unknown } from '../../components/values.tsx'
+import { Count, Offset, Unknown } from '../../components/values.tsx'
 import { pathTo } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { GroupPage } from './group-page.tsx'
@@ -56,7 +56,7 @@ function Lag(group: GroupDetails) {
     [keys[1], offsetSum],
   ])
   const series = [
-    { label: 'Committed', points: ratesOf(keys[1]) },
+    { label: 'Consumed', points: ratesOf(keys[1]) },
     { label: 'Written', points: ratesOf(keys[0]) },
   ]
   const [committed, written] = series.map(({ points }) => average(points))
@@ -83,13 +83,14 @@ function Lag(group: GroupDetails) {
         <Stat label="Time lag" note="Age of the oldest waiting record">
           <LagTime {...group} />
         </Stat>
-        <Stat label="Committed" note="By this group, recent average">
+        <Stat label="Consume rate" note="Recent commits of this group">
           {rateOf(committed)}
         </Stat>
-        <Stat label="Written" note="To its partitions, recent average">
+        <Stat label="Write rate" note="Recent writes to its partitions">
           {rateOf(written)}
         </Stat>
       </Stats>
+      <Partitions {...group} />
       <div class="columns">
         <Card title="Lag" isPadded>
           <LineChart label="Lag" series={[{ label: 'Records', points: lags }]} />
@@ -102,25 +103,25 @@ function Lag(group: GroupDetails) {
           )}
         </Card>
       </div>
-      <Partitions {...group} />
     </>
   )
 }
 
 /** One notice for each kind of problem, with the explanation of its first partition. */
 function Causes({ partitions }: Pick<GroupDetails, 'partitions'>) {
-  const held = partitions.filter(({ hold }) => hold !== null && hold.tone !== 'neutral')
+  const held = partitions.filter(({ lagCause }) => lagCause !== null && lagCause.tone !== 'neutral')
   return (
     <>
-      {[...new Set(held.map(({ hold }) => hold!.label))].map((label) => {
-        const [first, ...others] = held.filter(({ hold }) => hold!.label === label)
+      {[...new Set(held.map(({ lagCause }) => lagCause!.label))].map((label) => {
+        const [first, ...others] = held.filter(({ lagCause }) => lagCause!.label === label)
         return (
-          <Notice key={label} tone={first!.hold!.tone}>
+          <Notice key={label} tone={first!.lagCause!.tone}>
             <strong>
               {label}: {first!.topic}-{first!.partition}
               {others.length > 0 && ` and ${formatPlural(others.length, 'more partition')}`}.
             </strong>{' '}
-            {first!.hold!.explanation}
+            {first!.lagCause!.explanation}{' '}
+            {label === 'Open transaction' && <Link to="/transactions">Show transactions</Link>}
           </Notice>
         )
       })}
@@ -133,8 +134,8 @@ function Stragglers({ partitions }: Pick<GroupDetails, 'partitions'>) {
   const current = partitions.filter(({ lagMs }) => lagMs !== null && lagMs < CURRENT_MS_MAX)
   const [worst, ...others] = partitions
     .filter(
-      ({ hold, clientIds, lagMs }) =>
-        hold === null && clientIds.length > 0 && (lagMs ?? 0) >= STRAGGLER_MS_MIN,
+      ({ lagCause, clientIds, lagMs }) =>
+        lagCause === null && clientIds.length > 0 && (lagMs ?? 0) >= STRAGGLER_MS_MIN,
     )
     .sort((one, other) => other.lagMs! - one.lagMs!)
   if (worst === undefined || current.length <= others.length) return null
@@ -148,12 +149,12 @@ function Stragglers({ partitions }: Pick<GroupDetails, 'partitions'>) {
       </strong>{' '}
       The group keeps up with {formatPlural(current.length, 'other partition')}. Consumer{' '}
       {worst.clientIds.join(', ')} may be slow, or stuck on the record at offset{' '}
-      <Offset {...worst} />.
+      <GroupOffset {...worst} />.
     </Notice>
   )
 }
 
-function Status({ hold, clientIds }: GroupPartition) {
+function Status({ lagCause, clientIds }: GroupPartition) {
   return (
     <>
       <span class="row">
@@ -162,26 +163,26 @@ function Status({ hold, clientIds }: GroupPartition) {
             {clientIds.length > 1 ? formatPlural(clientIds.length, 'member') : clientIds[0]}
           </span>
         )}
-        {hold && (
-          <Badge tone={hold.tone} title={hold.explanation}>
-            {hold.label}
+        {lagCause && (
+          <Badge tone={lagCause.tone} title={lagCause.explanation}>
+            {lagCause.label}
           </Badge>
         )}
       </span>
-      {hold?.tone === 'neutral' && <small class="group-hold">{hold.explanation}</small>}
+      {lagCause?.tone === 'neutral' && <small class="group-hold">{lagCause.explanation}</small>}
     </>
   )
 }
 
-function Offset({ topic, partition, offset, nextRecordOffset }: GroupPartition) {
+function GroupOffset({ topic, partition, offset, nextRecordOffset }: GroupPartition) {
   if (offset === null) return <Unknown reason="No offset" />
-  if (nextRecordOffset === null) return <Count value={offset} />
+  if (nextRecordOffset === null) return <Offset value={offset} />
   return (
     <span class="number" title="Show the next record to process">
       <Link
         to={`${pathTo('topics', topic)}?partition=${partition}&offset=${nextRecordOffset}&record=${partition}-${nextRecordOffset}`}
       >
-        {formatInteger(offset)}
+        {offset}
       </Link>
     </span>
   )
@@ -203,13 +204,13 @@ function Partitions({ type, partitions }: GroupDetails) {
       label: type === 'share' ? 'Start offset' : 'Committed',
       isNumeric: true,
       isSecondary: true,
-      cell: (row) => <Offset {...row} />,
+      cell: (row) => <GroupOffset {...row} />,
     },
     {
       label: 'End offset',
       isNumeric: true,
       isSecondary: true,
-      cell: ({ endOffset }) => <Count value={endOffset} />,
+      cell: ({ endOffset }) => <Offset value={endOffset} />,
     },
     { label: 'Lag', isNumeric: true, cell: ({ lag }) => <Count value={lag} /> },
     { label: 'Time lag', isNumeric: true, cell: ({ lagMs }) => <LagTime lagMs={lagMs} /> },

@@ -7,7 +7,14 @@ import { Link } from '../../components/link.tsx'
 import { Card, Page } from '../../components/page.tsx'
 import { trackSamples } from '../../components/rates.ts'
 import { EmptyState, Loaded, Notice } from '../../components/states.tsx'
-import { type Column, Pager, readPageQuery, Table, TableSearch } from '../../components/table.tsx'
+import {
+  type Column,
+  isSearchable,
+  Pager,
+  readPageQuery,
+  Table,
+  TableSearch,
+} from '../../components/table.tsx'
 import { Count } from '../../components/values.tsx'
 import { access } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
@@ -129,7 +136,7 @@ export function GroupList({ topic }: { topic?: string }) {
       {(page) => (
         <>
           {query.problem === undefined && notice}
-          <Card actions={<TableSearch label="Search groups" />}>
+          <Card actions={isSearchable(page) ? <TableSearch label="Search groups" /> : undefined}>
             <Table
               label="Groups"
               columns={columns}

@@ -1,10 +1,11 @@
-import type { MemberRow } from '../../../api/groups/types.ts'
+import type { GroupPartition, MemberRow } from '../../../api/groups/types.ts'
 import { formatPlural } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { takeRows } from '../../components/local-page.ts'
 import { Card } from '../../components/page.tsx'
 import { EmptyState } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
+import { Count } from '../../components/values.tsx'
 import { pathTo } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { GroupPage } from './group-page.tsx'
@@ -25,6 +26,19 @@ const columns: readonly Column<MemberRow>[] = [
   { label: 'Host', isSecondary: true, cell: ({ host }) => host },
   { label: 'Assignment', cell: (member) => <Assignment {...member} /> },
 ]
+
+/** Returns null if the lag of an assigned partition is unknown. */
+function sumLag(
+  { assignment }: MemberRow,
+  lags: ReadonlyMap<string, GroupPartition['lag']>,
+): bigint | null {
+  const own = assignment.flatMap(({ topic, partitions }) =>
+    partitions.map((partition) => lags.get(`${topic}-${partition}`) ?? null),
+  )
+  return own.length === 0 || own.includes(null)
+    ? null
+    : own.reduce((sum, lag) => sum + BigInt(lag!), 0n)
+}
 
 function Assignment({ assignment, undecoded }: MemberRow) {
   if (undecoded !== null) {
@@ -64,13 +78,22 @@ export function Screen({ params }: ScreenProps) {
   )
   return (
     <GroupPage groupId={params['group']!}>
-      {({ members }) => {
+      {({ members, partitions, type }) => {
+        const lags = new Map(
+          partitions.map(({ topic, partition, lag }) => [`${topic}-${partition}`, lag]),
+        )
+        const lagColumn: Column<MemberRow> = {
+          label: 'Lag',
+          isNumeric: true,
+          cell: (member) => <Count value={sumLag(member, lags)} />,
+        }
         const page = takeRows(members)
         return (
           <Card>
             <Table
               label="Members"
-              columns={columns}
+              // The members of a share group share their partitions, so none has a lag of its own.
+              columns={type === 'share' ? columns : [...columns, lagColumn]}
               rows={page.rows}
               keyOf={({ memberId }) => memberId}
               empty={empty}

@@ -91,7 +91,7 @@ function DeleteDialog({ group, onClose }: { group: GroupDetails; onClose: () => 
   }
   return (
     <ConfirmDialog
-      title={`Delete ${groupId}`}
+      title={`Delete group ${groupId}`}
       action="Delete the group"
       command={samsaCommand('deleteGroup', groupId)}
       destroys={`This deletes the group and its ${offsets} for good. Consumers that join it later start from ${type === 'share' ? 'share.' : ''}auto.offset.reset, and may skip or repeat records.`}

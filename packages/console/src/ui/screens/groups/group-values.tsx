@@ -3,6 +3,9 @@ import { Badge, type Tone } from '../../components/badge.tsx'
 import { Count, Duration, Unknown } from '../../components/values.tsx'
 import './groups.css'
 
+/** A time lag from here on is marked: it is Kafka's default `max.poll.interval.ms`. */
+export const HIGH_LAG_MS = 300_000
+
 const stateTones: Readonly<Record<string, Tone>> = {
   Stable: 'good',
   Empty: 'neutral',
@@ -56,9 +59,13 @@ export function LagTime({
   return lagMs === 0 ? (
     <span class="number muted">0 s</span>
   ) : (
-    <>
+    <span class={lagMs >= HIGH_LAG_MS ? 'group-behind' : undefined}>
       {isLagMsPartial && AT_LEAST}
-      <Duration ms={lagMs} />
-    </>
+      {lagMs < 1000 && !isLagMsPartial ? (
+        <span class="number muted">&lt; 1 s</span>
+      ) : (
+        <Duration ms={lagMs} />
+      )}
+    </span>
   )
 }

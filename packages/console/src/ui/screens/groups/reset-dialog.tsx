@@ -13,12 +13,13 @@ import { formatInteger, formatPlural, formatTime } from '../../components/format
 import { Loading, Notice } from '../../components/states.tsx'
 import { type Column, Table } from '../../components/table.tsx'
 import { showToast } from '../../components/toast.tsx'
-import { Count } from '../../components/values.tsx'
+import { Offset } from '../../components/values.tsx'
 import { useQuery, write } from '../../frame/query.ts'
 
 const HOUR_MS = 3_600_000
 
 const kinds = [
+  ['', 'Choose a position'],
   ['earliest', 'The start'],
   ['latest', 'The end'],
   ['time', 'A time'],
@@ -46,16 +47,16 @@ const columns: readonly Column<ResetMove>[] = [
     label: 'Now',
     isNumeric: true,
     cell: ({ before }) =>
-      before === null ? <span class="muted">None</span> : <Count value={before} />,
+      before === null ? <span class="muted">None</span> : <Offset value={before} />,
   },
-  { label: 'New', isNumeric: true, cell: ({ after }) => <Count value={after} /> },
+  { label: 'New', isNumeric: true, cell: ({ after }) => <Offset value={after} /> },
   { label: 'Effect', isNumeric: true, isSecondary: true, cell: describeEffect },
 ]
 
 function describeEffect(move: ResetMove): string {
   const change = changeOf(move)
   if (change === 0n) return move.before === null ? 'Starts here' : 'None'
-  return change < 0n ? `Repeats ${formatInteger(-change)}` : `Skips ${formatInteger(change)}`
+  return change < 0n ? `Reads ${formatInteger(-change)} again` : `Skips ${formatInteger(change)}`
 }
 
 export function StopMembers({ group: { members } }: { group: GroupDetails }) {
@@ -123,15 +124,16 @@ function ScopeFields({
 export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: () => void }) {
   const { groupId, members } = group
   const [scope, setScope] = useState({ topic: '', partition: '' })
-  const [target, setTarget] = useState<{ to: ResetKind; text: string }>({
-    to: 'earliest',
+  // No position is chosen at first, so that one stray click cannot rewind the whole group.
+  const [target, setTarget] = useState<{ to: ResetKind | ''; text: string }>({
+    to: '',
     text: '',
   })
   const { to, text } = target
-  const field = to === 'earliest' || to === 'latest' ? undefined : valueFields[to]
-  const value = field && parseValue(to, text.trim())
+  const field = to === '' || to === 'earliest' || to === 'latest' ? undefined : valueFields[to]
+  const value = to === '' ? undefined : field && parseValue(to, text.trim())
   const input: ResetQuery | undefined =
-    field && value === undefined
+    to === '' || (field && value === undefined)
       ? undefined
       : {
           groupId,
@@ -146,7 +148,7 @@ export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: 
     { isPreview: true },
   )
   const moves = plan?.moves ?? []
-  const chooseKind = (kind: ResetKind): void =>
+  const chooseKind = (kind: ResetKind | ''): void =>
     setTarget({
       to: kind,
       text: kind === 'time' ? formatTime(Date.now() - HOUR_MS).slice(0, 16) : '',

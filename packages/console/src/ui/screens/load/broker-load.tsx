@@ -56,11 +56,10 @@ function Load({ load: { brokers, sampledAtMs } }: { load: ClusterLoad }) {
       hint: 'Offsets per second in the partitions that the broker leads',
       isSecondary: true,
     },
-    barColumn('Size', 'sizeBytes', formatBytes),
+    { ...barColumn('Size', 'sizeBytes', formatBytes), isSecondary: true },
     {
-      label: 'Disk used',
-      hint: "The broker's fullest disk",
-      isSecondary: true,
+      label: 'Whole disk used',
+      hint: "The broker's fullest disk, with files that are not Kafka's",
       cell: ({ diskUsage }) =>
         diskUsage === null ? (
           <Unknown />

@@ -85,6 +85,31 @@ export function Highlighted({ text: original, texts }: { text: string; texts: re
   )
 }
 
+/** A row shows no more than this, and each name is an element of its own. */
+const DIMMED_LENGTH_MAX = 240
+const JSON_STRING = /("(?:[^"\\]|\\.)*"(?:\s*:)?)/
+
+/** Dims the member names of JSON, so that a row's values stand out. */
+function JsonLine({ text }: { text: string }) {
+  return (
+    <>
+      {text
+        .slice(0, DIMMED_LENGTH_MAX)
+        .split(JSON_STRING)
+        .map((part, index) =>
+          index % 2 === 1 && part.endsWith(':') ? (
+            <span key={index} class="json-name">
+              <Highlighted text={part} texts={[]} />
+            </span>
+          ) : (
+            <Highlighted key={index} text={part} texts={[]} />
+          ),
+        )}
+      <Highlighted text={text.slice(DIMMED_LENGTH_MAX)} texts={[]} />
+    </>
+  )
+}
+
 /** Null and empty are labels, so that neither looks like the text `null`. */
 export function ContentText({
   content,
@@ -101,6 +126,8 @@ export function ContentText({
     <span class="mono">
       {encoding === 'base64' ? (
         <BinaryText bytes={decodeBase64(text)} />
+      ) : texts.length === 0 && /^[[{]/.test(text) ? (
+        <JsonLine text={text} />
       ) : (
         <Highlighted text={text} texts={texts} />
       )}

@@ -260,8 +260,8 @@ function PartitionSelect({
   const describe = (hash: KeyHash): string =>
     route === undefined ? '…' : route[hash] === null ? 'Any partition' : `Partition ${route[hash]}`
   const options = [
-    ['murmur2', `${describe('murmur2')}, as Java, KafkaJS and Samsa choose (murmur2)`],
-    ['crc32', `${describe('crc32')}, as librdkafka and its clients choose (CRC-32)`],
+    ['murmur2', `${describe('murmur2')} (murmur2: Java, KafkaJS, Samsa)`],
+    ['crc32', `${describe('crc32')} (CRC-32: librdkafka)`],
     ...Array.from(
       { length: route?.partitionCount ?? 0 },
       (_, each) => [String(each), `Partition ${each}`] as const,

@@ -45,7 +45,7 @@ function Records({ topic }: { topic: string }) {
   const view = readView(topic)
   const feed = useRecordFeed(view.selection, view.order)
   const [dialog, setDialog] = useState<OpenDialog>()
-  const { isStale, page, rows } = feed.state.value
+  const { isStale, page, problem, rows } = feed.state.value
   // Stale rows belong to the previous selection.
   const currentRows = isStale ? [] : rows
   const status = { ...view, feed }
@@ -69,18 +69,11 @@ function Records({ topic }: { topic: string }) {
         <FeedNotices feed={feed} selection={view.selection} />
         <div class="record-status">
           <FeedStatus {...status} />
-          <span class="record-actions">
-            <Button variant="quiet" onClick={() => setDialog({ name: 'count' })}>
-              Count exactly
-            </Button>
-            <Button
-              variant="quiet"
-              icon="download"
-              onClick={() => setDialog({ name: 'download', rows: currentRows })}
-            >
-              Download
-            </Button>
-          </span>
+          <ScanButtons
+            isDisabled={problem?.field === 'filter'}
+            rows={currentRows}
+            onDialog={setDialog}
+          />
         </div>
         <RecordTable
           rows={rows}
@@ -106,6 +99,32 @@ function Records({ topic }: { topic: string }) {
       {dialog?.name === 'produce' && <ProduceDialog {...common} copy={dialog.copy} />}
       {dialog?.name === 'resend' && <ResendDialog {...common} record={dialog.record} />}
     </>
+  )
+}
+
+function ScanButtons({
+  isDisabled,
+  rows,
+  onDialog,
+}: {
+  isDisabled: boolean
+  rows: readonly RecordView[]
+  onDialog: (dialog: OpenDialog) => void
+}) {
+  return (
+    <span class="record-actions">
+      <Button variant="quiet" disabled={isDisabled} onClick={() => onDialog({ name: 'count' })}>
+        Count exactly
+      </Button>
+      <Button
+        variant="quiet"
+        icon="download"
+        disabled={isDisabled}
+        onClick={() => onDialog({ name: 'download', rows })}
+      >
+        Download
+      </Button>
+    </span>
   )
 }
 

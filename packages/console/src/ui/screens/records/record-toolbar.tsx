@@ -104,7 +104,7 @@ export function RecordToolbar({
           ))}
         </select>
         <Checkbox
-          label="Aborted records and markers"
+          label="Show aborted records and markers"
           value={selection.includesHidden === true}
           onChange={(hidden) => setQuery({ hidden })}
         />

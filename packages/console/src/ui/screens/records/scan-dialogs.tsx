@@ -109,7 +109,7 @@ export function CountDialog({ selection, rows, onClose }: ScanDialogProps) {
               ['Records not yet stable', <Count value={open} />],
               ['Transaction markers', <Count value={markers} />],
               ['Removed offsets', <Count value={offsets - records - aborted - open - markers} />],
-              ['Offsets in all', <Count value={offsets} />],
+              ['Total offsets', <Count value={offsets} />],
             ]}
           />
         )}
@@ -196,7 +196,7 @@ export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
         onChange={setScope}
         hint="Whole records, sorted by partition and offset."
         options={[
-          ['shown', `From the first to the last of the ${formatInteger(rows.length)} listed`],
+          ['shown', `The range of the ${formatInteger(rows.length)} listed`],
           ['all', `All in ${describeSelection(selection)}`],
         ]}
       />

@@ -34,7 +34,7 @@ export function CheckDialog({
       <form class="stack" onSubmit={submit}>
         <TextArea
           label="New schema"
-          hint="Edit or paste a schema. Nothing is registered."
+          hint="Edit or paste a schema. The check does not register it."
           rows={13}
           value={schema}
           onChange={setSchema}

@@ -5,6 +5,7 @@ import { ListCard } from '../../components/list-card.tsx'
 import { Page } from '../../components/page.tsx'
 import { EmptyState, Loaded } from '../../components/states.tsx'
 import { type Column, readPageQuery } from '../../components/table.tsx'
+import { Unknown } from '../../components/values.tsx'
 import { useQuery } from '../../frame/query.ts'
 
 const typeNames: Readonly<Record<string, string>> = {
@@ -40,7 +41,9 @@ function listColumns(rows: readonly QuotaRow[]): readonly Column<QuotaRow, 'enti
   const columns = keys.map((key): Column<QuotaRow> => {
     const [label, format] = knownQuotas.get(key) ?? [key, String]
     const cell = ({ quotas: { [key]: value } }: QuotaRow) =>
-      value !== undefined && (
+      value === undefined ? (
+        <Unknown reason="Not set here" />
+      ) : (
         <span class="number" title={`${key}=${value}`}>
           {format(value)}
         </span>

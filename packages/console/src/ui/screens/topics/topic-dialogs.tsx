@@ -59,7 +59,7 @@ export function EmptyTopicDialog({ shown, onClose }: TopicDialogProps) {
       : ends.length < partitions.length && 'A partition is offline. Try again when it has a leader.'
   return (
     <ConfirmDialog
-      title={`Empty ${topic}`}
+      title={`Empty topic ${topic}`}
       action="Delete the records"
       command={samsaCommand('emptyTopic', topic)}
       destroys={`This deletes ${describeRecords(shown)} in ${formatPlural(partitions.length, 'partition')} for good. The topic and its configs stay, and so do records that arrive from now on.`}
@@ -87,7 +87,7 @@ export function DeleteTopicDialog({ shown, onClose }: TopicDialogProps) {
   }
   return (
     <ConfirmDialog
-      title={`Delete ${topic}`}
+      title={`Delete topic ${topic}`}
       action="Delete the topic"
       command={samsaCommand('deleteTopic', topic)}
       destroys={`This deletes the topic for good, with ${formatPlural(partitions.length, 'partition')}, ${describeRecords(shown)}, its configs and all groups' offsets in it.`}

@@ -51,12 +51,10 @@ const columns: readonly Column<Row, TopicColumn>[] = [
     label: 'Records',
     sort: 'records',
     isNumeric: true,
-    hint: 'End offsets minus start offsets',
+    hint: 'An upper limit: end offsets minus start offsets',
     cell: (row) => (
       <>
-        {row.cleanupPolicy?.includes('compact') && Number(row.recordsMax) > 0 && (
-          <span class="muted">≤ </span>
-        )}
+        {Number(row.recordsMax) > 0 && <span class="muted">≤ </span>}
         <Count value={row.recordsMax} />
       </>
     ),
@@ -150,7 +148,8 @@ function Topics({ list, isLoading }: { list: TopicList; isLoading: boolean }) {
         empty={<NoTopics list={list} />}
       />
       <Pager page={list}>
-        Record counts are upper limits for compacted and transactional topics.
+        Record counts are upper limits: compaction and transactions use up offsets. A topic's page
+        counts exactly.
       </Pager>
     </>
   )

@@ -51,7 +51,11 @@ export function TopicPage({
             {actions}
             {data && !data.isSystem && (
               <>
-                <Button writes onClick={() => setDialog({ Dialog: EmptyTopicDialog, shown: data })}>
+                <Button
+                  writes
+                  disabled={data.recordsMax === '0'}
+                  onClick={() => setDialog({ Dialog: EmptyTopicDialog, shown: data })}
+                >
                   Empty topic
                 </Button>
                 <Button

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { CountEvent } from '../../../api/records/types.ts'
 import type { PartitionRow, TopicDetails } from '../../../api/topics/types.ts'
@@ -5,14 +6,20 @@ import { Badge } from '../../components/badge.tsx'
 import { Button } from '../../components/button.tsx'
 import { LineChart } from '../../components/charts.tsx'
 import { Segmented } from '../../components/fields.tsx'
-import { formatBytes, formatInteger, formatRate, formatTime } from '../../components/format.ts'
+import {
+  formatBytes,
+  formatCompact,
+  formatInteger,
+  formatRate,
+  formatTime,
+} from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { takeRows } from '../../components/local-page.ts'
 import { Card, Stat, Stats } from '../../components/page.tsx'
 import { trackRates, trackSamples } from '../../components/rates.ts'
 import { Loaded } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
-import { Bytes, Count, Unknown } from '../../components/values.tsx'
+import { Bytes, Count, Offset, Unknown } from '../../components/values.tsx'
 import { problemOf, stream } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
 import { pathTo, queryParam, setQuery } from '../../frame/router.ts'
@@ -33,10 +40,9 @@ export function Screen({ params }: ScreenProps) {
     <TopicPage topic={topic}>
       <Loaded query={useTopic(topic)}>
         {(details) => (
-          <>
-            <Figures {...details} />
+          <Figures {...details}>
             <Partitions {...details} />
-          </>
+          </Figures>
         )}
       </Loaded>
     </TopicPage>
@@ -50,7 +56,8 @@ function Figures({
   endOffsetSum,
   sampledAtMs,
   partitions,
-}: TopicDetails) {
+  children,
+}: TopicDetails & { children: ComponentChildren }) {
   const live = trackRates('topics', sampledAtMs, [[topic, endOffsetSum]])(topic)
   const [range] = ranges.find(([value]) => value === queryParam('range')) ?? ranges[1]
   const history = useQuery(
@@ -64,13 +71,18 @@ function Figures({
       <Stats>
         <RecordCount topic={topic} recordsMax={recordsMax} />
         <Stat label="Writes" note="Offsets per second, now">
-          {live.length === 0 ? <Unknown reason="Measuring" /> : formatRate(live.at(-1)![1])}
+          {live.length === 0 ? (
+            <Unknown reason="Measuring" />
+          ) : (
+            `${formatCompact(live.at(-1)![1])}/s`
+          )}
         </Stat>
         <Stat label="Size on disk" note="With all replicas">
           <Bytes value={sizeBytes} />
         </Stat>
         <Stat label="Replication factor">{partitions[0]?.replicas.length}</Stat>
       </Stats>
+      {children}
       <div class="columns">
         <Card
           title="Writes"
@@ -120,7 +132,7 @@ function SizeChart({
           label="Size on disk"
           isBinary
           format={formatBytes}
-          series={[{ label: 'All replicas', points: sizes }]}
+          series={[{ label: 'Since this page was opened', points: sizes }]}
         />
       )}
     </Card>
@@ -208,7 +220,7 @@ function Rate({ rate }: { rate: number | undefined }) {
   return rate === undefined ? (
     <Unknown reason="Measuring" />
   ) : (
-    <span class={rate === 0 ? 'number muted' : 'number'}>{formatRate(rate)}</span>
+    <span class={rate === 0 ? 'number muted' : 'number'}>{formatCompact(rate)}/s</span>
   )
 }
 
@@ -233,7 +245,7 @@ function listColumns(
             Offline
           </Badge>
         ) : (
-          <Link to={pathTo('brokers', leaderId)}>{leaderId}</Link>
+          <Link to={pathTo('brokers', leaderId)}>Broker {leaderId}</Link>
         ),
     },
     { label: 'Replicas', isSecondary: true, cell: (row) => <Replicas {...row} /> },
@@ -241,9 +253,9 @@ function listColumns(
       label: 'Start offset',
       isNumeric: true,
       isSecondary: true,
-      cell: (row) => <Count value={row.startOffset} />,
+      cell: (row) => <Offset value={row.startOffset} />,
     },
-    { label: 'End offset', isNumeric: true, cell: (row) => <Count value={row.endOffset} /> },
+    { label: 'End offset', isNumeric: true, cell: (row) => <Offset value={row.endOffset} /> },
     {
       label: 'Records',
       isNumeric: true,

@@ -11,6 +11,13 @@ import { Duration } from '../../components/values.tsx'
 import { useQuery } from '../../frame/query.ts'
 import { pathTo } from '../../frame/router.ts'
 
+const stateNames: Readonly<Record<string, string>> = {
+  CompleteCommit: 'Committed',
+  CompleteAbort: 'Aborted',
+  PrepareCommit: 'Committing',
+  PrepareAbort: 'Aborting',
+}
+
 const openForColumn: Column<TransactionRow, TransactionColumn> = {
   label: 'Open for',
   sort: 'openFor',
@@ -19,7 +26,7 @@ const openForColumn: Column<TransactionRow, TransactionColumn> = {
     open && (
       <>
         <Duration ms={open.forMs} />{' '}
-        <small class="number">of {formatDuration(open.timeoutMs)}</small>
+        <small class="number">(timeout {formatDuration(open.timeoutMs)})</small>
       </>
     ),
   hint: 'The age of the open transaction, and its timeout',
@@ -36,8 +43,12 @@ const columns: readonly Column<TransactionRow, TransactionColumn>[] = [
     label: 'State',
     isSecondary: true,
     cell: ({ open, state }) => (
-      <Badge hasDot tone={open ? 'info' : state === 'CompleteAbort' ? 'warning' : 'neutral'}>
-        {state}
+      <Badge
+        hasDot
+        title={state}
+        tone={open ? 'info' : state === 'CompleteAbort' ? 'warning' : 'neutral'}
+      >
+        {stateNames[state] ?? state}
       </Badge>
     ),
   },
@@ -48,8 +59,7 @@ const columns: readonly Column<TransactionRow, TransactionColumn>[] = [
     cell: ({ open }) =>
       open?.topics.map(({ topic, partitions }) => (
         <div key={topic}>
-          <Link to={pathTo('topics', topic)}>{topic}</Link>{' '}
-          <span class="muted">[{partitions.join(', ')}]</span>
+          <Link to={pathTo('topics', topic)}>{topic}</Link> {partitions.join(', ')}
         </div>
       )),
   },
