@@ -33,7 +33,7 @@ const parts: Readonly<Record<string, (setup: ConsoleSetup) => Promise<readonly R
 
 const USAGE = `usage: pnpm bench console   (needs Chromium, at /usr/bin/chromium or SAMSA_CHROMIUM)
 Measures the web console: its first page, memory, a live tail, searches, and lists of 5,000 topics and 1,000 groups. Takes
-about 2 minutes.
+2 to 3 minutes.
   --only PART,…   any of ${Object.keys(parts).join(', ')} (all)
   --megabytes N   size of each searched topic (200)
   --rounds N      loads of each page, and runs of each search (3)

@@ -4,7 +4,7 @@ import { Producer } from '@samsa/client'
 import type { Row } from '../connect/rows.ts'
 import { median } from '../median.ts'
 import { progress } from '../progress.ts'
-import { cpuSecondsOf } from '../saturate/process-stats.ts'
+import { cpuSecondsOf, loopTimeBetween, loopTimeOf } from '../saturate/process-stats.ts'
 import { type ConsoleSetup, createOrders, formatFigure } from './setup.ts'
 
 const MEGABYTES_PER_SECOND_MIN = 100
@@ -82,11 +82,8 @@ export async function measureSearches(setup: ConsoleSetup): Promise<readonly Row
 }
 
 /** Measures how long other requests wait during the searches that are hardest to interrupt. */
-export async function measureDelays({
-  admin,
-  options,
-  url,
-}: ConsoleSetup): Promise<readonly Row[]> {
+export async function measureDelays(setup: ConsoleSetup): Promise<readonly Row[]> {
+  const { admin, options, url } = setup
   const topic = 'large'
   await admin.createTopic({
     name: topic,
@@ -112,21 +109,26 @@ export async function measureDelays({
         if (!signal.aborted) throw error
       }
     }
-    const [longestMs] = await Promise.all([probe(url, signal), searchUntilStopped()])
-    rows.push(
-      formatFigure(`Longest request while a search ${name}, ms`, longestMs, ['≤', DELAY_MS_MAX]),
-    )
+    const [{ runningMs, wallMs }] = await Promise.all([probe(setup, signal), searchUntilStopped()])
+    const row = formatFigure(`Longest request while a search ${name}, ms`, wallMs, [
+      '≤',
+      DELAY_MS_MAX,
+    ])
+    rows.push(row.with(2, `${row[2]}; at most ${runningMs.toFixed(0)} ms of the main thread`))
   }
   return rows
 }
 
-async function probe(url: string, signal: AbortSignal): Promise<number> {
-  let longestMs = 0
+/** Returns the longest time of a request, and the most CPU time that the main thread used during one. */
+async function probe({ pid, url }: ConsoleSetup, signal: AbortSignal) {
+  const longest = { wallMs: 0, runningMs: 0 }
   while (!signal.aborted) {
-    const startMs = performance.now()
+    const start = loopTimeOf(pid)
     await (await post(url, 'session.get', {})).text()
-    longestMs = Math.max(longestMs, performance.now() - startMs)
+    const { wallMs, runningMs } = loopTimeBetween(start, loopTimeOf(pid))
+    longest.wallMs = Math.max(longest.wallMs, wallMs)
+    longest.runningMs = Math.max(longest.runningMs, runningMs)
     await sleep(PROBE_INTERVAL_MS)
   }
-  return longestMs
+  return longest
 }

@@ -24,7 +24,11 @@ export function formatFigure(name: string, value: number, target?: Target): Row 
 }
 
 /** Returns records with a key, and an order as a JSON value of this size. */
-export function createOrders(topic: string, count: number, sizeBytes: number) {
+export function createOrders(
+  topic: string,
+  count: number,
+  sizeBytes: number,
+): { topic: string; key: Buffer; value: Buffer }[] {
   return Array.from({ length: count }, (_, index) => {
     const user = { id: (index * 7919) % 50_000, name: `user${index % 977}` }
     const order = { id: 1_000_000 + index, items: [] as object[], user, status: 'paid', note: '' }

@@ -358,8 +358,12 @@ test("each ACL opens only its part of the registry and Connect, and a record can
   const readRecord = async () => JSON.stringify(await api.call('records.get', record))
   await grant('reader', ['topic', 'own', 'read'])
   expect(await readRecord()).not.toContain('secret_field')
+  const search = { topic: 'own', filter: 'value.secret_field = 1' }
+  const countMatches = async () => (await api.call('records.count', search)).records
+  expect(await countMatches()).toBe(0)
   await grant('reader', ['topic', 'secret-topic', 'describe'])
   await poll(readRecord).toContain('secret_field')
+  expect(await countMatches()).toBe(1)
   expect((await api.send('schemas.list', {})).text).toContain('secret-topic-value')
 
   const connector = { connector: 'secret-connector' }

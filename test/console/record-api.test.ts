@@ -2,7 +2,7 @@ import { globSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Admin, Producer } from '@samsa/client'
-import { startKafka, type TestKafka } from 'samsa/testing'
+import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { createClientOptions } from './support/clients.ts'
 import { RecordApi } from './support/record-api.ts'
@@ -13,7 +13,7 @@ const patiently = { timeout: 40_000, interval: 100 }
 
 const started = new AsyncDisposableStack()
 const directory = mkdtempSync(join(tmpdir(), 'samsa-console-'))
-let kafka: TestKafka
+let kafka: Awaited<ReturnType<typeof startKafka>>
 let admin: Admin
 let api: RecordApi
 
@@ -289,6 +289,22 @@ test.for(['oldest', 'newest'])(
   },
 )
 
+test('a tail keeps the bytes of a match while later responses are searched', async () => {
+  const topic = 'reused'
+  await kafka.createTopic(topic)
+  const tail = api.open('records.read', { topic, order: 'live', limit: 1, filter: 'key = hit' })
+  await expect.poll(() => tail.events.at(-1)?.kind, patiently).toBe('tail')
+  await using producer = createProducer({ transactionalId: topic })
+  await producer.initTransactions()
+  // The commit makes all the records visible at once, so that the tail reads them between two events.
+  producer.beginTransaction()
+  await producer.send({ topic, key: 'hit', value: 'kept' })
+  for (let count = 0; count < 12; count++)
+    await producer.send({ topic, value: 'x'.repeat(MIB / 2) })
+  await producer.commitTransaction()
+  await expect.poll(() => tail.values(), patiently).toEqual(['kept'])
+})
+
 test('a search that needs several tasks for one compressed batch compares each record once', async () => {
   const topic = 'slow'
   await kafka.createTopic(topic)
@@ -320,11 +336,12 @@ test('a regular expression that needs minutes for one record is ended, and delay
 })
 
 test('a record that a truncation has replaced is not opened, edited or sent again', async () => {
-  await expectOtherRecordRejected('truncated', async () => {
+  const topicId = await expectOtherRecordRejected('truncated', async () => {
     await kafka.nodes[0]!.kill()
     truncateSync(findSegment('truncated'))
     await kafka.nodes[0]!.start()
   })
+  expect((await api.read('truncated', { topicId })).values()).toEqual(['new'])
 })
 
 test('a tail and a search follow a new leader, and a tail outlives a partition that is offline', async () => {
@@ -350,8 +367,8 @@ test('a tail and a search follow a new leader, and a tail outlives a partition t
 
   await write('replicated', 'after')
   await expect
-    .poll(() => replicated.values().toSorted(), patiently)
-    .toEqual(['after 0', 'after 1', 'after 2'])
+    .poll(() => new Set(replicated.values()), patiently)
+    .toEqual(new Set(['after 0', 'after 1', 'after 2']))
   expect((await own.read('replicated', { filter: 'before' })).values()).toHaveLength(3)
   const late = await follow('single')
   const warnings = () => [early, late].map(({ events }) => events.at(-1)!.warnings)

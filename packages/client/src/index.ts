@@ -32,6 +32,7 @@ export type {
 export type { GroupMetadata, OffsetToCommit } from './group/group-offsets.ts'
 export { assignRanges, type MemberSubscription } from './group/range-assignor.ts'
 export { PartitionReader, type ReadResult, type ReadTarget } from './consumer/partition-reader.ts'
+export { ResponsePool } from './consumer/response-pool.ts'
 export { BatchReader, type FetchedBatches, type FetchStop } from './consumer/batch-reader.ts'
 export { isRetriable } from './cluster/retry.ts'
 export { type GroupAssignor, ProtocolMember, type JoinedGroup } from './group/protocol-member.ts'

@@ -26,12 +26,13 @@ function join(pieces: string, maxLength: number): fc.Arbitrary<string> {
   return fc.array(fc.constantFrom(...pieces.split(' ')), { maxLength }).map((all) => all.join(''))
 }
 
-function expectNoMatchRuledOut(filters: fc.Arbitrary<string>, texts: fc.Arbitrary<string>): void {
-  const property = fc.property(filters, fc.array(texts, { minLength: 10 }), (filter, all) => {
-    for (const text of all)
-      expect(evaluate(filter, text), text).not.toEqual({ matches: true, mayMatch: false })
-  })
-  fc.assert(property, { numRuns: process.env['SAMSA_TEST_THOROUGH'] ? 1000 : 100 })
+/** Returns a filter and texts of which one matches but is ruled out, or null if it finds none. */
+function findMatchRuledOut(filters: fc.Arbitrary<string>, texts: fc.Arbitrary<string>): unknown {
+  const property = fc.property(filters, fc.array(texts, { minLength: 10 }), (filter, all) =>
+    all.map((text) => evaluate(filter, text)).every((it) => !it?.matches || it.mayMatch),
+  )
+  return fc.check(property, { numRuns: process.env['SAMSA_TEST_THOROUGH'] ? 1000 : 100 })
+    .counterexample
 }
 
 test.for([
@@ -65,7 +66,7 @@ test.for([
 
 test('the prefilter of a regular expression rules out no match', () => {
   const pieces = String.raw`a a b k 1 . \. - é \d \w \W [ab] [^a] [a-k] [.-9] [1-] ( (?: ) ) | | * + ? {2} {0} {1,2} {0,} ^ $ \b (?i) (a|b) (ab|) ] }`
-  expectNoMatchRuledOut(
+  const counterexample = findMatchRuledOut(
     fc
       .tuple(join(pieces, 5), fc.constantFrom('', 'i'))
       .map(([source, flag]) => `value ~ /${source}/${flag}`),
@@ -73,6 +74,7 @@ test('the prefilter of a regular expression rules out no match', () => {
       .tuple(join(String.raw`a a b A k 1 . - é K \u0061 \n \/ ] }`, 4), fc.constantFrom('', '"'))
       .map(([text, quote]) => quote + text + quote),
   )
+  expect(counterexample).toBeNull()
 })
 
 test('the prefilter of a comparison rules out no match', () => {
@@ -93,8 +95,9 @@ test('the prefilter of a comparison rules out no match', () => {
     '{"a":{"a":X}}',
     '[X]',
   )
-  expectNoMatchRuledOut(
+  const counterexample = findMatchRuledOut(
     fc.tuple(fields, fc.constantFrom('=', 'contains', '!='), literals).map((all) => all.join(' ')),
     fc.tuple(shapes, values).map(([shape, value]) => shape.replace('X', value)),
   )
+  expect(counterexample).toBeNull()
 })

@@ -75,6 +75,7 @@ export class BatchScan {
   readonly #context: OperationContext
   readonly #warnings: ScanWarnings
   #searchId = randomUUID()
+  #unused = new Set<ArrayBufferLike>()
   #sliceEndMs = 0
   #steps = 0
 
@@ -90,12 +91,16 @@ export class BatchScan {
     this.#searchId = randomUUID()
   }
 
-  /** Advances each span past what was read, which with a slow filter is only a part of the response. */
+  /**
+   * Advances each span past what was read, which with a slow filter is only a part of the response. Returns the
+   * responses' buffers of which the visitor got no record, and so cannot hold a view.
+   */
   async visit<Of extends Span>(
     fetched: readonly FetchedSpan<Of>[],
     visitor: ScanVisitor<Of>,
-  ): Promise<void> {
+  ): Promise<ReadonlySet<ArrayBufferLike>> {
     const filled = fetched.filter(({ result }) => result.bytes.length > 0)
+    const unused = (this.#unused = new Set(filled.map(({ result }) => result.bytes.buffer)))
     const matches = this.hasFilter && filled.length > 0 ? await this.#search(filled) : undefined
     for (const [index, each] of filled.entries()) {
       try {
@@ -108,6 +113,7 @@ export class BatchScan {
         span.from++
       }
     }
+    return unused
   }
 
   async #search(fetched: readonly FetchedSpan<Span>[]): Promise<readonly PartitionMatches[]> {
@@ -164,6 +170,7 @@ export class BatchScan {
         (kind === 'record' || this.#selection.includesHidden === true) &&
         (matches === undefined || found !== undefined)
       if (isWanted) {
+        this.#unused.delete(result.bytes.buffer)
         const outcome = await this.#visitRecords(fetched, batch, kind, found, visitor)
         await visitor.flush?.(span)
         if (outcome === 'stopped') return

@@ -3,12 +3,13 @@
  * position, never by a count of records, because compaction, markers and aborted transactions leave offsets without
  * a record.
  */
-import { sleep } from '@samsa/base'
+import { type Clock, sleep, type Timer } from '@samsa/base'
 import {
   ClientError,
   isRetriable,
   PartitionReader,
   type ReadResult,
+  ResponsePool,
   type TopicDescription,
 } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
@@ -37,6 +38,7 @@ export const FETCH_BYTES_MAX: number = 2 * 1024 * 1024
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 const STALL_MS_MAX = 10_000
 const RETRY_MS = 200
+const POOL_IDLE_MS = 1000
 
 export const partitionShape: Shape<number> = integer(0, 2 ** 31 - 1)
 
@@ -60,14 +62,37 @@ export interface StepResult {
   readonly failures: ReadonlyMap<number, ClientError>
 }
 
-function createReader({ options }: UserClients): PartitionReader {
-  return new PartitionReader({
-    ...options.consumer,
-    isolationLevel: 'read_committed',
-    // By default a large response grows in steps, and each step costs a copy and more garbage.
-    takeFetchBuffer: (sizeBytes) =>
-      sizeBytes <= 2 * RESPONSE_BYTES_MAX ? Buffer.allocUnsafeSlow(sizeBytes) : undefined,
-  })
+/** A user's connections for reading records, and the buffers of their responses. */
+class UserReader {
+  readonly reader: PartitionReader
+  readonly #pool = new ResponsePool()
+  readonly #clock: Clock
+  #idleTimer: Timer | undefined
+
+  constructor({ consumer }: UserClients['options']) {
+    this.#clock = consumer.clock
+    this.reader = new PartitionReader({
+      ...consumer,
+      isolationLevel: 'read_committed',
+      takeFetchBuffer: (sizeBytes) => this.#pool.take(sizeBytes),
+    })
+  }
+
+  /** Lets later responses overwrite these buffers. Nothing may refer to them any more. */
+  recycle(buffers: Iterable<ArrayBufferLike>): void {
+    for (const buffer of buffers) this.#pool.giveBack(buffer)
+    this.#idleTimer?.cancel()
+    this.#idleTimer = this.#clock.setTimer(POOL_IDLE_MS, () => this.#pool.clear())
+  }
+
+  close(): void {
+    this.#idleTimer?.cancel()
+    this.reader.close()
+  }
+}
+
+function createReader({ options }: UserClients): UserReader {
+  return new UserReader(options)
 }
 
 export function requirePartition({ name, partitions }: TopicDescription, partition: number): void {
@@ -116,7 +141,7 @@ export class TopicScan {
     this.batches = new BatchScan(selection, context, this.warnings)
     this.#context = context
     this.#selection = selection
-    this.#reader = context.kafka.own(createReader)
+    this.#reader = context.kafka.own(createReader).reader
   }
 
   /** Returns a span for each selected partition that has a leader, even an empty one. */
@@ -237,7 +262,8 @@ export class TopicScan {
       else if (isRetriable(result.error)) failures.set(span.partition, result.error)
       else throw result.error
     }
-    await this.batches.visit(fetched, visitor)
+    const unused = await this.batches.visit(fetched, visitor)
+    if (!this.#context.signal.aborted) this.#context.kafka.own(createReader).recycle(unused)
     return { failures, hasMore: fetched.some(({ span, result }) => span.from < result.endOffset) }
   }
 
