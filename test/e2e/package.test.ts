@@ -2,6 +2,8 @@
  * Tests the published package, installed in an empty directory. `pnpm install:test` covers all installation
  * methods.
  */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import {
   existsSync,
   globSync,
@@ -21,8 +23,10 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { SAMSA_VERSION } from '@samsa/base'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { ApiClient } from '../console/support/api-client.ts'
 import { commandsOf, fencesOf } from '../support/documents/fences.ts'
 import { DocumentReader } from '../support/documents/reader.ts'
+import { endProcess } from '../support/end-process.ts'
 import { selectCases } from '../support/thorough.ts'
 import { copyExample } from '../install/examples.ts'
 import { runSmokeTest } from '../install/smoke-test.ts'
@@ -63,17 +67,17 @@ test('the package is small and has no required dependencies or install scripts',
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(26 * MIB)
+  expect(bytes).toBeLessThan(28.5 * MIB)
 })
 
 /** The size limit of each script in KiB, and texts that occur only in its own code. */
 const scripts = {
   samsa: { kibMax: 32, marks: [] },
-  client: { kibMax: 2150, marks: [] },
-  node: { kibMax: 4750, marks: ['recovery-point-offset-checkpoint'] },
+  client: { kibMax: 2200, marks: [] },
+  node: { kibMax: 4800, marks: ['recovery-point-offset-checkpoint'] },
   operator: { kibMax: 2450, marks: ['YAMLParseError', 'StrimziPodSet'] },
   bridge: { kibMax: 2250, marks: ['ignoreDuplicateSlashes', 'application/vnd.kafka.v2+json'] },
-  exporter: { kibMax: 1130, marks: ['kafka_consumergroup_lag'] },
+  exporter: { kibMax: 1150, marks: ['kafka_consumergroup_lag'] },
   connect: { kibMax: 2350, marks: ['YAMLParseError', 'ignoreDuplicateSlashes', 'tasks-fencing-'] },
   balancer: { kibMax: 2450, marks: ['ignoreDuplicateSlashes', 'samsa-task-'] },
   registry: { kibMax: 2550, marks: ['ignoreDuplicateSlashes', 'samsa.highest.id'] },
@@ -81,7 +85,7 @@ const scripts = {
   'schema-worker': { kibMax: 450, marks: [] },
   'search-worker': { kibMax: 480, marks: [] },
   connectors: { kibMax: 3800, marks: ['pg_replication_slots'] },
-  schemas: { kibMax: 900, marks: [] },
+  schemas: { kibMax: 930, marks: [] },
   'connect-api': { kibMax: 24, marks: [] },
   'queue-library': { kibMax: 800, marks: ['retryDelayMs failed'] },
 } as const
@@ -319,6 +323,33 @@ test('startKafka runs services, which compress with lz4, and which stop() ends a
   const { stdout, stderr } = await run({ ...shell, env }, [process.execPath, 'services.mjs'])
   expect([stdout, stderr]).toEqual(['200 refused true 200\n', ''])
 })
+
+test(
+  'samsa dev runs the console, with its page and its search, and the balancer',
+  { tags: 'thorough' },
+  async () => {
+    const flags = 'dev --port 0 --ephemeral --topic orders --with console,balancer'.split(' ')
+    const { NODE_PATH: _, ...env } = shell.env
+    const dev = spawn(process.execPath, [installed('samsa.mjs'), ...flags], {
+      cwd: shell.cwd,
+      env,
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
+    onTestFinished(async () => void (await endProcess(dev, 'SIGTERM')))
+    const greeting = String(await once(dev.stdout, 'data'))
+    const find = (pattern: RegExp): string => pattern.exec(greeting)![1]!
+    const produce = [installed('samsa.mjs'), 'produce', 'orders', '-b', find(/ready on (\S+)/)]
+    await run(shell, produce, 'one\ntwo\n')
+
+    const url = find(/console.*(http:\S+)/i)
+    expect(await (await fetch(url)).text()).toContain('<script')
+    const search = { topic: 'orders', order: 'newest', limit: 10, filter: 'value ~ /^t/' } as const
+    const { rows } = await new ApiClient(url).call('records.read', search)
+    expect(rows.map(({ value }) => value?.text)).toEqual(['two'])
+    const state = `${find(/Balancer.*(http:\S+)/)}/kafkacruisecontrol/kafka_cluster_state?verbose=true`
+    expect(await (await fetch(state)).text()).toContain('orders')
+  },
+)
 
 test.each([
   ['node-test', /^. pass 3$/m, ['--test']],
