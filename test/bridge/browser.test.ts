@@ -1,4 +1,5 @@
-/** Runs examples/bridge-page in Chromium. If SAMSA_SCREENSHOTS names a directory, screenshots are saved there. */
+/** Runs examples/bridge-page and the manual's example in Chromium. If SAMSA_SCREENSHOTS names a directory, screenshots are saved there. */
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -6,7 +7,9 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { BrokerProcess } from '../support/broker-process.ts'
+import { endProcess } from '../support/end-process.ts'
 import { freePortPair } from '../support/free-ports.ts'
+import { programs } from '../support/samsa-server.ts'
 import { spawnBridge, post } from './bridge-process.ts'
 import { Chromium, hasChromium } from './chromium.ts'
 
@@ -75,4 +78,31 @@ test('the example page produces and follows from an allowed origin, and is rejec
   expect(
     await (await fetch(`${restarted.url}/topics/chat/partitions/0/offsets`)).json(),
   ).toMatchObject({ end_offset: 3 })
+})
+
+test("the manual's EventSource example works as written", async ({ skip }) => {
+  skip(!hasChromium(), 'chromium is not on the PATH')
+  const manual = readFileSync(new URL('../../docs/bridge.md', import.meta.url), 'utf8')
+  const [, command = '', example] = /`samsa (dev [^`]*cors[^`]*)`:\s+```js\n(.*?)```/s.exec(manual)!
+  const args = [programs.bundle, ...command.split(' '), '--ephemeral', '--port', '0']
+  const dev = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
+  onTestFinished(async () => void (await endProcess(dev, 'SIGTERM')))
+  const [, bridge = ''] = /HTTP Bridge: (\S+)/.exec(String(await once(dev.stdout, 'data')))!
+  const send = (id: number) => post(`${bridge}/topics/orders`, { records: [{ value: { id } }] })
+  await send(1)
+
+  await using browser = new Chromium({
+    'localhost:3000': new URL(await servePage()).port,
+    'localhost:8080': new URL(bridge).port,
+  })
+  await browser.open('http://localhost:3000')
+  await expect
+    .poll(() => browser.evaluate('location.port + document.readyState'))
+    .toBe('3000complete')
+  await browser.evaluate(
+    `logged = []; console.log = (value) => logged.push(value); { ${example} }; 0`,
+  )
+  await expect.poll(() => browser.evaluate('logged')).toEqual([{ id: 1 }])
+  await send(2)
+  await expect.poll(() => browser.evaluate('logged')).toEqual([{ id: 1 }, { id: 2 }])
 })

@@ -14,7 +14,6 @@ const FLAGS = [
   '--disable-component-update',
   '--disable-sync',
   '--no-proxy-server',
-  '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
   '--remote-debugging-pipe',
   ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
 ]
@@ -34,8 +33,14 @@ export class Chromium implements AsyncDisposable {
   readonly #replies: PromiseWithResolvers<unknown>[] = []
   #sessionId: string | undefined
 
-  constructor() {
-    this.#child = spawn('chromium', [...FLAGS, `--user-data-dir=${this.#profile}`, 'about:blank'], {
+  /** `ports` gives the port of 127.0.0.1 that stands for a documented address, such as `localhost:8080`. */
+  constructor(ports: Readonly<Record<string, string>> = {}) {
+    const rules = Object.entries(ports).map(([address, port]) => `MAP ${address} 127.0.0.1:${port}`)
+    const own = [
+      `--host-resolver-rules=${[...rules, 'MAP * ~NOTFOUND', 'EXCLUDE 127.0.0.1'].join(', ')}`,
+      `--user-data-dir=${this.#profile}`,
+    ]
+    this.#child = spawn('chromium', [...FLAGS, ...own, 'about:blank'], {
       stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'],
     })
     let unparsed = ''
