@@ -29,9 +29,6 @@ const STDOUT = 1
 /** A short metadata refresh interval, so that a user who follows a topic soon sees records from added partitions. */
 const METADATA_MS_MAX = 10_000
 
-const ENCODED_VALUE =
-  'samsa consume: some values seem to have a schema ID. To filter their fields, add --value-format auto.'
-
 const readingSection = 'Records to read'
 const printingSection = 'Output format'
 
@@ -236,10 +233,7 @@ async function consume(
     import('@samsa/broker/accelerators'),
   ])
   const reportStall = createStallReporter((line) => terminal.printMessage(`samsa consume: ${line}`))
-  const matches =
-    given.filter === undefined
-      ? undefined
-      : await loadFilter(given.filter, () => terminal.printMessage(ENCODED_VALUE))
+  const matches = given.filter === undefined ? undefined : await loadFilter(given.filter, terminal)
   const decode = await createDecoder(given)
   const isEndless = !given.exit && bounds.until === undefined
   let timedOutOn: Stall | undefined

@@ -1,16 +1,20 @@
 import type { ConsumedRecord } from '@samsa/client'
+import type { Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
+
+const ENCODED_VALUE =
+  'samsa consume: some values seem to have a schema ID. To filter their fields, add --value-format auto.'
 
 /** Confluent's wire format starts with a zero byte and a schema ID of four bytes. */
 const hasSchemaId = (value: Uint8Array | null): boolean => value?.[0] === 0 && value.length > 5
 
 /**
- * Compiles the text of `--filter`. Calls `onEncodedValue` once, if the filter rejects a value that seems to need a
+ * Compiles the text of `--filter`. The filter prints a hint once, if it rejects a value that seems to need a
  * schema. Rejects with a `UsageError` that says where the text is wrong.
  */
 export async function loadFilter(
   text: string,
-  onEncodedValue: () => void,
+  terminal: Terminal,
 ): Promise<(record: ConsumedRecord) => boolean> {
   // An unset shell variable would otherwise select every record.
   if (text.trim() === '') throw new UsageError('--filter is empty: give a filter, or leave it out.')
@@ -24,7 +28,7 @@ export async function loadFilter(
       if (matches(record)) return true
       if (isWatching && hasSchemaId(record.value)) {
         isWatching = false
-        onEncodedValue()
+        terminal.printMessage(ENCODED_VALUE)
       }
       return false
     }
