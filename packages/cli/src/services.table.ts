@@ -33,6 +33,8 @@ interface LocalService {
   readonly defaults?: Readonly<Record<string, string>>
   /** The key prefixes under which the service gets the broker's address and login. Defaults to `kafka.`. */
   readonly clientPrefixes?: readonly string[]
+  /** How long the service may take to stop before its thread is terminated, if it needs more than the default. */
+  readonly stopMsMax?: number
 }
 
 interface LocalListener {
@@ -178,6 +180,8 @@ export const services: Readonly<
       title: 'Web console',
       about: 'web console',
       listeners: [{ name: 'http', usualPort: 9080, portKey: 'http.port', hostKey: 'http.host' }],
+      // A redrive repeats records unless it can send them and then list them as sent. Each may take 30 s.
+      stopMsMax: 65_000,
     },
   },
 }

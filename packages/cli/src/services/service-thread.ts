@@ -2,6 +2,7 @@ import { Worker } from 'node:worker_threads'
 import { BrokerError, type Clock, type Logger, logLevels } from '@samsa/base'
 import { errorOfReply } from '@samsa/base/node'
 import type { ServiceAddress } from '@samsa/service'
+import { services } from '../services.table.ts'
 import type { ServiceThreadData, ServiceThreadEvent } from './thread-messages.ts'
 import { findWorkerEntry } from './worker-entry.ts'
 
@@ -21,7 +22,7 @@ export interface ServiceThread {
  * The thread is terminated if the service has not stopped by then, as when it waits to leave a group on a broker
  * that was killed.
  */
-const STOP_MS_MAX = 2000
+const STOP_MS_DEFAULT = 2000
 
 /** Rejects with a `BrokerError` if a setting is invalid, and then leaves no thread running. */
 export async function startServiceThread(options: ServiceThreadOptions): Promise<ServiceThread> {
@@ -53,7 +54,8 @@ export async function startServiceThread(options: ServiceThreadOptions): Promise
     async stop() {
       worker.ref()
       worker.postMessage('stop')
-      const timer = clock.setTimer(STOP_MS_MAX, () => void worker.terminate())
+      const { stopMsMax = STOP_MS_DEFAULT } = services[name].local
+      const timer = clock.setTimer(stopMsMax, () => void worker.terminate())
       await ended
       timer.cancel()
     },
