@@ -1,8 +1,8 @@
 /** The admin commands, run in this process against one node. */
 import { writeFileSync } from 'node:fs'
 import { loneNodeProperties } from '@samsa/broker'
-import { Consumer, Producer } from '@samsa/client'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { Admin, ClientError, Consumer, Producer } from '@samsa/client'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { normalizePrincipal } from '../src/admin/acl-options.ts'
 import { splitLine } from '../src/completion/typed-words.ts'
 import { describeCommands } from '../src/described-commands.ts'
@@ -286,6 +286,14 @@ test('status fits on one screen and lists lagging groups', async () => {
   expect(await json('status')).toMatchObject({ isWell: true, groups: [{ lag: 2 }] })
   await samsa('group delete sleepers')
   await samsa('topic delete late')
+})
+
+test('status names the controller of a cluster with ZooKeeper, which has no DescribeQuorum', async () => {
+  const describeQuorum = vi
+    .spyOn(Admin.prototype, 'describeQuorum')
+    .mockRejectedValue(new ClientError('CLIENT_UNSUPPORTED', 'no DescribeQuorum.'))
+  onTestFinished(() => describeQuorum.mockRestore())
+  expect((await samsa('status')).stdout).toMatch(/^controller +node \d+$/m)
 })
 
 test('status counts a transaction marker as lag, but not as a problem', async () => {

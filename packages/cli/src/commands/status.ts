@@ -113,7 +113,7 @@ async function fetchStatus(admin: Admin): Promise<Status> {
   return {
     clusterId: cluster.clusterId,
     isWell: problems.length === 0,
-    controller: quorum?.leaderId ?? null,
+    controller: report.controllerId,
     controllerEpoch: quorum?.leaderEpoch ?? null,
     voters: report.voters,
     brokers: cluster.brokers.map((it) => ({ nodeId: it.nodeId, address: addressText(it) })),
@@ -140,10 +140,10 @@ function formatSentences(sentences: readonly string[]): readonly string[] {
 
 function statusText(health: Status): string {
   const { isWell, problems, brokers, topics, partitions, directories, groups } = health
+  // A cluster with ZooKeeper reports no epoch.
+  const epoch = health.controllerEpoch === null ? '' : `, epoch ${health.controllerEpoch}`
   const controller =
-    health.controller === null
-      ? 'not responding'
-      : `node ${health.controller}, epoch ${health.controllerEpoch}`
+    health.controller === null ? 'not responding' : `node ${health.controller}${epoch}`
   const voters = health.voters.map(({ nodeId, isAway }) => `${nodeId}${isAway ? ' (offline)' : ''}`)
   const isCluster = voters.length > 1 || brokers.length > 1
   const head = formatPairs([
