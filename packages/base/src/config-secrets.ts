@@ -44,10 +44,11 @@ export function hasSecretName(key: string): boolean {
  */
 export function needsMask(key: string, value: string, isSecretKey: boolean): boolean {
   if (value === '' || ONLY_PLACEHOLDER.test(value)) return false
-  if (key.endsWith('jaas.config') && isJaasWithoutSecrets(value)) return false
   if (key.endsWith('user.info'))
     return !ONLY_PLACEHOLDER.test(value.replace(/^(\$\{[^{}]*\}|[^:]*):/, ''))
-  return isSecretKey || findEmbeddedSecrets(key, value).some((it) => !ONLY_PLACEHOLDER.test(it))
+  // Even a public JAAS option can hold a secret, as `username= password=…` does if the name was left empty.
+  if (findEmbeddedSecrets(key, value).some((it) => !ONLY_PLACEHOLDER.test(it))) return true
+  return isSecretKey && !(key.endsWith('jaas.config') && isJaasWithoutSecrets(value))
 }
 
 /** A login module can give its secrets any name, so every option counts as one unless it is known to be public. */

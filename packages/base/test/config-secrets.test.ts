@@ -9,6 +9,8 @@ test.for([
   ['sasl.jaas.config', jaas('password="${file:/s:pw}" pin=1234'), true],
   ['sasl.jaas.config', jaas('password="${file:/s:pw}hunter2"'), true],
   ['sasl.jaas.config', `${jaas('password="${env:A}"')} ${jaas('pin="1234"')}`, true],
+  ['sasl.jaas.config', jaas('username= password=hunter2'), true],
+  ['sasl.jaas.config', jaas('username="https://app:hunter2@idp" password="${env:A}"'), true],
   ['connection.url', 'jdbc:postgresql://db/shop?user=app&password=${file:/s:pw}', false],
   ['connection.url', 'jdbc:postgresql://db/shop?password=${file:/s:pw}&token=hunter2', true],
   ['basic.auth.user.info', 'app:${env:PASSWORD}', false],
