@@ -163,3 +163,21 @@ test("a transform that the worker does not describe hides only the transform's o
   expect(connector.config).toContainEqual({ key: 'transforms.t.salt', value: null })
   expect(connector.config).toContainEqual({ key: 'batch.size', value: stored['batch.size'] })
 })
+
+test("a transform's own key that ends in .type is shown", async () => {
+  const config = {
+    ...stored,
+    transforms: 'ts, ts.next',
+    'transforms.ts.type': 'Convert',
+    'transforms.ts.target.type': 'string',
+    'transforms.ts.next.type': 'Encrypt',
+    'transforms.ts.next.salt': 'pepper',
+  }
+  const { context } = fakeWorker({
+    'GET http://a/connectors/z/config': [200, config],
+    'GET http://a/connector-plugins/Convert/config': [200, []],
+  })
+  const connector = await getConnector.run({ connector: 'z' }, context)
+  expect(connector.config).toContainEqual({ key: 'transforms.ts.target.type', value: 'string' })
+  expect(connector.config).toContainEqual({ key: 'transforms.ts.next.salt', value: null })
+})

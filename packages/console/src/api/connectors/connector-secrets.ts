@@ -10,7 +10,7 @@ import type { ConfigProperty } from './types.ts'
 const DEFINITIONS_MS_MAX = 60_000
 /** The keys that Connect itself defines for every connector, and for the converters and transforms that it ships. */
 const CONNECT_KEY =
-  /^(name|connector\.class|tasks\.max|topics(\.regex)?|errors\.(tolerance|(retry|log|deadletterqueue)\.[a-z.]+)|(key|value|header)\.converter(\.schemas\.enable)?|transforms|predicates|(transforms|predicates)\.[^.]+\.(type|predicate|negate))$/
+  /^(name|connector\.class|tasks\.max|topics(\.regex)?|errors\.(tolerance|(retry|log|deadletterqueue)\.[a-z.]+)|(key|value|header)\.converter(\.schemas\.enable)?|transforms|predicates|(transforms|predicates)\.(.+\.type|[^.]+\.(predicate|negate)))$/
 /** The keys that name a plug-in. The match is the prefix of that plug-in's own keys. */
 const PLUGIN_KEY = /^(key|value|header)\.converter$|^(transforms|predicates)\..+(?=\.type$)/
 
