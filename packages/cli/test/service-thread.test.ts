@@ -18,7 +18,7 @@ test(
   { tags: 'thorough' },
   async () => {
     const worker = createServer().listen(0, '127.0.0.1')
-    onTestFinished(() => void worker.close().closeAllConnections())
+    onTestFinished(() => worker.close().closeAllConnections())
     await once(worker, 'listening')
     const address = `127.0.0.1:${(worker.address() as AddressInfo).port}`
     const defaults = {
