@@ -7,7 +7,7 @@ import type { Point } from './charts.tsx'
 const POINTS_MAX = 60
 /** A shorter interval, as between two keystrokes of a search, would give a noisy rate. */
 const INTERVAL_MS_MIN = 1000
-/** After a longer gap a chart begins anew, because one straight line would fill it. */
+/** After a longer gap a chart begins again, because one straight line would fill it. */
 const GAP_MS_MAX = 300_000
 
 interface Series {

@@ -32,7 +32,7 @@ export interface QueryOptions {
   readonly pollMs?: number
   /** Shows the previous input's data until the new data arrives, as for the pages of a list. */
   readonly keepsPrevious?: boolean
-  /** A plan that the user confirms is read anew whenever it is shown, and is not polled. */
+  /** A plan that the user confirms is read again whenever it is shown, and is not polled. */
   readonly isPreview?: boolean
 }
 
