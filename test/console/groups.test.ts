@@ -239,8 +239,13 @@ test('dead letters are sent back one at a time or all together, and each only on
   await consumer.close()
   await kafka.read('dlq.workers', { count: 3 })
 
-  await using tab = await openGroup('workers/dead-letters')
+  await using tab = await Tab.open(browser, `${service.url}/topics/dlq.workers?record=0-0`)
   const { page } = tab
+  tab.allowErrors(/404/)
+  await page.getByRole('link', { name: /^jobs-0, offset/ }).waitFor()
+  await page.getByText('Show and redrive those of workers').waitFor()
+  expect(await page.getByText('A tombstone').count()).toBe(0)
+  await page.getByRole('link', { name: "the group's dead letters" }).click()
   await page
     .getByRole('row', { name: 'jobs-0, offset 1' })
     .getByRole('button', { name: 'Redrive' })
@@ -256,7 +261,7 @@ test('dead letters are sent back one at a time or all together, and each only on
   await tab.check('dead-letters')
   await page.getByRole('button', { name: 'Redrive all' }).click()
   await page.getByRole('button', { name: 'Redrive 2 records' }).click()
-  await page.getByText('Redrove 2 records').waitFor()
+  await page.getByText('Sent 2 records back to jobs').waitFor()
   expect((await kafka.read('jobs')).map(({ value }) => value).join('')).toBe('abcbac')
   await page.getByRole('link', { name: 'Lag' }).click()
   await expect

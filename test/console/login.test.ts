@@ -52,3 +52,39 @@ test('below a base path, each user sees only what the ACLs allow, and logout end
   expect((await listWithCookie()).status).toBe(401)
   await tab.check('no-topics')
 })
+
+test('a Produce draft outlasts the end of a session, but only for its user', async () => {
+  const users = { ada: 'ada-secret', bob: 'bob-secret' }
+  await using kafka = await startKafka({ storage: 'memory', topics: { notes: 1 }, users })
+  await using service = await startConsole(kafka.brokers, {
+    'samsa.console.login.mechanisms': 'SCRAM-SHA-512',
+  })
+  await using tab = await Tab.open(browser, `${service.url}/topics/notes`)
+  const { page } = tab
+  tab.allowErrors(/401/)
+  const value = page.getByLabel('Value', { exact: true })
+  const produce = page.getByRole('button', { name: 'Produce' })
+  const logIn = async (name: keyof typeof users): Promise<void> => {
+    await page.getByLabel('User name').fill(name)
+    await page.getByLabel('Password').fill(users[name])
+    await page.keyboard.press('Enter')
+    await page.getByText('No records in this topic').waitFor()
+  }
+  const endSession = async (): Promise<void> => {
+    await page.context().clearCookies()
+    await page.getByText('Your session has ended').waitFor()
+  }
+
+  await logIn('ada')
+  await produce.click()
+  await value.fill('half a thought')
+  await endSession()
+  await logIn('ada')
+  expect(await value.inputValue()).toBe('half a thought')
+  await tab.check('restored-draft')
+
+  await endSession()
+  await logIn('bob')
+  await produce.click()
+  expect(await value.inputValue()).toBe('')
+})

@@ -324,3 +324,22 @@ test('looking creates no topic and no group', async () => {
     admin.close()
   }
 })
+
+test('a binary key finds its records, and says when it may find others too', async () => {
+  await kafka.createTopic('numbered', 1)
+  await using tab = await open('numbered')
+  const { page } = tab
+  // The Integers 42, 43, 42 and 1234, of which the last is not valid UTF-8.
+  for (const text of ['AAAAKg==', 'AAAAKw==', 'AAAAKg==', 'AAAE0g==']) {
+    const record = { key: { encoding: 'base64', text }, value: null, headers: [] }
+    const data = { topic: 'numbered', partition: 0, ...record }
+    const url = `${kafka.urlOf('console')}/api/records.produce`
+    expect((await page.request.post(url, { data })).status()).toBe(200)
+  }
+  await page.goto(`${kafka.urlOf('console')}/topics/numbered?record=0-0`)
+  await click(tab, 'Same key')
+  await poll(tab, 'offset').toEqual(['2', '0'])
+  await page.goto(`${kafka.urlOf('console')}/topics/numbered?record=0-3`)
+  await click(tab, 'Similar keys')
+  await poll(tab, 'offset').toEqual(['3'])
+})

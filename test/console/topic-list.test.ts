@@ -41,6 +41,8 @@ test('the list of topics keeps its search and order in the URL, and reports a br
   await page.keyboard.type('c')
   await page.getByRole('option', { name: 'customers' }).waitFor()
   expect(await page.getByRole('option').first().textContent()).toMatch(/^c/i)
+  await page.keyboard.type('ustomer-7')
+  await page.getByRole('option', { name: 'Search customers for “customer-7”' }).waitFor()
   await page.keyboard.press('Escape')
 
   tab.allowErrors(/503/)

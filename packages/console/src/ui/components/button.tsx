@@ -17,6 +17,7 @@ interface ButtonProps extends CommonProps {
   variant?: 'plain' | 'primary' | 'danger' | 'quiet'
   icon?: IconName
   isBusy?: boolean
+  title?: string | undefined
   children: ComponentChildren
 }
 

@@ -27,7 +27,9 @@ function drawLine(
 
 /** A trend from zero, without axes. Put the current figure beside it. */
 export function Sparkline({ points }: { points: readonly Point[] }) {
-  const top = Math.max(...points.map(([, value]) => value))
+  const values = points.map(([, value]) => value)
+  // A steady value runs through the middle, beside its figure, rather than along the top.
+  const top = Math.max(...values, 2 * Math.min(...values))
   return (
     <svg
       class={top > 0 ? 'sparkline' : 'sparkline idle'}

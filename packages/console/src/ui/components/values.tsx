@@ -59,3 +59,8 @@ export function Time({ ms, isRelative = false }: { ms: number | null; isRelative
     </span>
   )
 }
+
+/** Lets a narrow column break a name such as a config key after a dot, instead of inside a word. */
+export function Dotted({ text }: { text: string }) {
+  return <>{text.split(/(?<=\.)(?=\D)/).flatMap((part, index) => [part, <wbr key={index} />])}</>
+}

@@ -35,12 +35,15 @@ function useDestinations(
     }
   }, [text])
   const words = text.toLowerCase().split(/\s+/)
-  return [...entries.map(({ label, path }) => ({ label, path, kind: 'Page' })), ...found]
+  const pages = entries.map(({ label, path }): Destination => ({ label, path, kind: 'Page' }))
+  const matches = [...pages, ...found]
     .filter(
       ({ label, path }) =>
         hasScreen(path) && words.every((word) => label.toLowerCase().includes(word)),
     )
     .sort((one, other) => rank(one.label, text) - rank(other.label, text))
+  const named = matches.filter(({ isFallback }) => !isFallback)
+  return named.length > 0 ? named : matches
 }
 
 interface GoToProps {
@@ -107,7 +110,11 @@ export function GoTo({ entries, onClose }: GoToProps) {
           </div>
         ))}
       </div>
-      {destinations.length === 0 && <p class="muted">Nothing has this name.</p>}
+      {destinations.length === 0 && (
+        <p class="muted">
+          Nothing has this name. To find a record, go to its topic and search there.
+        </p>
+      )}
       <footer>
         On a page: <kbd>/</kbd> search <kbd>j</kbd> <kbd>k</kbd> next and previous row
       </footer>

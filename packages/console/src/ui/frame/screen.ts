@@ -28,6 +28,8 @@ export interface Destination {
   /** Such as `Topic`. */
   readonly kind: string
   readonly path: string
+  /** Offered only if nothing has the typed name. */
+  readonly isFallback?: boolean
 }
 
 export type SearchSource = (text: string, signal: AbortSignal) => Promise<readonly Destination[]>

@@ -18,6 +18,7 @@ import './cluster.css'
 
 const SENTENCES_MAX = 12
 const GROUPS_MAX = 5
+const CONNECTORS_MAX = 3
 const CONNECT_POLL_MS = 15_000
 
 const lagColumns = groupColumns
@@ -143,12 +144,15 @@ function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boole
 function Attention({ groups }: { groups: readonly LagRow[] }) {
   const { data, problem } = useQuery(
     'connectors.list',
-    access.value.services.includes('connect') ? { pageSize: 1 } : undefined,
+    access.value.services.includes('connect') ? { pageSize: CONNECTORS_MAX } : undefined,
     { pollMs: CONNECT_POLL_MS },
   )
   const failed = data?.summary.failed ?? 0
+  const named = data?.rows.filter(({ health }) => health !== 'normal') ?? []
   const isConnectDown = problem?.kind === 'unavailable'
-  const behind = groups.filter(({ figures }) => (figures?.lagMs ?? 0) >= HIGH_LAG_MS)
+  const behind = groups
+    .filter(({ figures }) => (figures?.lagMs ?? 0) >= HIGH_LAG_MS)
+    .sort((one, other) => other.figures!.lagMs! - one.figures!.lagMs!)
   if (failed === 0 && !isConnectDown && behind.length === 0) return null
   return (
     <Notice tone="warning">
@@ -158,13 +162,18 @@ function Attention({ groups }: { groups: readonly LagRow[] }) {
           <li>
             <Link to="/connectors">Kafka Connect</Link> is not reachable.
           </li>
-        ) : (
-          failed > 0 && (
-            <li>
-              <Link to="/connectors">{formatPlural(failed, 'connector')}</Link>{' '}
-              {failed === 1 ? 'has' : 'have'} failures.
+        ) : named.length >= failed ? (
+          named.map(({ name, health }) => (
+            <li key={name}>
+              Connector <Link to={pathTo('connectors', name)}>{name}</Link>{' '}
+              {health === 'failed' ? 'has failed' : 'is retrying after an error'}.
             </li>
-          )
+          ))
+        ) : (
+          <li>
+            <Link to="/connectors">{formatPlural(failed, 'connector')}</Link>{' '}
+            {failed === 1 ? 'has' : 'have'} failures.
+          </li>
         )}
         {behind.map(({ groupId, figures }) => (
           <li key={groupId}>

@@ -10,6 +10,7 @@ import { takeRows } from '../../components/local-page.ts'
 import { Card } from '../../components/page.tsx'
 import { EmptyState, Loaded, Notice } from '../../components/states.tsx'
 import { type Column, Pager, Table, TableSearch } from '../../components/table.tsx'
+import { Dotted } from '../../components/values.tsx'
 import { showToast } from '../../components/toast.tsx'
 import { useQuery, write } from '../../frame/query.ts'
 import { queryParam, setQuery } from '../../frame/router.ts'
@@ -57,7 +58,10 @@ function Value({ row: { name, value, isSensitive } }: { row: ConfigRow }) {
   const words = explain(name, value)
   return (
     <span class="row">
-      <code class="config-text">{value}</code> {words && <small>({words})</small>}
+      <code class="config-text">
+        <Dotted text={value} />
+      </code>{' '}
+      {words && <small>({words})</small>}
     </span>
   )
 }
@@ -82,7 +86,14 @@ function Source({ row: { source, isOwn, inherited } }: { row: ConfigRow }) {
 
 function listColumns(setEdited: (row: ConfigRow) => void): readonly Column<ConfigRow>[] {
   return [
-    { label: 'Key', cell: ({ name }) => <span class="config-text">{name}</span> },
+    {
+      label: 'Key',
+      cell: ({ name }) => (
+        <span class="config-text">
+          <Dotted text={name} />
+        </span>
+      ),
+    },
     { label: 'Value', cell: (row) => <Value row={row} /> },
     { label: 'Source', isSecondary: true, cell: (row) => <Source row={row} /> },
     {
@@ -217,7 +228,7 @@ function EditDialog({
             not restore them. The current value is{' '}
             {explain(key, row.value) ?? row.value ?? 'not set'}.
           </Notice>
-          <TextField label={`Type ${name} to confirm`} value={typed} onChange={setTyped} />
+          <TextField label={`Type “${name}” to confirm`} value={typed} onChange={setTyped} />
         </>
       )}
     </FormDialog>

@@ -8,6 +8,7 @@ import { formatPlural } from '../../components/format.ts'
 import { Card } from '../../components/page.tsx'
 import { Notice } from '../../components/states.tsx'
 import { type Column, Table } from '../../components/table.tsx'
+import { Dotted } from '../../components/values.tsx'
 import { showToast } from '../../components/toast.tsx'
 import { write } from '../../frame/query.ts'
 import { navigate, pathTo } from '../../frame/router.ts'
@@ -19,7 +20,11 @@ type Changes = ReadonlyMap<string, string | null>
 
 const keyColumn: Column<ConfigProperty> = {
   label: 'Key',
-  cell: ({ key }) => <span class="mono connector-text">{key}</span>,
+  cell: ({ key }) => (
+    <span class="mono connector-text">
+      <Dotted text={key} />
+    </span>
+  ),
 }
 
 export function Screen({ params }: ScreenProps) {

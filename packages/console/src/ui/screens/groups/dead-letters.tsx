@@ -208,7 +208,7 @@ function RedriveDialog({ selection, onClose }: { selection: RedriveQuery; onClos
   const plan = query.data
   const submit = async (): Promise<void> => {
     const { sent } = await write('deadLetters.redrive', { ...selection, ...plan!.limits })
-    showToast(`Redrove ${formatPlural(sent, 'record')}`)
+    showToast(`Sent ${formatPlural(sent, 'record')} back to ${plan!.topics.join(', ')}`)
   }
   return (
     <FormDialog
@@ -260,7 +260,8 @@ function Plan({
       )}
       {sent > 0 && (
         <Notice tone="warning">
-          Every other group that reads {topics.join(', ')} gets these records again too.
+          Every other group that reads {topics.join(', ')} gets{' '}
+          {sent === 1 ? 'this record' : 'these records'} again too.
           {compactedTopics.map(
             (topic) =>
               ` Topic ${topic} is compacted, so each record replaces any newer value of its key.`,

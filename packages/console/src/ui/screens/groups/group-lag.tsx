@@ -9,6 +9,7 @@ import { trackRates, trackSamples } from '../../components/rates.ts'
 import { EmptyState, Notice } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
 import { Count, Offset, Unknown } from '../../components/values.tsx'
+import { useQuery } from '../../frame/query.ts'
 import { pathTo } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { GroupPage } from './group-page.tsx'
@@ -17,6 +18,7 @@ import { LagRecords, LagTime } from './group-values.tsx'
 /** Consumers commit every 5 s by default, so a shorter window would show a sawtooth as a trend. */
 const CURRENT_MS_MAX = 15_000
 const STRAGGLER_MS_MIN = 60_000
+const TRANSACTIONS_POLL_MS = 15_000
 const TREND_MS_MIN = 15_000
 const TREND_SAMPLES_MAX = 10
 
@@ -60,8 +62,6 @@ function Lag(group: GroupDetails) {
     { label: 'Written', points: ratesOf(keys[0]) },
   ]
   const [committed, written] = series.map(({ points }) => average(points))
-  const rateOf = (rate: number | undefined) =>
-    rate === undefined ? <Unknown reason="Measuring" /> : formatRate(rate)
   if (partitions.length === 0)
     return (
       <Card>
@@ -83,12 +83,18 @@ function Lag(group: GroupDetails) {
         <Stat label="Time lag" note="Age of the oldest waiting record">
           <LagTime {...group} />
         </Stat>
-        <Stat label="Consume rate" note="Recent commits of this group">
-          {rateOf(committed)}
-        </Stat>
-        <Stat label="Write rate" note="Recent writes to its partitions">
-          {rateOf(written)}
-        </Stat>
+        <Rate
+          label="Consume rate"
+          note="Recent commits of this group"
+          rate={committed}
+          sum={offsetSum}
+        />
+        <Rate
+          label="Write rate"
+          note="Recent writes to its partitions"
+          rate={written}
+          sum={endOffsetSum}
+        />
       </Stats>
       <Partitions {...group} />
       <div class="columns">
@@ -107,6 +113,22 @@ function Lag(group: GroupDetails) {
   )
 }
 
+interface RateProps {
+  label: string
+  note: string
+  rate: number | undefined
+  /** The sum of offsets that is measured. */
+  sum: GroupDetails['offsetSum']
+}
+
+function Rate({ label, note, rate, sum }: RateProps) {
+  return (
+    <Stat label={label} note={rate === undefined && sum !== null ? 'Measuring…' : note}>
+      {rate === undefined ? <Unknown reason="Not measured yet" /> : formatRate(rate)}
+    </Stat>
+  )
+}
+
 /** One notice for each kind of problem, with the explanation of its first partition. */
 function Causes({ partitions }: Pick<GroupDetails, 'partitions'>) {
   const held = partitions.filter(({ lagCause }) => lagCause !== null && lagCause.tone !== 'neutral')
@@ -121,10 +143,25 @@ function Causes({ partitions }: Pick<GroupDetails, 'partitions'>) {
               {others.length > 0 && ` and ${formatPlural(others.length, 'more partition')}`}.
             </strong>{' '}
             {first!.lagCause!.explanation}{' '}
-            {label === 'Open transaction' && <Link to="/transactions">Show transactions</Link>}
+            {label === 'Open transaction' && <OpenTransaction {...first!} />}
           </Notice>
         )
       })}
+    </>
+  )
+}
+
+/** Names the oldest transaction that is open in a partition, if the user may see it. */
+function OpenTransaction({ topic, partition }: GroupPartition) {
+  const { data } = useQuery('transactions.list', {}, { pollMs: TRANSACTIONS_POLL_MS })
+  const oldest = data?.rows.find(({ open }) =>
+    open?.topics.some((each) => each.topic === topic && each.partitions.includes(partition)),
+  )
+  if (oldest === undefined) return <Link to="/transactions">Show transactions</Link>
+  return (
+    <>
+      Transaction <Link to="/transactions">{oldest.transactionalId}</Link> has been open for{' '}
+      {formatDuration(oldest.open!.forMs)}.
     </>
   )
 }

@@ -42,11 +42,15 @@ export function formatTimestamp(timestamp: string): string {
   return Math.abs(Number(timestamp)) < 8e15 ? formatTime(Number(timestamp)) : timestamp
 }
 
+export function hasInvisible(text: string): boolean {
+  return text.search(INVISIBLE) >= 0
+}
+
 /** Returns the text of bytes that are not valid UTF-8 but nearly so, such as Latin-1. */
 export function readAsText(bytes: Uint8Array): string | undefined {
   const text = new TextDecoder().decode(bytes)
   const invalid = text.split('\uFFFD').length - 1
-  return text.search(INVISIBLE) < 0 && invalid <= INVALID_SHARE_MAX * text.length ? text : undefined
+  return !hasInvisible(text) && invalid <= INVALID_SHARE_MAX * text.length ? text : undefined
 }
 
 /** Reads 4 or 8 bytes as Java's serializers write an Integer or a Long. */

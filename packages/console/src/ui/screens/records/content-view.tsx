@@ -10,6 +10,7 @@ import {
   ContentText,
   decodeBase64,
   formatHex,
+  hasInvisible,
   Highlighted,
   quoteFilter,
   readAsInteger,
@@ -22,6 +23,7 @@ import { JsonNode } from './json-tree.tsx'
 /** Laying out megabytes of text freezes a browser, so a long text is shown in sections of this length. */
 const SECTION_LENGTH = 96 * 1024
 const HEX_SECTION_LENGTH = 16 * 1024
+const KEY_LENGTH_MAX = 500
 
 const views = [
   ['tree', 'Tree'],
@@ -31,6 +33,8 @@ const views = [
 interface ContentViewProps {
   part: 'key' | 'value'
   content: Content | null
+  /** Whether null would delete a key. */
+  isTombstone: boolean
   texts: readonly string[]
   isLoading: boolean
   onLoadWhole: () => void
@@ -41,6 +45,7 @@ interface ContentViewProps {
 export function ContentView({
   part,
   content,
+  isTombstone,
   texts,
   isLoading,
   onLoadWhole,
@@ -57,7 +62,7 @@ export function ContentView({
       <section class="record-part row" aria-label={title}>
         <h3>{title}</h3>
         <ContentText content={content} />
-        {content === null && part === 'value' && (
+        {content === null && isTombstone && (
           <small>A tombstone: compaction removes the key's earlier records.</small>
         )}
       </section>
@@ -120,16 +125,36 @@ function EncodingBadge({ content: { encoding, schemaId } }: { content: Content }
   )
 }
 
-function TextButtons({ part, content: { encoding, isTruncated, text } }: PartProps) {
+/** A filter has no literal for bytes, and sees each invalid UTF-8 sequence as U+FFFD. */
+function filterByKey({ encoding, isTruncated, text }: Content) {
+  if (isTruncated || text.length >= KEY_LENGTH_MAX || encoding === 'schema') return undefined
+  if (encoding === 'text' && !hasInvisible(text))
+    return { filter: `key = ${quoteFilter(text)}`, isExact: true }
+  const decoded =
+    encoding === 'text'
+      ? text
+      : new TextDecoder('utf-8', { ignoreBOM: true }).decode(decodeBase64(text))
+  const pattern = decoded.replaceAll(/\W/gu, (each) => `\\x{${each.codePointAt(0)!.toString(16)}}`)
+  return { filter: `key ~ /^${pattern}$/`, isExact: !decoded.includes('\uFFFD') }
+}
+
+function TextButtons({ part, content }: PartProps) {
+  const { encoding, isTruncated, text } = content
+  const search = part === 'key' ? filterByKey(content) : undefined
   return (
     <>
-      {part === 'key' && encoding === 'text' && text.length < 500 && (
+      {search && (
         <Button
           variant="quiet"
           icon="search"
-          onClick={() => searchFor(`key = ${quoteFilter(text)}`)}
+          title={
+            search.isExact
+              ? undefined
+              : 'Also finds keys that differ only in bytes that are not UTF-8'
+          }
+          onClick={() => searchFor(search.filter)}
         >
-          Same key
+          {search.isExact ? 'Same key' : 'Similar keys'}
         </Button>
       )}
       {!isTruncated && (

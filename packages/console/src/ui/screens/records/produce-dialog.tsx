@@ -17,22 +17,16 @@ import { Notice } from '../../components/states.tsx'
 import { access } from '../../frame/api.ts'
 import { useQuery, write } from '../../frame/query.ts'
 import { findRoot } from './json-tokens.ts'
+import {
+  dropDraft,
+  type Entry,
+  findDraft,
+  type Format,
+  type HeaderEntry,
+  useDraft,
+} from './produce-draft.ts'
 
 const COMMAND_LENGTH_MAX = 1000
-
-type Format = Payload['encoding'] | 'null'
-
-/** A field keeps its text while its format is null. */
-interface Entry {
-  readonly format: Format
-  readonly text: string
-  readonly schemaId?: number | undefined
-}
-
-interface HeaderEntry {
-  readonly key: Payload
-  readonly value: Entry
-}
 
 function entryOf(payload: Payload | null): Entry {
   return {
@@ -105,14 +99,18 @@ interface ProduceProps {
 }
 
 export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps) {
-  const [key, setKey] = useState(entryOf(copy?.draft.key ?? null))
+  const [restored] = useState(findDraft(topic))
+  const [key, setKey] = useState(restored?.key ?? entryOf(copy?.draft.key ?? null))
   const [value, setValue] = useState(
-    entryOf(copy ? copy.draft.value : { encoding: 'text', text: '' }),
+    restored?.value ?? entryOf(copy ? copy.draft.value : { encoding: 'text', text: '' }),
   )
   const [headers, setHeaders] = useState<readonly HeaderEntry[]>(
-    copy?.draft.headers.map((each) => ({ ...each, value: entryOf(each.value) })) ?? [],
+    restored?.headers ??
+      copy?.draft.headers.map((each) => ({ ...each, value: entryOf(each.value) })) ??
+      [],
   )
-  const [choice, setChoice] = useState('murmur2')
+  const [choice, setChoice] = useState(restored?.choice ?? 'murmur2')
+  useDraft({ topic, key, value, headers, choice })
   const route = useQuery(
     'records.route',
     { topic, key: key.format === 'schema' && !isJson(key.text) ? null : payloadOf(key) },
@@ -126,8 +124,12 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
     value: payloadOf(value),
     headers: headers.map((each): PayloadHeader => ({ ...each, value: payloadOf(each.value) })),
   }
-  const submit = async () =>
-    onProduced(await write('records.produce', { topic, partition, ...draft }))
+  const submit = async (): Promise<void> => {
+    const address = await write('records.produce', { topic, partition, ...draft })
+    // The session can end while the request is under way.
+    dropDraft()
+    onProduced(address)
+  }
   return (
     <FormDialog
       title={`Produce a record to ${topic}`}
@@ -137,6 +139,7 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
       onSubmit={submit}
       onClose={onClose}
     >
+      {restored && <p class="muted">This is your draft from before the session ended.</p>}
       <div class="produce-row">
         <TextField
           label="Key"
@@ -259,9 +262,15 @@ function PartitionSelect({
 }) {
   const describe = (hash: KeyHash): string =>
     route === undefined ? '…' : route[hash] === null ? 'Any partition' : `Partition ${route[hash]}`
-  const options = [
+  const hashes = [
     ['murmur2', `${describe('murmur2')} (murmur2: Java, KafkaJS, Samsa)`],
     ['crc32', `${describe('crc32')} (CRC-32: librdkafka)`],
+  ] as const
+  const options = [
+    // Without a key there is no hash to choose.
+    ...(route?.murmur2 === null && choice !== 'crc32'
+      ? [['murmur2', 'Any partition'] as const]
+      : hashes),
     ...Array.from(
       { length: route?.partitionCount ?? 0 },
       (_, each) => [String(each), `Partition ${each}`] as const,

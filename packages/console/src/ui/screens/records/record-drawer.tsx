@@ -18,6 +18,7 @@ import {
   searchFor,
 } from './content-text.tsx'
 import { ContentView } from './content-view.tsx'
+import { DeadLetterNotice, readDeadLetter } from './dead-letter-notice.tsx'
 
 const HEADERS_SHOWN_MAX = 100
 
@@ -80,6 +81,7 @@ function Details({
   const record = whole ?? preview
   const { topic, partition, offset } = address
   const { kind } = record
+  const deadLetter = readDeadLetter(record)
   const known = { ...address, fingerprint: preview.fingerprint }
   const download = async (part: 'key' | 'value'): Promise<void> => {
     const original = await call('records.get', { ...known, form: 'original' })
@@ -91,6 +93,7 @@ function Details({
     <ContentView
       part={part}
       content={record[part]}
+      isTombstone={part === 'value' && record.key !== null && deadLetter === undefined}
       texts={texts}
       isLoading={isBusy}
       onLoadWhole={loadWhole}
@@ -118,6 +121,7 @@ function Details({
       </div>
       {problem && <Notice tone="danger">{problem.message}</Notice>}
       <KindNotice kind={kind} />
+      {deadLetter && <DeadLetterNotice {...deadLetter} />}
       {viewOf('key')}
       {viewOf('value')}
       <Headers record={record} texts={texts} onLoadWhole={loadWhole} />

@@ -14,7 +14,9 @@ import { showToast } from '../../components/toast.tsx'
 import { queryParam, setQuery, withQuery } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { TopicPage } from '../topics/topic-page.tsx'
+import { DeadLettersNotice } from './dead-letter-notice.tsx'
 import { ProduceDialog, ResendDialog } from './produce-dialog.tsx'
+import { findDraft } from './produce-draft.ts'
 import { RecordDrawer } from './record-drawer.tsx'
 import { type RecordFeed, useRecordFeed } from './record-feed.ts'
 import { FeedStatus, MoreButton, NoRecords } from './record-status.tsx'
@@ -44,7 +46,9 @@ export function Screen({ params }: ScreenProps) {
 function Records({ topic }: { topic: string }) {
   const view = readView(topic)
   const feed = useRecordFeed(view.selection, view.order)
-  const [dialog, setDialog] = useState<OpenDialog>()
+  const [dialog, setDialog] = useState<OpenDialog | undefined>(
+    findDraft(topic) && { name: 'produce' },
+  )
   const { isStale, page, problem, rows } = feed.state.value
   // Stale rows belong to the previous selection.
   const currentRows = isStale ? [] : rows
@@ -129,7 +133,7 @@ function ScanButtons({
 }
 
 function FeedNotices({ feed, selection }: { feed: RecordFeed; selection: Selection }) {
-  const { isStale, page, problem, tail, warnings } = feed.state.value
+  const { isStale, page, problem, rows, tail, warnings } = feed.state.value
   const heldBack =
     isStale || tail !== undefined || selection.includesHidden ? 0 : (page?.heldBack ?? 0)
   return (
@@ -145,6 +149,7 @@ function FeedNotices({ feed, selection }: { feed: RecordFeed; selection: Selecti
         </Notice>
       )}
       <Warnings warnings={warnings} />
+      {tail === undefined && <DeadLettersNotice topic={selection.topic} row={rows[0]} />}
       {heldBack > 0 && (
         <Notice>
           An open transaction holds back the last {formatPlural(heldBack, 'offset')} from

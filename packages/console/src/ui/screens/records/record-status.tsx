@@ -24,7 +24,8 @@ function fractionOf({ earlier, page }: FeedState): number {
 export function FeedStatus({ feed, selection, order }: StatusProps) {
   const state = feed.state.value
   const { isCut, isRunning, isStale, page, rows, tail } = state
-  if (isStale || page === undefined) return <span class="muted">{isRunning && 'Reading…'}</span>
+  if (isStale || page === undefined)
+    return <span class="muted">{isRunning && (selection.filter ? 'Searching…' : 'Reading…')}</span>
   const isComplete = page.rest.length === 0
   if (tail !== undefined) {
     const isLive = isRunning && order === 'live'

@@ -1,0 +1,54 @@
+/** Keeps the Produce form across a login that interrupts it. Only in memory, because a record may be confidential. */
+import { effect } from '@preact/signals'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import type { Payload } from '../../../api/records/types.ts'
+import { access, hasSessionEnded } from '../../frame/api.ts'
+
+export type Format = Payload['encoding'] | 'null'
+
+/** A field keeps its text while its format is null. */
+export interface Entry {
+  readonly format: Format
+  readonly text: string
+  readonly schemaId?: number | undefined
+}
+
+export interface HeaderEntry {
+  readonly key: Payload
+  readonly value: Entry
+}
+
+export interface ProduceForm {
+  readonly topic: string
+  readonly key: Entry
+  readonly value: Entry
+  readonly headers: readonly HeaderEntry[]
+  readonly choice: string
+}
+
+let kept: { readonly userName: string | null; readonly form: ProduceForm } | undefined
+
+// The next user of this tab must not see the previous user's draft.
+effect(() => {
+  if (access.value?.userName !== kept?.userName) dropDraft()
+})
+
+export function dropDraft(): void {
+  kept = undefined
+}
+
+export function findDraft(topic: string): ProduceForm | undefined {
+  return kept?.form.topic === topic ? kept.form : undefined
+}
+
+/** Keeps the form if the login page replaces its component. */
+export function useDraft(form: ProduceForm): void {
+  const latest = useRef(form)
+  latest.current = form
+  useLayoutEffect(() => {
+    const { userName } = access.peek()
+    return () => {
+      kept = hasSessionEnded.peek() ? { userName, form: latest.current } : undefined
+    }
+  }, [])
+}
