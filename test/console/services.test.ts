@@ -308,7 +308,9 @@ test(
     await using service = await startConsole(kafka.brokers, { 'connect.url': stopped.url })
     await using tab = await Tab.open(browser, `${service.url}/connectors`)
     tab.allowErrors(/503|404/)
-    await tab.page.getByText(`Kafka Connect is not reachable at ${stopped.url}`).waitFor()
+    await tab.page
+      .getByText(`Kafka Connect is not reachable at ${stopped.url} (connection refused)`)
+      .waitFor()
     await tab.page.goto(`${service.url}/schemas`)
     expect(await tab.page.getByRole('alert').textContent()).toContain('Set schema.registry.url')
   },

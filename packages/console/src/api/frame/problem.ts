@@ -39,7 +39,12 @@ export function describeProblem(error: unknown, bootstrap: string): Problem | un
   if (!(error instanceof ClientError || error instanceof NetError)) return undefined
   const kind = error instanceof ClientError ? classifyClientError(error) : 'unavailable'
   if (kind !== 'unavailable') return { kind, message: error.message }
-  const cause = error.message.replace(/\.$/, '')
+  // The client and the socket each repeat the address. That of another broker stays.
+  const text = error.message
+    .replace(/\.$/, '')
+    .replaceAll(/: connect ECONNREFUSED \S*\d/g, ': connection refused')
+  const prefix = `${bootstrap}: `
+  const cause = text.startsWith(prefix) ? text.slice(prefix.length) : text
   // A listener that expects TLS or SASL closes the connection of a client that has none.
   const advice = cause.includes('closed the connection')
     ? 'running, and that kafka.security.protocol matches their listener'

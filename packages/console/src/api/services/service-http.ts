@@ -60,7 +60,8 @@ export async function sendToService(
       response = await sendTo(context, name, url, request)
     } catch (error) {
       const { code = '' } = error as { code?: string }
-      failures.push(`${url} (${messageOf(error) || code})`)
+      const cause = code === 'ECONNREFUSED' ? 'connection refused' : messageOf(error) || code
+      failures.push(`${url} (${cause})`)
       if (request.method === undefined || UNSENT_CODES.has(code)) continue
       throw new ProblemError(
         'unavailable',
