@@ -18,6 +18,8 @@ export interface ConsoleConfig {
   /** Empty, or a path such as `/kafka`. */
   readonly basePath: string
   readonly clusterName: string
+  /** The name for the login page. Null unless it is configured, because the default reveals a broker's address. */
+  readonly publicClusterName: string | null
   readonly commandBootstrap: string | undefined
   readonly isReadOnly: boolean
   readonly login: LoginSettings | undefined
@@ -61,6 +63,7 @@ export async function readConsoleConfig(context: ServiceContext): Promise<Consol
     commandBootstrap: settings.text('samsa.console.command.bootstrap.servers') || undefined,
     clusterName:
       settings.text('samsa.console.cluster.name') || addressText(kafka.admin.bootstrap[0]!),
+    publicClusterName: settings.text('samsa.console.cluster.name') || null,
     isReadOnly: settings.boolean('samsa.console.read.only'),
     login,
     sessionMs: settings.number('samsa.console.login.session.ms'),

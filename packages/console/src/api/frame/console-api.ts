@@ -284,6 +284,7 @@ export class ConsoleApi {
       login: {
         acceptsPasswords: login.passwordMechanism !== undefined,
         acceptsTokens: login.acceptsTokens,
+        clusterName: this.#context.config.publicClusterName,
       },
       access: user === undefined ? null : access,
     }

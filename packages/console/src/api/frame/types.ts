@@ -67,7 +67,12 @@ export type OtherService = 'registry' | 'connect'
 
 export interface SessionInfo {
   /** The accepted kinds of credentials; null if the console has no login. */
-  readonly login: { readonly acceptsPasswords: boolean; readonly acceptsTokens: boolean } | null
+  readonly login: {
+    readonly acceptsPasswords: boolean
+    readonly acceptsTokens: boolean
+    /** Null unless a name is configured. */
+    readonly clusterName: string | null
+  } | null
   /** Null until the user has logged in, if the console has a login. */
   readonly access: Access | null
 }

@@ -10,16 +10,18 @@ import { useAction } from './query.ts'
 export function Login({
   acceptsPasswords,
   acceptsTokens,
+  clusterName,
 }: {
   acceptsPasswords: boolean
   acceptsTokens: boolean
+  clusterName: string | null
 }) {
   const [usesToken, setUsesToken] = useState(!acceptsPasswords)
   const [name, setName] = useState('')
   const [secret, setSecret] = useState('')
   const action = useAction()
   useEffect(() => {
-    document.title = 'Log in · Samsa'
+    document.title = clusterName === null ? 'Log in · Samsa' : `Log in · ${clusterName} · Samsa`
     document.querySelector('input')?.focus()
   }, [usesToken])
   const submit = (event: Event): void => {
@@ -32,7 +34,7 @@ export function Login({
       <form class="card login stack" onSubmit={submit}>
         <Logo />
         <div>
-          <h1>Log in to Samsa</h1>
+          <h1>Log in to {clusterName ?? 'Samsa'}</h1>
           <p class="muted">
             Use your Kafka login. The cluster's ACLs decide what you can see and change.
           </p>
