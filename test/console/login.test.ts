@@ -19,6 +19,7 @@ test('below a base path, each user sees only what the ACLs allow, and logout end
   await using service = await startConsole(kafka.brokers, {
     'samsa.console.login.mechanisms': 'SCRAM-SHA-512',
     'samsa.console.base.path': '/tools/kafka',
+    'samsa.console.cluster.name': 'payroll',
   })
   await using tab = await Tab.open(browser, `${service.url}/topics`)
   const { page } = tab
@@ -29,6 +30,7 @@ test('below a base path, each user sees only what the ACLs allow, and logout end
   }
 
   tab.allowErrors(/401/)
+  await page.getByRole('heading', { name: 'Log in to payroll' }).waitFor()
   await logIn('admin', 'wrong')
   await page.getByText('Kafka has rejected the credentials').waitFor()
   await tab.check('login')
@@ -75,6 +77,8 @@ test('a Produce draft outlasts the end of a session, but only for its user', asy
     await page.getByText('Your session has ended').waitFor()
   }
 
+  // The default name of the cluster is a broker's address, which only users may see.
+  await page.getByRole('heading', { name: 'Log in to Samsa' }).waitFor()
   await logIn('ada')
   await produce.click()
   await value.fill('half a thought')
@@ -87,4 +91,19 @@ test('a Produce draft outlasts the end of a session, but only for its user', asy
   await logIn('bob')
   await produce.click()
   expect(await value.inputValue()).toBe('')
+
+  // All users of opaque tokens get the same name.
+  const userName = 'token'
+  await page.route('**/api/session.logIn', async (route) => {
+    const response = await route.fetch()
+    const info = (await response.json()) as { access: object }
+    await route.fulfill({ response, json: { ...info, access: { ...info.access, userName } } })
+  })
+  await endSession()
+  await logIn('ada')
+  await produce.click()
+  await value.fill('a secret')
+  await endSession()
+  await logIn('bob')
+  expect(await value.count()).toBe(0)
 })

@@ -107,6 +107,7 @@ export function readUser({ name, password, token }: LoginInput, subjectClaim: st
   if (token) {
     const subject = jwtPart(token, 'claims').get(subjectClaim)
     return {
+      // The Produce form knows the fallback, and keeps no draft for a name that users share.
       name: typeof subject === 'string' ? subject : 'token',
       authorization: `Bearer ${token}`,
     }

@@ -26,6 +26,9 @@ export interface ProduceForm {
   readonly choice: string
 }
 
+/** The name of every user whose token has no readable subject, so it does not tell them apart. */
+const SHARED_USER_NAME = 'token'
+
 let kept: { readonly userName: string | null; readonly form: ProduceForm } | undefined
 
 // The next user of this tab must not see the previous user's draft.
@@ -48,7 +51,8 @@ export function useDraft(form: ProduceForm): void {
   useLayoutEffect(() => {
     const { userName } = access.peek()
     return () => {
-      kept = hasSessionEnded.peek() ? { userName, form: latest.current } : undefined
+      const isKept = hasSessionEnded.peek() && userName !== SHARED_USER_NAME
+      kept = isKept ? { userName, form: latest.current } : undefined
     }
   }, [])
 }
