@@ -115,16 +115,17 @@ function listColumns(setEdited: (row: ConfigRow) => void): readonly Column<Confi
 }
 
 /** The configs of a topic, a group or a broker. Those that are not defaults come first. */
-export function Configs(owner: ConfigOwner) {
+/** Among the defaults, keys that start with `firstPrefix` come first. */
+export function Configs({ firstPrefix = '', ...owner }: ConfigOwner & { firstPrefix?: string }) {
   const query = useQuery('configs.get', { type: owner.type, name: owner.name })
   const [edited, setEdited] = useState<ConfigRow>()
   const search = (queryParam('q') ?? '').toLowerCase()
   const hidesDefaults = queryParam('changed') === 'true'
-  const rankOf = ({ isOwn, source }: ConfigRow): number =>
-    isOwn ? 0 : source === 'DEFAULT_CONFIG' ? 2 : 1
+  const rankOf = ({ isOwn, name, source }: ConfigRow): number =>
+    isOwn ? 0 : source !== 'DEFAULT_CONFIG' ? 1 : name.startsWith(firstPrefix) ? 2 : 3
   const isShown = (row: ConfigRow): boolean =>
     `${row.name}=${row.value ?? ''}`.toLowerCase().includes(search) &&
-    !(hidesDefaults && rankOf(row) === 2)
+    !(hidesDefaults && rankOf(row) >= 2)
   const columns = listColumns(setEdited)
   return (
     <Loaded query={query}>

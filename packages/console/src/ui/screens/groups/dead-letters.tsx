@@ -238,9 +238,9 @@ function Plan({
   compactedTopics,
 }: RedrivePlan) {
   const notes = [
-    [alreadySent, 'Already sent, and left out'],
-    [gone, 'Deleted from their topic without a copy, and left out'],
-    [skipped, 'For topics that the group does not consume, and left out'],
+    [alreadySent, 'Skipped as already sent'],
+    [gone, 'Skipped as deleted from their topic, without a copy'],
+    [skipped, 'Skipped because the group does not consume their topic'],
     [fromCopy, "Sent from the dead letter's copy, without their headers"],
   ] as const
   return (

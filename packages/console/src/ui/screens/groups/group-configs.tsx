@@ -5,7 +5,9 @@ import { GroupPage } from './group-page.tsx'
 export function Screen({ params }: ScreenProps) {
   return (
     <GroupPage groupId={params['group']!}>
-      {({ groupId }) => <Configs type="group" name={groupId} />}
+      {({ groupId, type }) => (
+        <Configs type="group" name={groupId} firstPrefix={`${type.toLowerCase()}.`} />
+      )}
     </GroupPage>
   )
 }

@@ -196,7 +196,7 @@ export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
         onChange={setScope}
         hint="Whole records, sorted by partition and offset."
         options={[
-          ['shown', `The range of the ${formatInteger(rows.length)} listed`],
+          ['shown', `The ${formatInteger(rows.length)} records listed`],
           ['all', `All in ${describeSelection(selection)}`],
         ]}
       />
