@@ -18,6 +18,7 @@ export const scriptNames: readonly string[] = [
   'connectors',
   'schema-worker',
   'search-worker',
+  'fault-test',
   LAUNCHER,
 ]
 
@@ -28,6 +29,7 @@ const specialEntries: Readonly<Record<string, string>> = {
   connectors: `${ENTRIES}/connectors.ts`,
   'schema-worker': 'packages/registry/src/node/schema-worker.ts',
   'search-worker': 'packages/console/src/node/search-worker.ts',
+  'fault-test': 'packages/samsa/src/fault-test/index.ts',
 }
 
 const launcherEntries: Readonly<Record<string, string>> = {
@@ -180,6 +182,11 @@ const siblingScriptsPlugin: Plugin = {
     // The schema libraries are large, and most runs of a command or of the bridge do not use them.
     build.onResolve({ filter: /^@samsa\/serde\/text$/ }, () => ({
       path: './schemas.cjs',
+      external: true,
+    }))
+    // Only `faultTest` and its command load the code of fault tests.
+    build.onResolve({ filter: /^\.\/fault-test\/index\.ts$/ }, () => ({
+      path: './fault-test.cjs',
       external: true,
     }))
     // `samsa mirror` runs the connectors in its own thread.

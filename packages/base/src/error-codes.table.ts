@@ -501,6 +501,17 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy: 'Subscribe to fewer metrics.',
   },
 
+  TESTING_GUARANTEE_BROKEN: {
+    meaning:
+      'A fault test found that your application loses, repeats or reorders records, or does not recover.',
+    remedy:
+      'The message has the record, a timeline, the likely cause and the plan that repeats the run.',
+  },
+  TESTING_INCONCLUSIVE: {
+    meaning:
+      'A fault test has no result, because the application did not start or stop, or no fault hit it.',
+    remedy: 'The message says which. Fix that first, and run the test again.',
+  },
   TESTING_NO_TOPIC: {
     meaning: 'Your test tried to read a topic or partition that does not exist.',
     remedy:

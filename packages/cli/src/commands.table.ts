@@ -13,6 +13,13 @@ export const commands: readonly CommandEntry[] = [
     module: './commands/dev.ts',
   },
   {
+    words: ['fault-test'],
+    summary: 'test whether an application loses records under faults',
+    script: 'node',
+    // The command needs the test cluster of `samsa/testing`, whose package is built on this one.
+    module: '../../samsa/src/fault-test-command.ts',
+  },
+  {
     words: ['produce'],
     summary: 'write records to a topic, one per line of stdin',
     elsewhere: ['topic produce', 'console-producer', 'kafka-console-producer'],

@@ -324,3 +324,157 @@ export interface TestKafka {
  * the process alive.
  */
 export declare function startKafka(options?: KafkaOptions): Promise<TestKafka>
+
+/**
+ * What an application promises. Each guarantee includes progress after the faults have ended.
+ *
+ * - `at-least-once`: no record is lost.
+ * - `exactly-once`: no record is lost or repeated.
+ * - `order-by-key`: no record is lost, and the records of a key first appear in their original order.
+ */
+export type Guarantee = 'at-least-once' | 'exactly-once' | 'order-by-key'
+
+/** A record of a fault test's workload. */
+export interface WorkloadRecord {
+  /** Identifies the record in the output and in `processed`. It must be unique, and defaults to the key. */
+  readonly id?: string | undefined
+  readonly key: string
+  readonly value: string | Uint8Array | null
+  readonly headers?: Readonly<Record<string, string | Uint8Array>> | undefined
+}
+
+/** The argument of a fault test's `start` function. */
+export interface ApplicationContext {
+  /** The addresses of this seed's cluster. */
+  readonly brokers: string[]
+  /** Counts the application's `instances` from 0. It is the same after a restart, so it suits a transactional ID. */
+  readonly instance: number
+  /** Reports that the work for a record is done. Only for an application without an `output`. */
+  readonly processed: (id: string | Uint8Array) => void
+}
+
+/** A running application. */
+export interface Application {
+  /** Stops the application as a deployment would. Called for restarts, and at the end of each seed. */
+  stop(): unknown
+  /**
+   * Sends a record to the `output`. Only for an application without an `input`. Resolving means that the record is
+   * stored; after a rejection, it may be present or absent. Calls overlap.
+   */
+  send?(record: WorkloadRecord & { readonly id: string }): Promise<unknown>
+}
+
+export interface FaultTestOptions {
+  /** The topic that the application consumes. The test writes the workload to it. */
+  readonly input?: string | undefined
+  /** The topic that the application produces to. The test reads it with `read_committed`. */
+  readonly output?: string | undefined
+  readonly guarantee: Guarantee | readonly Guarantee[]
+  /** Starts the application, and returns it or the function that stops it. */
+  start(
+    context: ApplicationContext,
+  ): Application | (() => unknown) | Promise<Application | (() => unknown)>
+  /** Topics to create, as for `startKafka`. The input and the output have 3 partitions unless they are listed. */
+  readonly topics?: KafkaOptions['topics']
+  /**
+   * Creates the workload's records, counted from 0. By default the key is `record-N`, and the value is
+   * `{"id":"record-N"}`. With `order-by-key`, the keys are `key-0` to `key-7` instead.
+   */
+  readonly record?: ((index: number) => WorkloadRecord) | undefined
+  /**
+   * Returns the ID of the workload's record from which an output record was created, or undefined to ignore it.
+   * Defaults to the key or, with `order-by-key`, to the first `record-N` in the value.
+   */
+  readonly identify?: ((record: KafkaRecord) => string | null | undefined) | undefined
+  /** Checks only this group's commits. Needed if the application has several groups on the input. */
+  readonly group?: string | undefined
+  /** How many seeds to run, from seed 1, or a list of seeds. Defaults to 10. */
+  readonly seeds?: number | readonly number[] | undefined
+  /** Faults to inject instead of a seed's, such as `['response-lost:Produce:2']`. `seeds` then defaults to 1. */
+  readonly plan?: readonly string[] | undefined
+  /** Names of faults that seeds must not choose. */
+  readonly skip?: readonly string[] | undefined
+  /** How many instances of the application run at once. Defaults to 1. */
+  readonly instances?: number | undefined
+  /** How long the application may take to start, to stop, or to make progress. Defaults to 60,000. */
+  readonly timeoutMs?: number | undefined
+  /** Whether to search for the smallest plan that still fails. Defaults to true. */
+  readonly shrink?: boolean | undefined
+  /** Receives the lines of progress, which go to stderr by default. */
+  readonly log?: ((line: string) => void) | false | undefined
+  /** Broker configs, as for `startKafka`. */
+  readonly configs?: Configs | undefined
+  /** The first of the three nodes' ports, for an application whose address is fixed. */
+  readonly port?: number | undefined
+  /** Ends the test early, and frees the cluster. `faultTest` then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/**
+ * | outcome | meaning |
+ * | --- | --- |
+ * | `passed` | faults hit the application, and the guarantee held |
+ * | `committed-early` | the application committed or acknowledged a record that it had not processed |
+ * | `lost`, `repeated`, `reordered` | a record broke the guarantee |
+ * | `no-progress` | the application did not recover from a fault |
+ * | `application-failed` | the application threw, left a rejection unhandled, or kept exiting |
+ * | `not-started` | the application did not connect, or did not handle the first records |
+ * | `not-stopped` | the application did not stop in time |
+ * | `no-fault-hit` | the application sent no request that the plan's faults wait for |
+ * | `not-run` | the test itself could not continue |
+ */
+export type FaultTestOutcome =
+  | 'passed'
+  | 'committed-early'
+  | 'lost'
+  | 'repeated'
+  | 'reordered'
+  | 'no-progress'
+  | 'application-failed'
+  | 'not-started'
+  | 'not-stopped'
+  | 'no-fault-hit'
+  | 'not-run'
+
+export interface SeedResult {
+  readonly seed: number
+  readonly outcome: FaultTestOutcome
+  /** The seed's plan, and whether each fault hit a request. */
+  readonly faults: readonly { readonly fault: string; readonly hasHit: boolean }[]
+  readonly records: number
+  /** How often a record was processed again, which only `exactly-once` forbids. */
+  readonly duplicates: number
+  readonly durationMs: number
+}
+
+export interface FaultTestResult {
+  /** The outcome of the last seed. The test ends at the first seed that does not pass. */
+  readonly outcome: FaultTestOutcome
+  readonly seeds: readonly SeedResult[]
+  /** The smallest plan that was seen to fail, for the `plan` option. */
+  readonly plan?: readonly string[] | undefined
+  /** A summary or, after a failure, the record, a timeline, the likely cause and how to repeat the run. */
+  readonly report: string
+}
+
+/** The rejection of `faultTest`. Its message is the report. */
+export interface FaultTestError extends Error {
+  readonly code: 'TESTING_GUARANTEE_BROKEN' | 'TESTING_INCONCLUSIVE'
+  readonly result: FaultTestResult
+}
+
+/**
+ * Tests whether an application keeps a guarantee under faults. For each seed it starts a three-node cluster and the
+ * application, injects a plan of faults while records flow, and checks every commit and the outcome. Rejects with a
+ * `FaultTestError` unless all seeds pass. A seed fixes the plan, not the client's timing.
+ *
+ * ```js
+ * await faultTest({
+ *   input: 'orders',
+ *   output: 'invoices',
+ *   guarantee: 'at-least-once',
+ *   start: ({ brokers }) => startBilling(brokers),
+ * })
+ * ```
+ */
+export declare function faultTest(options: FaultTestOptions): Promise<FaultTestResult>

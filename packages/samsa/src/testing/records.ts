@@ -119,7 +119,9 @@ function toSortedRecords(records: readonly ConsumedRecord[]): readonly api.Kafka
     .map(toKafkaRecord)
 }
 
-function toKafkaRecord(record: ConsumedRecord): api.KafkaRecord {
+export function toKafkaRecord(
+  record: Pick<ConsumedRecord, 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers'>,
+): api.KafkaRecord {
   const { partition, offset, timestamp, key, value, headers } = record
   return {
     partition,

@@ -7,7 +7,7 @@ import { TemporaryDirectories } from './temporary-directories.ts'
 import { RestartableNode } from './restartable-node.ts'
 import { NodeAddresses } from './node-addresses.ts'
 import { holdingProcess } from './process-hold.ts'
-import { resolveSettings } from './settings.ts'
+import { resolveSettings, type TestSettings } from './settings.ts'
 import { TestServices } from './services.ts'
 import { startNodes } from './start-nodes.ts'
 import { createStorages } from './storage.ts'
@@ -16,10 +16,11 @@ import { newTopicOf } from './topic-options.ts'
 
 const temporaryDirectories = new TemporaryDirectories()
 
-export const startKafka: typeof api.startKafka = (options = {}) => holdingProcess(start(options))
+export const startKafka: typeof api.startKafka = async (options = {}) =>
+  holdingProcess(startWithSettings(resolveSettings(options)))
 
-async function start(options: api.KafkaOptions): Promise<api.TestKafka> {
-  const settings = resolveSettings(options)
+export async function startWithSettings(settings: TestSettings): Promise<api.TestKafka> {
+  const { options } = settings
   const services = new TestServices(settings)
   const topics = Object.entries(options.topics ?? {}).map(([name, it]) => newTopicOf(name, it))
   const nodeAddresses = new NodeAddresses(settings.ids, options.port ?? 0, settings.security)

@@ -1,0 +1,193 @@
+import {
+  command,
+  type Command,
+  duration,
+  ExitCode,
+  flag,
+  integer,
+  port,
+  text,
+  texts,
+  UsageError,
+  words,
+} from '@samsa/cli/frame'
+import type * as api from '../types/testing.d.ts'
+import type * as faultTests from './fault-test/index.ts'
+import { startHookedCluster } from './testing/hooked-cluster.ts'
+
+/** The test ended without a result about the guarantee. */
+const INCONCLUSIVE = 3
+
+const section = 'Records'
+
+const options = {
+  input: text({ value: 'TOPIC', about: 'the topic that the command consumes', isRequired: true }),
+  output: text({ value: 'TOPIC', about: 'the topic that it produces to', isRequired: true }),
+  guarantee: texts({
+    value: 'NAME',
+    about: 'at-least-once, exactly-once or order-by-key; may be repeated',
+    completes: ['at-least-once', 'exactly-once', 'order-by-key'],
+    isRequired: true,
+  }),
+  seeds: integer(
+    { value: 'N', about: 'how many seeds to run', without: '10, or 1 with --seed or --plan' },
+    1,
+    1_000_000,
+  ),
+  seed: integer({ value: 'N', about: 'the first seed', without: '1' }, 1, 2 ** 30),
+  plan: text({ value: 'FAULTS', about: "inject these faults instead of a seed's, or none" }),
+  skip: texts({ value: 'FAULT', about: 'never choose this fault; may be repeated' }),
+  instances: integer({ value: 'N', about: 'how many processes run at once', fallback: '1' }, 1, 8),
+  timeout: duration({ value: 'TIME', about: 'how long to wait for progress', fallback: '60s' }),
+  port: port({
+    value: 'PORT',
+    about: "the first of the three brokers' ports",
+    without: 'free ports',
+  }),
+  'no-shrink': flag({ about: 'do not search for the smallest plan that fails' }),
+  verbose: flag({ short: 'v', about: "show the command's output" }),
+  partitions: integer(
+    { section, value: 'N', about: 'partitions of both topics', fallback: '3' },
+    1,
+    100,
+  ),
+  key: text({
+    section,
+    value: 'TEXT',
+    about: 'the keys, with {n} for a number',
+    without: 'record-{n}',
+  }),
+  value: text({
+    section,
+    value: 'TEXT',
+    about: 'the values, with {id} for record-N and {n} for N',
+    fallback: '{"id":"{id}"}',
+  }),
+  identify: text({
+    section,
+    value: 'PART',
+    about: "where the output has a record's identity: key, or record-N in value or header:NAME",
+    without: 'key, or value with order-by-key',
+  }),
+  group: text({ section, value: 'GROUP', about: "check only this group's commits" }),
+}
+
+type Options = {
+  readonly [Name in keyof typeof options]: ReturnType<(typeof options)[Name]['read']>
+}
+
+export const faultTestCommand: Command = command({
+  words: { command: words('COMMAND', 'the application and its arguments, after --') },
+  options,
+  notes: `For each seed, the test starts three brokers, runs the command with KAFKA_BOOTSTRAP_SERVERS set, writes keyed records to the
+input and injects faults, one of which kills the command. A seed fixes the faults, not the client's timing.
+docs/fault-tests.md lists the faults.
+
+The exit code is 0 if the guarantee held, 1 if it was broken, and 2 or 3 if the test could not be run.`,
+  examples: [
+    {
+      line: 'samsa fault-test --input orders --output invoices --guarantee at-least-once --seeds 5 -- python billing.py',
+    },
+    {
+      line: 'samsa fault-test --input orders --output invoices --guarantee exactly-once --plan response-lost:EndTxn:1 -- ./billing',
+      about: 'repeat a plan from a report',
+    },
+  ],
+
+  async run({ words: { command: application }, options: given, terminal }) {
+    const script = await import('./fault-test/index.ts')
+    const stopping = new AbortController()
+    const log = (line: string): void => terminal.printMessage(line)
+    const settings = asUsage(() =>
+      script.resolveSettings({ ...toTestOptions(given, script), log, signal: stopping.signal }),
+    )
+    const launcher = script.createCommandLauncher({
+      command: application,
+      environment: terminal.environment,
+      onLine: (line) => void (given.verbose && log(`| ${line}`)),
+      formatRepeat: (plan) => `Run the same command with --plan ${plan.join(',') || 'none'}`,
+    })
+    const endListening = terminal.onStop(() => stopping.abort(new Error('interrupted')))
+    try {
+      const { result, isBroken } = await script.runSeeds(settings, launcher, startHookedCluster)
+      await terminal.print(`${result.outcome === 'passed' ? '' : '\n'}${result.report}\n`)
+      if (result.outcome === 'passed') return ExitCode.done
+      return isBroken ? ExitCode.failed : INCONCLUSIVE
+    } catch (error) {
+      // Other commands exit with 1 after an error, but here that code means a broken guarantee.
+      log(`samsa: the test could not be run: ${(error as Error).message}`)
+      return INCONCLUSIVE
+    } finally {
+      endListening()
+    }
+  },
+})
+
+function toTestOptions(
+  given: Options,
+  script: typeof faultTests,
+): Omit<api.FaultTestOptions, 'start'> {
+  const { input, output, partitions, plan, seed } = given
+  const guarantee = splitLists(given.guarantee) as readonly api.Guarantee[]
+  const count = given.seeds ?? (seed === undefined && plan === undefined ? 10 : 1)
+  return {
+    input,
+    output,
+    guarantee,
+    topics: { [input]: partitions, [output]: partitions },
+    ...toRecordOptions(given, guarantee.includes('order-by-key'), script),
+    group: given.group,
+    seeds: Array.from({ length: count }, (_, index) => (seed ?? 1) + index),
+    plan: plan === undefined ? undefined : plan === 'none' ? [] : splitLists([plan]),
+    skip: splitLists(given.skip),
+    instances: given.instances,
+    timeoutMs: given.timeout,
+    shrink: !given['no-shrink'],
+    port: given.port,
+  }
+}
+
+function toRecordOptions(
+  given: Options,
+  isOrdered: boolean,
+  { createRecord, findId, orderedKeyOf }: typeof faultTests,
+): Pick<api.FaultTestOptions, 'record' | 'identify'> {
+  const { identify = isOrdered ? 'value' : 'key' } = given
+  const [, header] = /^header:(.+)$/.exec(identify) ?? []
+  if (identify !== 'key' && identify !== 'value' && header === undefined)
+    throw new UsageError(`--identify expects key, value or header:NAME, got "${identify}".`)
+  if (identify === 'key' && isOrdered)
+    throw new UsageError(
+      'With order-by-key, records share keys. Use --identify value or header:NAME.',
+    )
+  if (given.key?.includes('{n}') === false) throw new UsageError('--key must contain {n}.')
+  if (identify === 'value' && !given.value.includes('{id}') && given.key !== undefined)
+    throw new UsageError('To identify records by their value, --value must contain {id}.')
+  return {
+    record(index) {
+      const { id, key: usualKey } = createRecord(index, isOrdered)
+      const key =
+        given.key?.replaceAll('{n}', String(isOrdered ? orderedKeyOf(index) : index)) ?? usualKey
+      const value = given.value.replaceAll('{id}', id!).replaceAll('{n}', String(index))
+      const headers = header === undefined ? undefined : { [header]: id! }
+      return { id: identify === 'key' ? key : id, key, value, headers }
+    },
+    identify: ({ key, value, headers }) =>
+      identify === 'key' ? key : findId(header === undefined ? value : headers[header]),
+  }
+}
+
+function splitLists(lists: readonly string[]): readonly string[] {
+  return lists.flatMap((list) => list.split(',')).map((item) => item.trim())
+}
+
+/** The options are validated by the same code as those of `faultTest`, whose errors are `TypeError`s. */
+function asUsage<Value>(validate: () => Value): Value {
+  try {
+    return validate()
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error
+    const message = error.message.replace(/^faultTest: /, '')
+    throw new UsageError(`${message[0]!.toUpperCase()}${message.slice(1)}`)
+  }
+}

@@ -1,0 +1,22 @@
+import type * as api from '../../../types/testing.d.ts'
+import { notRun } from '../workload.ts'
+import type { Launcher } from './launcher.ts'
+
+/** Runs the application in this process, through the `start` option of `faultTest`. */
+export function createFunctionLauncher(options: api.FaultTestOptions): Launcher {
+  return {
+    startsProcesses: false,
+    formatRepeat: (plan) =>
+      `Add the option plan: [${plan.map((fault) => `'${fault}'`).join(', ')}] to faultTest.`,
+    async start({ brokers, instance, processed }) {
+      const started = await options.start({ brokers, instance, processed })
+      const application = typeof started === 'function' ? { stop: started } : started
+      if (typeof application?.stop !== 'function')
+        throw notRun('start must return the function that stops the application, or { stop }.')
+      return {
+        stop: async () => void (await application.stop()),
+        ...(application.send && { send: async (record) => application.send!(record) }),
+      }
+    },
+  }
+}

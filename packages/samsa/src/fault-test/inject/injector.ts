@@ -1,0 +1,139 @@
+import { ErrorCode, type ProduceRequest } from '@samsa/protocol'
+import type { Reply } from '../../testing/hooked-cluster.ts'
+import { faultKinds, type FaultName } from '../fault-kinds.table.ts'
+import type { ClientRequest } from '../observe/client-request.ts'
+import { formatFault, type PlannedFault } from '../plan.ts'
+import type { Timeline } from '../timeline.ts'
+import * as cluster from './cluster-faults.ts'
+import type { FaultContext, FaultEffect, FaultTargets } from './fault-context.ts'
+import * as single from './request-faults.ts'
+
+const effects: Readonly<Record<FaultName, FaultEffect>> = {
+  'request-lost': single.loseRequest,
+  'response-lost': single.loseResponse,
+  'request-delayed': single.delayRequest,
+  'timeout-after-append': single.failAfterAppend(ErrorCode.REQUEST_TIMED_OUT),
+  'isr-shrinks': single.failAfterAppend(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND),
+  'partition-fails': single.failOnePartition,
+  throttled: single.throttle,
+  'producer-state-expires': single.forgetProducer,
+  'coordinator-loads': single.reportCoordinatorLoading,
+  'member-expelled': cluster.expelMember,
+  'log-start-passes': cluster.passLogStart,
+  'transaction-times-out': cluster.timeOutTransaction,
+  'producer-fenced': cluster.fenceProducer,
+  'lock-expires': single.expireLocks,
+  'leader-moves': cluster.moveLeaders,
+  'coordinator-moves': cluster.moveCoordinators,
+  'broker-crashes': cluster.crashBroker,
+  'rolling-restart': cluster.restartBrokers,
+  outage: cluster.crashAllBrokers,
+  'application-restarts': cluster.restartApplication,
+  'application-killed': cluster.killApplication,
+}
+
+/** A fault that waits for its request, or has begun. */
+export interface ArmedFault {
+  readonly planned: PlannedFault
+  /** The matching requests so far, by client ID. */
+  readonly counts: Map<string | null, number>
+  hasHit: boolean
+  /** The work that the fault has started, such as a restart. */
+  readonly work: Promise<void>[]
+}
+
+/** Applies one fault at a time to the application's requests. */
+export class Injector {
+  readonly #targets: FaultTargets
+  readonly #timeline: Timeline
+  readonly #forgottenProducers = new Set<string>()
+  readonly #heldReplication = new Map<number, Promise<void>>()
+  #armed: ArmedFault | undefined
+
+  constructor(targets: FaultTargets, timeline: Timeline) {
+    this.#targets = targets
+    this.#timeline = timeline
+  }
+
+  arm(planned: PlannedFault): ArmedFault {
+    this.#armed = { planned, counts: new Map(), hasHit: false, work: [] }
+    return this.#armed
+  }
+
+  disarm(): void {
+    this.#armed = undefined
+  }
+
+  /** Decides the reply to a request of the application. */
+  apply(request: ClientRequest, handle: () => Promise<Reply>): Promise<Reply> {
+    const armed = this.#armed
+    if (armed === undefined || !this.#isDue(armed, request))
+      return single.rejectForgottenProducers(this.#createContext(request, handle, []))
+    const { planned } = armed
+    this.#armed = undefined
+    armed.hasHit = true
+    this.#targets.instances.allowExits()
+    this.#timeline.add(`FAULT ${formatFault(planned)}: ${faultKinds[planned.name].about}`)
+    return effects[planned.name](this.#createContext(request, handle, armed.work))
+  }
+
+  /** Decides the reply to a follower's Fetch request. */
+  async replicate(nodeId: number, handle: () => Promise<Reply>): Promise<Reply> {
+    const reply = await handle()
+    const held = this.#heldReplication.get(nodeId)
+    return held === undefined ? reply : held.then(() => 'close')
+  }
+
+  #isDue({ planned, counts }: ArmedFault, request: ClientRequest): boolean {
+    if (request.trigger !== planned.on || !this.#applies(planned, request)) return false
+    const count = (counts.get(request.clientId) ?? 0) + 1
+    counts.set(request.clientId, count)
+    return count >= planned.nth
+  }
+
+  /** A saved plan may name a fault that does not apply, and an application may have producers of several kinds. */
+  #applies({ name }: PlannedFault, { batches, body }: ClientRequest): boolean {
+    const { needs } = faultKinds[name]
+    switch (needs) {
+      case 'acks=all':
+        return (body as ProduceRequest).acks === -1
+      case 'idempotence':
+        return batches.some((it) => it.producer && !it.isTransactional && it.baseSequence > 0)
+      case 'transactions':
+        return Boolean((body as ProduceRequest).transactionalId)
+      case 'member':
+        return this.#targets.observer.members.all.length > 0
+      case 'process':
+        return this.#targets.instances.areProcesses
+      default:
+        return true
+    }
+  }
+
+  #createContext(
+    request: ClientRequest,
+    handle: () => Promise<Reply>,
+    work: Promise<void>[],
+  ): FaultContext {
+    return {
+      ...this.#targets,
+      request,
+      handle,
+      forgottenProducers: this.#forgottenProducers,
+      include(promise) {
+        // The run awaits the work later, and reports its error then.
+        promise.catch(() => {})
+        work.push(promise)
+        return promise
+      },
+      holdReplication: (nodeId) => {
+        const { promise, resolve } = Promise.withResolvers<void>()
+        this.#heldReplication.set(nodeId, promise)
+        return () => {
+          this.#heldReplication.delete(nodeId)
+          resolve()
+        }
+      },
+    }
+  }
+}

@@ -1,0 +1,85 @@
+import { ErrorCode, type LeaveGroupRequest } from '@samsa/protocol'
+import type { HookedRequest, Reply } from '../../testing/hooked-cluster.ts'
+
+export interface Member {
+  readonly groupId: string
+  readonly memberId: string
+  /** The API with which the member joined, which decides how it can be removed. */
+  readonly joinApi: string
+}
+
+interface MemberRequest {
+  readonly groupId?: string | null
+  readonly memberId?: string | null
+  readonly memberEpoch?: number
+  readonly groupInstanceId?: string | null
+  readonly instanceId?: string | null
+}
+
+const joinApis = /^(JoinGroup|(Consumer|Share|Streams)GroupHeartbeat)$/
+
+/**
+ * The application's group members, as seen in its requests. A client that restarts or loses its coordinator may join
+ * as a new member, and the group then waits for the old member's session to expire. This class finds the old member, so
+ * that the test can expire the session at once.
+ */
+export class GroupMembers {
+  /** By member ID, with the member that has been silent for longest first. */
+  readonly #members = new Map<string, Member>()
+  /** The size of each group before the first fault. */
+  readonly #usualSizes = new Map<string, number>()
+
+  get all(): readonly Member[] {
+    return [...this.#members.values()]
+  }
+
+  recordUsualSizes(): void {
+    for (const [groupId, members] of Map.groupBy(this.all, (member) => member.groupId))
+      this.#usualSizes.set(groupId, members.length)
+  }
+
+  remove({ memberId }: Pick<Member, 'memberId'>): void {
+    this.#members.delete(memberId)
+  }
+
+  /** Records a request, and returns the members that a new one replaces. */
+  onRequest({ apiName, body }: HookedRequest): readonly Member[] {
+    const {
+      groupId,
+      memberId,
+      memberEpoch = 0,
+      groupInstanceId,
+      instanceId,
+    } = body as MemberRequest
+    if (apiName === 'LeaveGroup')
+      (body as LeaveGroupRequest).members.forEach((it) => this.remove(it))
+    const known = this.#members.get(memberId ?? '')
+    if (known !== undefined) {
+      this.remove(known)
+      if (apiName !== 'LeaveGroup' && memberEpoch >= 0) this.#members.set(known.memberId, known)
+      return []
+    }
+    const isNew = apiName === 'JoinGroup' ? memberId === '' : memberEpoch === 0
+    if (!joinApis.test(apiName) || !isNew) return []
+    const others = this.all.filter((member) => member.groupId === groupId)
+    const size = this.#usualSizes.get(groupId!) ?? Infinity
+    const replaced = others.slice(0, Math.max(0, others.length + 1 - size))
+    for (const member of replaced) this.remove(member)
+    // The coordinator itself replaces a static member.
+    return (groupInstanceId ?? instanceId ?? null) === null ? replaced : []
+  }
+
+  onResponse({ apiName, body }: HookedRequest, reply: Reply): void {
+    if (typeof reply !== 'object' || !joinApis.test(apiName)) return
+    const request = body as MemberRequest
+    const { errorCode, memberId: assigned } = reply as {
+      errorCode: number
+      memberId: string | null
+    }
+    const memberId = assigned || request.memberId
+    if (!memberId || (request.memberEpoch ?? 0) < 0) return
+    if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.remove({ memberId })
+    else if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.MEMBER_ID_REQUIRED)
+      this.#members.set(memberId, { groupId: request.groupId!, memberId, joinApi: apiName })
+  }
+}

@@ -1,0 +1,191 @@
+import { partitionName } from '@samsa/base'
+import type {
+  ApiVersionsRequest,
+  FetchRequest,
+  InitProducerIdRequest,
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+  ProduceRequest,
+  ProduceResponse,
+} from '@samsa/protocol'
+import { errorName } from '@samsa/protocol'
+import type * as api from '../../../types/testing.d.ts'
+import type { Reply } from '../../testing/hooked-cluster.ts'
+import type { Trait, Trigger } from '../fault-kinds.table.ts'
+import { describeThrown } from '../finding.ts'
+import { RECORD } from '../timeline.ts'
+import { notRun, type TrackedRecord } from '../workload.ts'
+import { type ClientRequest, listErrors, type OutputBatch } from './client-request.ts'
+import { CommitChecker, type CommitCheckerOptions, idsOf } from './commit-checker.ts'
+import { GroupMembers, type Member } from './group-members.ts'
+
+const LATEST_TIMESTAMP = -1n
+const LAST_REQUESTS = 6
+
+/** What the brokers saw of one record's output, from which a report derives the likely cause. */
+export interface SendHistory {
+  /** How many Produce requests carried the record. */
+  attempts: number
+  /** The error of the last of them, or undefined if it succeeded. */
+  error: string | undefined
+  /** A batch with other records had the same sequence number, so the broker took this one for a retry. */
+  reusesSequence: boolean
+}
+
+export interface ObserverOptions extends CommitCheckerOptions {
+  /** Expires the session of a member that the application has replaced. */
+  readonly expire: (member: Member) => void
+}
+
+/** Learns what the application does from its requests and the responses to them. */
+export class Observer {
+  readonly commits: CommitChecker
+  readonly members: GroupMembers = new GroupMembers()
+  readonly profile: Set<Trigger | Trait> = new Set()
+  /** The names of the client libraries, and the client IDs. */
+  readonly clients: Set<string> = new Set()
+  readonly fetchedPartitions: Set<number> = new Set()
+  /** Records that the consumer passed over when it reset its position to the end of the log. */
+  readonly skippedByReset: Set<TrackedRecord> = new Set()
+  readonly sends: Map<TrackedRecord, SendHistory> = new Map()
+  /** The `transaction.timeout.ms` of each transactional ID. */
+  readonly transactionTimeouts: Map<string, number> = new Map()
+  readonly lastRequests: string[] = []
+  /** The lowest `acks` of the output's producers. */
+  acks: 'all' | 1 | 0 = 'all'
+  readonly #options: ObserverOptions
+  /** The last end offset that ListOffsets returned for each partition of the input. */
+  readonly #endOffsets = new Map<number, number>()
+  /** The first record of each idempotent batch, by producer, partition and sequence number. */
+  readonly #sequences = new Map<string, TrackedRecord | undefined>()
+
+  constructor(options: ObserverOptions) {
+    this.#options = options
+    this.commits = new CommitChecker(options)
+  }
+
+  /** Finds the workload's record from which an output record was created. */
+  identify(output: api.KafkaRecord): TrackedRecord | undefined {
+    const { settings, workload } = this.#options
+    try {
+      return workload.find(settings.identify(output))
+    } catch (error) {
+      throw notRun('The identify function threw an error.', describeThrown(error))
+    }
+  }
+
+  onRequest(request: ClientRequest): void {
+    const { apiName, body, clientId, trigger } = request
+    this.clients.add(clientId ?? '')
+    if (apiName === 'ApiVersions') this.clients.add((body as ApiVersionsRequest).clientSoftwareName)
+    if (trigger !== undefined && trigger !== 'Fetch') this.profile.add(trigger)
+    if (trigger === 'Produce') this.#onProduce(request)
+    if (apiName === 'Fetch') this.#onFetch(body as FetchRequest)
+    if (apiName === 'OffsetFetch') this.profile.add('OffsetCommit')
+    if (apiName === 'InitProducerId') {
+      const { transactionalId, transactionTimeoutMs } = body as InitProducerIdRequest
+      if (transactionalId) this.transactionTimeouts.set(transactionalId, transactionTimeoutMs)
+    }
+    this.members.onRequest(request).forEach(this.#options.expire)
+    this.commits.check(request)
+  }
+
+  /** Passes a request to the broker, and records what it changes. */
+  async handle(request: ClientRequest, handle: () => Promise<Reply>): Promise<Reply> {
+    for (const batch of request.batches) {
+      const producer = batch.isTransactional ? batch.producer : undefined
+      this.commits.addOutputs(this.#recordsOf(batch), producer)
+    }
+    const onSuccess = this.commits.handle(request)
+    const reply = await handle()
+    if (typeof reply !== 'object') return reply
+    if (request.trigger !== undefined && listErrors(reply).length === 0) onSuccess()
+    if (request.apiName === 'ListOffsets')
+      this.#onOffsets(request.body as ListOffsetsRequest, reply as ListOffsetsResponse)
+    this.members.onResponse(request, reply)
+    return reply
+  }
+
+  /** Records what the application receives, which a fault may have changed. `batches` are those that it sent. */
+  onReply({ apiName, nodeId }: ClientRequest, batches: readonly OutputBatch[], reply: Reply): void {
+    if (this.#options.timeline.isClosed) return
+    const errors = listErrors(reply).filter((name) => name !== 'MEMBER_ID_REQUIRED')
+    const outcome = reply === 'close' ? 'no response' : errors.join(', ') || 'no error'
+    const text = `${apiName} to broker ${nodeId}: ${outcome}`
+    if (this.lastRequests.at(-1) !== text && this.lastRequests.push(text) > LAST_REQUESTS)
+      this.lastRequests.shift()
+    if (outcome !== 'no error' && apiName !== 'Produce') this.#options.timeline.add(text)
+    for (const batch of batches) this.#onBatchReply(batch, reply)
+  }
+
+  #onProduce({ batches, body }: ClientRequest): void {
+    const { acks } = body as ProduceRequest
+    if (acks === -1) this.profile.add('acks=all')
+    else if (this.acks !== 0) this.acks = acks === 0 ? 0 : 1
+    for (const batch of batches) {
+      const { baseSequence, isTransactional, partition, producer } = batch
+      if (producer !== undefined) this.profile.add(isTransactional ? 'transactions' : 'idempotence')
+      const records = this.#recordsOf(batch)
+      const key = `${producer} ${partition} ${baseSequence}`
+      if (!this.#sequences.has(key)) this.#sequences.set(key, records[0])
+      const reusesSequence = producer !== undefined && this.#sequences.get(key) !== records[0]
+      for (const record of records) {
+        const attempts = (this.sends.get(record)?.attempts ?? 0) + 1
+        this.sends.set(record, { attempts, error: 'no response', reusesSequence })
+      }
+      const name = partitionName(this.#options.settings.output!, partition)
+      const how = isTransactional ? 'in a transaction' : `with acks=${acks === -1 ? 'all' : acks}`
+      this.#options.timeline.add(
+        `the application produces ${RECORD} to ${name} ${how}`,
+        idsOf(records),
+      )
+    }
+  }
+
+  #onBatchReply(batch: OutputBatch, reply: Reply): void {
+    if (reply === 'none') return
+    const response = (reply === 'close' ? [] : (reply as ProduceResponse).responses)
+      .filter(this.#options.topics.isOutput)
+      .flatMap(({ partitionResponses }) => partitionResponses)
+      .find(({ index }) => index === batch.partition)
+    const error = response === undefined ? 'no response' : errorName(response.errorCode)
+    const records = this.#recordsOf(batch)
+    for (const record of records)
+      this.sends.get(record)!.error = error === 'NONE' ? undefined : error
+    const text = error === 'NONE' ? 'is acknowledged' : `gets ${error}`
+    this.#options.timeline.add(`the Produce request ${text}`, idsOf(records))
+  }
+
+  #onFetch(request: FetchRequest): void {
+    const { settings, timeline, topics, workload } = this.#options
+    const partitions = request.topics.filter(topics.isInput).flatMap((it) => it.partitions)
+    for (const { partition, fetchOffset } of partitions) {
+      this.profile.add('Fetch')
+      this.fetchedPartitions.add(partition)
+      const isAtEnd = this.#endOffsets.get(partition) === fetchOffset
+      this.#endOffsets.delete(partition)
+      if (!isAtEnd) continue
+      const skipped = workload.slice(partition, 0, fetchOffset).filter((it) => !it.isSubmitted)
+      for (const record of skipped) this.skippedByReset.add(record)
+      const name = partitionName(settings.input!, partition)
+      timeline.add(
+        `the consumer moves to the end of ${name}, offset ${fetchOffset}`,
+        idsOf(skipped),
+      )
+    }
+  }
+
+  #onOffsets(request: ListOffsetsRequest, response: ListOffsetsResponse): void {
+    const { isInput } = this.#options.topics
+    const queries = request.topics.filter(isInput).flatMap((it) => it.partitions)
+    const results = response.topics.filter(isInput).flatMap((it) => it.partitions)
+    for (const { partitionIndex, offset } of results) {
+      const query = queries.find((it) => it.partitionIndex === partitionIndex)
+      if (query?.timestamp === LATEST_TIMESTAMP) this.#endOffsets.set(partitionIndex, offset)
+    }
+  }
+
+  #recordsOf({ records }: OutputBatch): readonly TrackedRecord[] {
+    return records.flatMap((record) => this.identify(record) ?? [])
+  }
+}

@@ -1,0 +1,108 @@
+/** Derives the likely cause of a finding, and its remedy, from what the brokers saw. */
+import type { Finding } from '../finding.ts'
+import type { FaultTargets } from '../inject/fault-context.ts'
+import type { Observer } from '../observe/observer.ts'
+import type { PlannedFault } from '../plan.ts'
+import type { TrackedRecord } from '../workload.ts'
+import {
+  type ClientSettings,
+  clientSettings,
+  javaSettings,
+  kafkajsSettings,
+} from './client-settings.table.ts'
+
+interface Evidence {
+  readonly record: TrackedRecord
+  readonly observer: Observer
+  readonly client: ClientSettings
+  readonly hasInput: boolean
+  readonly hasOutput: boolean
+}
+
+export function explain(
+  { outcome, record }: Finding,
+  hit: readonly PlannedFault[],
+  { instances, observer, settings }: FaultTargets,
+): string | undefined {
+  if (outcome === 'not-started' && observer.clients.size === 0) {
+    const source = instances.areProcesses ? 'KAFKA_BOOTSTRAP_SERVERS' : "start's brokers argument"
+    return `The application must take the cluster's addresses from ${source}, without TLS or SASL.`
+  }
+  if (outcome === 'no-fault-hit')
+    return 'The plan waits for requests that this application does not send, or all faults are skipped.'
+  if (record === undefined) return undefined
+  const evidence = {
+    record,
+    observer,
+    client: findClient(observer, instances.areProcesses),
+    hasInput: settings.input !== undefined,
+    hasOutput: settings.output !== undefined,
+  }
+  if (observer.skippedByReset.has(record) && record.results.length === 0) {
+    return `The group had no valid offset, so the consumer skipped to the end of the log. ${evidence.client.resetToEarliest}`
+  }
+  if (outcome === 'committed-early') return explainEarlyCommit(evidence)
+  if (outcome === 'lost') return explainLoss(evidence)
+  if (outcome === 'repeated') return explainDuplicate(evidence)
+  return outcome === 'reordered' ? explainReordering(evidence) : explainStall(evidence, hit)
+}
+
+function findClient({ clients }: Observer, isProcess: boolean): ClientSettings {
+  const known = [...clientSettings, kafkajsSettings].find(({ names }) =>
+    [...clients].some((name) => names.test(name)),
+  )
+  return known ?? (isProcess ? javaSettings : kafkajsSettings)
+}
+
+function explainEarlyCommit({ client, observer, record }: Evidence): string {
+  const error = observer.sends.get(record)?.error
+  if (observer.commits.isInOpenTransaction(record))
+    return `The offset is committed outside the transaction, which may still abort. ${client.commitInTransaction}`
+  if (observer.profile.has('ShareAcknowledge'))
+    return 'The worker acknowledges a job before its work is done, or rejects it after a temporary error. Await the work in the handler, and release the job, or throw, if it fails.'
+  if (error !== undefined)
+    return `The record's send had not succeeded (${error}), and the application went on. ${client.commitAfterWork}`
+  return `The offset is committed before the work is done: by automatic commits, by work that is not awaited, or by parallel work that commits its highest offset. ${client.commitAfterWork}`
+}
+
+function explainLoss({ client, observer, record }: Evidence): string {
+  const send = observer.sends.get(record)
+  if (send?.reusesSequence === true)
+    return 'The client gave two different batches the same sequence number, so the broker dropped the second as a duplicate. That is a bug in the client: upgrade it, or await each send before the next.'
+  if (send !== undefined && observer.acks !== 'all' && (observer.acks === 0 || !send.error))
+    return `With acks=${observer.acks}, a send succeeds before the record is replicated. ${client.acksAll}`
+  const why = send === undefined ? 'never reached a broker' : `failed (${send.error ?? 'aborted'})`
+  return `The record's send ${why}, and the application did not notice. Wait for the result of each send, and retry or stop after an error.`
+}
+
+function explainDuplicate({ client, hasInput, hasOutput, observer }: Evidence): string {
+  const { profile } = observer
+  if (!hasOutput)
+    return 'Kafka delivers a record again if its commit or acknowledgement fails. Make the work idempotent: store the ID or the offset together with the result, and skip what is stored.'
+  if (hasInput && profile.has('transactions') && !profile.has('TxnOffsetCommit'))
+    return `The offsets are committed outside the transaction, so the output can be committed without them. ${client.commitInTransaction}`
+  if (profile.has('transactions'))
+    return 'The application repeated a transaction whose commit had an unknown outcome. After such an error, start a new producer, and continue from the committed offsets.'
+  if (hasInput)
+    return `Without transactions, a retried send or a record that is delivered again repeats the output. Produce in a transaction. ${client.commitInTransaction}`
+  return profile.has('idempotence')
+    ? 'The record was sent again after an error with an unknown outcome, as a new batch. Leave retries to the idempotent producer.'
+    : `The producer retried a batch that the broker had already appended. ${client.idempotence}`
+}
+
+function explainReordering({ client, observer, record }: Evidence): string {
+  const isProtected = observer.profile.has('idempotence') || observer.profile.has('transactions')
+  if (observer.profile.has('ShareFetch'))
+    return 'A share group delivers records in any order. Use a consumer group.'
+  if ((observer.sends.get(record)?.attempts ?? 0) > 1 && !isProtected)
+    return `A later batch overtook one that was being retried. ${client.idempotence}`
+  return 'Records of one key are handled or sent concurrently, or get different output keys. Finish each record of a key before the next, and keep the key in the output.'
+}
+
+function explainStall({ observer }: Evidence, hit: readonly PlannedFault[]): string {
+  if (observer.lastRequests.some((request) => request.includes('UNKNOWN_PRODUCER_ID')))
+    return 'The producer does not start a new epoch after UNKNOWN_PRODUCER_ID. Upgrade the client, or create a new producer after that error. Kafka 2.5 and later never return it, but some compatible brokers do: skip producer-state-expires if yours do not.'
+  if (hit.at(-1)?.name === 'producer-fenced' || hit.at(-1)?.name === 'transaction-times-out')
+    return 'A fenced producer cannot continue. Create a new one and return to the committed offsets, or exit so that the process is restarted.'
+  return 'The client has given up after an error, or is waiting for a timeout. Restart a consumer that has crashed, and allow more retries. If the client only needs longer, raise the timeout of this test.'
+}
