@@ -124,6 +124,9 @@ function buildKafkaOptions(options: SharedOptions): api.KafkaOptions {
     topics: isValid ? { ...(Object.fromEntries(own) as typeof topics), ...topics } : topics,
     configs: {
       'min.insync.replicas': 2,
+      // After an outage, a restarted broker can register only when its previous session has expired.
+      'broker.heartbeat.interval.ms': 100,
+      'broker.session.timeout.ms': 500,
       // A transaction times out on command, when the wall clock moves. The coordinator must notice that quickly.
       'transaction.abort.timed.out.transaction.cleanup.interval.ms': 20,
       'group.share.min.heartbeat.interval.ms': 1,

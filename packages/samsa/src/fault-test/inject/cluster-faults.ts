@@ -29,7 +29,7 @@ async function expel({ control, observer, request }: FaultContext): Promise<void
   const { all } = observer.members
   const member = all.find((it) => it.memberId === memberId) ?? all.at(-1)
   if (member === undefined) return
-  observer.members.remove(member)
+  observer.members.remove(member.memberId)
   await control.expel(member)
 }
 

@@ -1,4 +1,4 @@
-import { ErrorCode, type LeaveGroupRequest } from '@samsa/protocol'
+import { ErrorCode } from '@samsa/protocol'
 import type { HookedRequest, Reply } from '../../testing/hooked-cluster.ts'
 
 export interface Member {
@@ -14,7 +14,10 @@ interface MemberRequest {
   readonly memberEpoch?: number
   readonly groupInstanceId?: string | null
   readonly instanceId?: string | null
+  readonly members?: readonly { readonly memberId: string }[]
 }
+
+const FORMER_MEMBERS_MAX = 4
 
 const joinApis = /^(JoinGroup|(Consumer|Share|Streams)GroupHeartbeat)$/
 
@@ -26,6 +29,8 @@ const joinApis = /^(JoinGroup|(Consumer|Share|Streams)GroupHeartbeat)$/
 export class GroupMembers {
   /** By member ID, with the member that has been silent for longest first. */
   readonly #members = new Map<string, Member>()
+  /** A former member may still be in its group, if its LeaveGroup failed or a new coordinator has not seen it. */
+  #former: readonly Member[] = []
   /** The size of each group before the first fault. */
   readonly #usualSizes = new Map<string, number>()
 
@@ -38,35 +43,40 @@ export class GroupMembers {
       this.#usualSizes.set(groupId, members.length)
   }
 
-  remove({ memberId }: Pick<Member, 'memberId'>): void {
+  /** Records that a member has left or was expelled. */
+  remove(memberId: string): void {
+    const member = this.#members.get(memberId)
+    if (member === undefined) return
     this.#members.delete(memberId)
+    this.#former = [...this.#former, member].slice(-FORMER_MEMBERS_MAX)
   }
 
-  /** Records a request, and returns the members that a new one replaces. */
+  /** Records a request. If a new member joins, returns the members that it must not wait for. */
   onRequest({ apiName, body }: HookedRequest): readonly Member[] {
-    const {
-      groupId,
-      memberId,
-      memberEpoch = 0,
-      groupInstanceId,
-      instanceId,
-    } = body as MemberRequest
-    if (apiName === 'LeaveGroup')
-      (body as LeaveGroupRequest).members.forEach((it) => this.remove(it))
-    const known = this.#members.get(memberId ?? '')
+    const request = body as MemberRequest
+    const { groupId, memberEpoch = 0 } = request
+    const memberId = request.memberId ?? ''
+    if (apiName === 'LeaveGroup' || memberEpoch < 0) {
+      for (const leaving of [{ memberId }, ...(request.members ?? [])])
+        this.remove(leaving.memberId)
+      return []
+    }
+    const known = this.#members.get(memberId)
     if (known !== undefined) {
-      this.remove(known)
-      if (apiName !== 'LeaveGroup' && memberEpoch >= 0) this.#members.set(known.memberId, known)
+      this.#members.delete(memberId)
+      this.#members.set(memberId, known)
       return []
     }
     const isNew = apiName === 'JoinGroup' ? memberId === '' : memberEpoch === 0
     if (!joinApis.test(apiName) || !isNew) return []
     const others = this.all.filter((member) => member.groupId === groupId)
     const size = this.#usualSizes.get(groupId!) ?? Infinity
-    const replaced = others.slice(0, Math.max(0, others.length + 1 - size))
-    for (const member of replaced) this.remove(member)
+    for (const old of others.slice(0, Math.max(0, others.length + 1 - size)))
+      this.remove(old.memberId)
+    this.#former = this.#former.filter((member) => member.memberId !== memberId)
     // The coordinator itself replaces a static member.
-    return (groupInstanceId ?? instanceId ?? null) === null ? replaced : []
+    if (request.groupInstanceId || request.instanceId) return []
+    return this.#former.filter((member) => member.groupId === groupId)
   }
 
   onResponse({ apiName, body }: HookedRequest, reply: Reply): void {
@@ -78,7 +88,7 @@ export class GroupMembers {
     }
     const memberId = assigned || request.memberId
     if (!memberId || (request.memberEpoch ?? 0) < 0) return
-    if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.remove({ memberId })
+    if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.remove(memberId)
     else if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.MEMBER_ID_REQUIRED)
       this.#members.set(memberId, { groupId: request.groupId!, memberId, joinApi: apiName })
   }
