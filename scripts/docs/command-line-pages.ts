@@ -15,7 +15,11 @@ export const COMMAND_LINE_PAGE = 'docs/command-line.md'
 
 /** The pages in docs/command-line/, each with the first words of its commands. */
 const groups: readonly (readonly [page: string, title: string, firstWords: readonly string[]])[] = [
-  ['development', 'Development', ['dev', 'produce', 'consume', 'profile', 'completion', 'version']],
+  [
+    'development',
+    'Development',
+    ['dev', 'fault-test', 'produce', 'consume', 'profile', 'completion', 'version'],
+  ],
   ['topics', 'Topics and configs', ['topic', 'config']],
   ['groups', 'Groups and transactions', ['group', 'transaction']],
   ['security', 'Security', ['user', 'acl', 'quota', 'token']],

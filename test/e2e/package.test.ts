@@ -86,6 +86,7 @@ const scripts = {
   'search-worker': { kibMax: 480, marks: [] },
   connectors: { kibMax: 3800, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 930, marks: [] },
+  'fault-test': { kibMax: 1000, marks: ['skipped to the end of the log'] },
   'connect-api': { kibMax: 24, marks: [] },
   'queue-library': { kibMax: 800, marks: ['retryDelayMs failed'] },
 } as const
@@ -354,6 +355,7 @@ test(
 test.each([
   ['node-test', /^. pass 3$/m, ['--test']],
   ['connect-plugin', /^. pass 3$/m, ['--test']],
+  ['fault-test', /^. pass 1$/m, ['--test']],
   ['vitest', /Tests {2}2 passed/, ['node_modules/vitest/vitest.mjs', 'run']],
 ] as const)(
   'the example for %s passes its tests',
@@ -368,6 +370,28 @@ test.each([
     expect(stdout).toMatch(passed)
   },
 )
+
+test('docs/fault-tests.md works as documented', { tags: 'thorough' }, async () => {
+  const example = copyExample(inNewDirectory(), 'fault-test')
+  mkdirSync(join(example.cwd, 'node_modules'))
+  symlinkSync(join(repository, 'node_modules/kafkajs'), join(example.cwd, 'node_modules/kafkajs'))
+  const [code, command, report] = fencesOf(new URL('../../docs/fault-tests.md', import.meta.url))
+  expect(readFileSync(join(example.cwd, 'test/billing.test.js'), 'utf8')).toBe(code!.text)
+  const type = (): Promise<string> =>
+    run(example, ['sh', '-c', `${command!.text}echo exit $?`]).then(({ stdout }) => stdout)
+  expect(await type()).toMatch(/^at-least-once held in 3 seeds: 9 of 9 faults hit.*\nexit 0\n$/)
+
+  const source = join(example.cwd, 'src/billing.js')
+  writeFileSync(
+    source,
+    readFileSync(source, 'utf8').replace('await producer.send', 'producer.send'),
+  )
+  const printed = await type()
+  // The record and the times differ from run to run.
+  for (const line of report!.text.split('\n').filter((it) => !/\d|processed/.test(it)))
+    expect(printed.replaceAll(/\s+/g, ' ')).toContain(line.trim())
+  expect(printed).toMatch(/a commit is ahead of the work[^]*\nexit 1\n$/)
+})
 
 test('Connect loads TypeScript from plugin.path, and a CommonJS package from samsa.plugins', async () => {
   const project = copyExample(inNewDirectory(), 'connect-plugin')

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { run, type Shell } from './shell.ts'
 
 /** Example projects in `examples/` that users copy. */
-export const examples = ['node-test', 'vitest', 'jest', 'connect-plugin'] as const
+export const examples = ['node-test', 'vitest', 'jest', 'fault-test', 'connect-plugin'] as const
 export type Example = (typeof examples)[number]
 
 const source = fileURLToPath(new URL('../../examples/', import.meta.url))

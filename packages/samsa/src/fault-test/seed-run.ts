@@ -86,7 +86,7 @@ export class SeedRun {
       ...parts,
       settings,
       timeline,
-      fail: (finding) => fail(new FindingError(finding)),
+      fail: (finding) => fail(this.#explainUnidentified() ?? new FindingError(finding)),
       expire: (member) => void control.expel(member).catch(fail),
     })
     const instances = new Instances({
@@ -190,7 +190,7 @@ export class SeedRun {
     this.#traffic.writeBurst()
     const how = output === undefined ? 'call processed for' : `write to ${output} for`
     const isDone = (): boolean => {
-      this.#checkIdentified()
+      if (observer.unidentified.length >= BURST_RECORDS) this.fail(this.#explainUnidentified())
       return workload.records.every(({ results }) => results.length > 0)
     }
     const idle = `Even without faults, the application did not ${how} each of the first records.`
@@ -209,14 +209,14 @@ export class SeedRun {
     return started.filter(({ topic }) => topic === input).length >= workload.partitionsCount
   }
 
-  #checkIdentified(): void {
-    const { unidentified } = this.#traffic
-    const { settings, workload } = this.targets
-    if (unidentified.length < BURST_RECORDS) return
-    if (workload.records.some(({ results }) => results.length > 0)) return
-    const { key, value } = unidentified[0]!
+  /** If the output has records but none is recognized, the test's options are wrong, not the application. */
+  #explainUnidentified(): FindingError | undefined {
+    const { observer, settings, workload } = this.targets
+    const [first] = observer.unidentified
+    if (first === undefined || workload.records.length === 0) return undefined
+    const { key, value } = first
     const option = this.#options.launcher.startsProcesses ? '--identify' : 'the identify option'
-    throw notRun(
+    return notRun(
       `The records in ${settings.output} match no record of the test, such as ${workload.records[0]!.id}. Say with ${option} where the ID is.`,
       `The first has the key ${JSON.stringify(key)} and the value ${JSON.stringify(value?.slice(0, 200))}.`,
     )

@@ -15,8 +15,6 @@ const POLL_MS = 1000
 
 /** Gives the workload to the application, and reads its output. */
 export class Traffic {
-  /** Records in the output that belong to no record of the workload. */
-  readonly unidentified: api.KafkaRecord[] = []
   readonly #targets: FaultTargets
   readonly #timeline: Timeline
   readonly #fail: (error: unknown) => void
@@ -65,14 +63,11 @@ export class Traffic {
     for (;;) {
       for (const consumed of await consumer.poll(POLL_MS, hasMoved)) {
         const { partition, offset } = consumed
-        const read = toKafkaRecord(consumed)
-        const record = observer.identify(read)
-        if (record === undefined) this.unidentified.push(read)
-        else {
-          workload.addResult(record, { partition, offset })
-          const text = `${record.id} is in ${partitionName(output, partition)} at offset ${offset}`
-          this.#timeline.add(text, [record.id])
-        }
+        const record = observer.identify(toKafkaRecord(consumed))
+        if (record === undefined) continue
+        workload.addResult(record, { partition, offset })
+        const text = `${record.id} is in ${partitionName(output, partition)} at offset ${offset}`
+        this.#timeline.add(text, [record.id])
       }
       for (const it of consumer.assignment) this.#positions.set(it.partition, consumer.position(it))
     }

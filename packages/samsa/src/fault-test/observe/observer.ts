@@ -58,17 +58,27 @@ export class Observer {
   readonly #endOffsets = new Map<number, number>()
   /** The first record of each idempotent batch, by producer, partition and sequence number. */
   readonly #sequences = new Map<string, TrackedRecord | undefined>()
+  readonly #unidentified = new Map<string, api.KafkaRecord>()
+  #hasIdentified = false
 
   constructor(options: ObserverOptions) {
     this.#options = options
     this.commits = new CommitChecker(options)
   }
 
+  /** The output records that match no record of the workload, as long as none has matched. */
+  get unidentified(): readonly api.KafkaRecord[] {
+    return this.#hasIdentified ? [] : [...this.#unidentified.values()]
+  }
+
   /** Finds the workload's record from which an output record was created. */
   identify(output: api.KafkaRecord): TrackedRecord | undefined {
     const { settings, workload } = this.#options
     try {
-      return workload.find(settings.identify(output))
+      const record = workload.find(settings.identify(output))
+      if (record !== undefined) this.#hasIdentified = true
+      else if (!this.#hasIdentified) this.#unidentified.set(`${output.key} ${output.value}`, output)
+      return record
     } catch (error) {
       throw notRun('The identify function threw an error.', describeThrown(error))
     }

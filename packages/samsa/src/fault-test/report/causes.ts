@@ -22,7 +22,7 @@ interface Evidence {
 export function explain(
   { outcome, record }: Finding,
   hit: readonly PlannedFault[],
-  { instances, observer, settings }: FaultTargets,
+  { instances, observer, settings, workload }: FaultTargets,
 ): string | undefined {
   if (outcome === 'not-started' && observer.clients.size === 0) {
     const source = instances.areProcesses ? 'KAFKA_BOOTSTRAP_SERVERS' : "start's brokers argument"
@@ -41,7 +41,12 @@ export function explain(
   if (observer.skippedByReset.has(record) && record.results.length === 0) {
     return `The group had no valid offset, so the consumer skipped to the end of the log. ${evidence.client.resetToEarliest}`
   }
-  if (outcome === 'committed-early') return explainEarlyCommit(evidence)
+  if (outcome === 'committed-early') {
+    const cause = explainEarlyCommit(evidence)
+    if (workload.records.some(({ isSubmitted }) => isSubmitted)) return cause
+    const options = instances.areProcesses ? '--key and --value' : 'the record option'
+    return `${cause} If the application skips the test's records on purpose, give it valid ones with ${options}.`
+  }
   if (outcome === 'lost') return explainLoss(evidence)
   if (outcome === 'repeated') return explainDuplicate(evidence)
   return outcome === 'reordered' ? explainReordering(evidence) : explainStall(evidence, hit)

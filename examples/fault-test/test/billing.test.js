@@ -1,0 +1,12 @@
+import { test } from 'node:test'
+import { faultTest } from 'samsa/testing'
+import { startBilling } from '../src/billing.js'
+
+test('no order is lost', async () => {
+  await faultTest({
+    input: 'orders',
+    output: 'invoices',
+    guarantee: 'at-least-once',
+    start: ({ brokers }) => startBilling(brokers),
+  })
+})

@@ -1,0 +1,220 @@
+import { connect } from 'node:net'
+import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
+import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
+import { Consumer, type ConsumerOptions, Producer, type ProducerOptions } from '@samsa/client'
+import { expect, test } from 'vitest'
+import { faultKinds } from '../src/fault-test/fault-kinds.table.ts'
+import { faultTest } from '../src/testing.ts'
+import type * as api from '../types/testing.d.ts'
+
+type Start = api.FaultTestOptions['start']
+
+const tools = createBatchTools(loadNodeAccelerators())
+const pipeline = { input: 'orders', output: 'invoices', guarantee: 'at-least-once' } as const
+
+function clientOptions(brokers: readonly string[]) {
+  return {
+    clock: new NodeClock(),
+    random: new NodeRandom(),
+    net: new NodeNet(),
+    tools,
+    bootstrap: brokers.map((it) => ({ host: '127.0.0.1', port: Number(it.split(':')[1]) })),
+    clientId: 'billing',
+    retryBackoffMs: 10,
+    reconnectBackoffMs: 10,
+  }
+}
+
+interface Behavior {
+  readonly producer?: Partial<ProducerOptions>
+  readonly consumer?: Partial<ConsumerOptions>
+  readonly commitsFirst?: boolean
+  readonly changeKey?: (key: Uint8Array | null) => string
+}
+
+/** Copies orders to invoices. It starts again from the committed offsets after any error. */
+function copy(behavior: Behavior = {}): Start {
+  return ({ brokers }) => {
+    const common = clientOptions(brokers)
+    let isStopped = false
+    const runOnce = async (): Promise<void> => {
+      const consumer = new Consumer({
+        ...common,
+        groupId: 'billing',
+        offsetReset: 'earliest',
+        heartbeatIntervalMs: 100,
+        ...behavior.consumer,
+      })
+      const producer = new Producer({ ...common, lingerMs: 0, ...behavior.producer })
+      consumer.subscribe(['orders'])
+      try {
+        for (;;) {
+          const records = await consumer.poll(20)
+          if (isStopped) return await consumer.close()
+          if (records.length === 0) continue
+          if (behavior.commitsFirst) await consumer.commit()
+          const toKey = behavior.changeKey ?? ((key) => key)
+          await producer.sendAll(
+            records.map(({ key, value }) => ({ topic: 'invoices', key: toKey(key), value })),
+          )
+          await consumer.commit()
+        }
+      } catch {
+        consumer.abort()
+        if (!isStopped) void runOnce()
+      } finally {
+        producer.abort()
+      }
+    }
+    void runOnce()
+    return () => void (isStopped = true)
+  }
+}
+
+function produce(options: Partial<ProducerOptions>): Start {
+  return ({ brokers }) => {
+    const producer = new Producer({ ...clientOptions(brokers), lingerMs: 0, ...options })
+    return {
+      send: ({ key, value }) => producer.send({ topic: 'invoices', key, value }),
+      stop: () => producer.abort(),
+    }
+  }
+}
+
+async function fail(options: api.FaultTestOptions): Promise<api.FaultTestError> {
+  const running = faultTest({ log: false, shrink: false, seeds: 1, ...options })
+  return running.then(
+    ({ report }) => expect.unreachable(report),
+    (error: api.FaultTestError) => (error.result === undefined ? Promise.reject(error) : error),
+  )
+}
+
+test('duplicates are counted under at-least-once, and break exactly-once', async () => {
+  const start = produce({ isIdempotent: false })
+  const options = { output: 'invoices', plan: ['response-lost:Produce:1'], start }
+  const { seeds } = await faultTest({ ...options, guarantee: 'at-least-once', log: false })
+  expect(seeds[0]!.faults).toEqual([{ fault: 'response-lost:Produce:1', hasHit: true }])
+  expect(seeds[0]!.duplicates).toBeGreaterThan(0)
+  const { code, message, result } = await fail({ ...options, guarantee: 'exactly-once' })
+  expect([code, result.outcome, result.plan]).toEqual([
+    'TESTING_GUARANTEE_BROKEN',
+    'repeated',
+    options.plan,
+  ])
+  expect(message).toMatch(/record-\d+ is in invoices twice[^]*FAULT response-lost[^]*idempotent/)
+  expect(message).toContain("plan: ['response-lost:Produce:1']")
+})
+
+test('a commit before the work is found without any fault', async () => {
+  const { result } = await fail({ ...pipeline, start: copy({ commitsFirst: true }) })
+  expect(result).toMatchObject({ outcome: 'committed-early', plan: [] })
+})
+
+test('a broker that crashes loses what it acknowledged with acks=1', async () => {
+  const start = produce({ isIdempotent: false, acks: 1 })
+  const plan = ['broker-crashes:Produce:1']
+  const { message, result } = await fail({ ...pipeline, input: undefined, plan, start })
+  expect(result.outcome).toBe('lost')
+  expect(message).toContain('With acks=1')
+})
+
+test('an application that throws is reported with its seed, and the cluster is freed', async () => {
+  let port = 0
+  const { code, message } = await fail({
+    ...pipeline,
+    seeds: [7],
+    start({ brokers }) {
+      port = Number(brokers[0]!.split(':')[1])
+      throw new Error('no database')
+    },
+  })
+  expect(code).toBe('TESTING_INCONCLUSIVE')
+  expect(message).toMatch(/^Seed 7: the application failed[^]*no database/)
+  const refused = new Promise((resolve) => connect(port, '127.0.0.1').on('error', resolve))
+  expect(await refused).toMatchObject({ code: 'ECONNREFUSED' })
+})
+
+test.each([
+  [{ guarantee: 'at-most-once' }, 'guarantee must be one or several of'],
+  [{ seed: 3 }, 'Did you mean seeds?'],
+  [{ output: 'orders' }, 'input and output must differ'],
+  [{ skip: ['outtage'] }, 'Did you mean outage?'],
+  [{ seeds: 0 }, 'seeds must be an integer'],
+  [{ start: undefined }, 'start must be a function'],
+])('the options %o are rejected at once', async (wrong, message) => {
+  const options = { ...pipeline, start: copy(), ...wrong } as api.FaultTestOptions
+  await expect(faultTest(options)).rejects.toThrow(message)
+})
+
+const thorough = { tags: 'thorough' } as const
+
+test('every fault of a pipeline hits, and a correct pipeline passes', thorough, async () => {
+  const plan = Object.entries(faultKinds)
+    .filter(([, { needs }]) => needs !== 'transactions' && needs !== 'process')
+    .flatMap(([name, { on }]) =>
+      on
+        .filter((api) => /^(Produce|Fetch|OffsetCommit)$/.test(api))
+        .map((api) => `${name}:${api}:1`),
+    )
+  const guarantee = ['at-least-once', 'order-by-key'] as const
+  const { seeds } = await faultTest({ ...pipeline, guarantee, plan, log: false, start: copy() })
+  expect(seeds[0]!.faults.filter(({ hasHit }) => !hasHit)).toEqual([])
+})
+
+test('an error that means "not written" appends nothing', thorough, async () => {
+  const plan = ['partition-fails:Produce:1', 'request-lost:Produce:1']
+  const start = produce({ isIdempotent: false, inFlightMax: 1 })
+  const result = await faultTest({
+    output: 'invoices',
+    guarantee: 'exactly-once',
+    plan,
+    log: false,
+    start,
+  })
+  expect(result.report).toMatch(/2 of 2 faults hit, \d+ records, 0 duplicates/)
+})
+
+test('a consumer that resets to the end of the log is told so', thorough, async () => {
+  const start = copy({ consumer: { offsetReset: 'latest' } })
+  const plan = Array<string>(5).fill('log-start-passes:OffsetCommit:1')
+  const { message } = await fail({ ...pipeline, plan, start, timeoutMs: 10_000 })
+  expect(message).toContain('skipped to the end of the log')
+})
+
+test('a plan whose faults never hit is no pass', thorough, async () => {
+  const { result } = await fail({ ...pipeline, plan: ['response-lost:EndTxn:1'], start: copy() })
+  expect(result.outcome).toBe('no-fault-hit')
+})
+
+test('output without known IDs is reported, not taken for loss', thorough, async () => {
+  const { message, result } = await fail({ ...pipeline, start: copy({ changeKey: () => 'x' }) })
+  expect(result.outcome).toBe('not-run')
+  expect(message).toMatch(/identify[^]*the key "x"/)
+})
+
+test.for<readonly [string, api.FaultTestOutcome, Start]>([
+  ['never connects', 'not-started', () => () => {}],
+  ['hangs in start', 'not-started', () => new Promise(() => {})],
+  [
+    'hangs in stop',
+    'not-stopped',
+    async (context) => {
+      const stop = (await copy()(context)) as () => void
+      return () => new Promise(stop)
+    },
+  ],
+])('an application that %s is %s', thorough, async ([, outcome, start]) => {
+  const { result } = await fail({ ...pipeline, plan: [], timeoutMs: 3000, start })
+  expect(result.outcome).toBe(outcome)
+})
+
+test('a signal ends the test, and stops the application', thorough, async () => {
+  const abort = new AbortController()
+  const stopped = Promise.withResolvers<void>()
+  const start = (): (() => void) => {
+    abort.abort(new Error('enough'))
+    return stopped.resolve
+  }
+  await expect(faultTest({ ...pipeline, signal: abort.signal, start })).rejects.toThrow('enough')
+  await stopped.promise
+})
