@@ -28,6 +28,7 @@ function succeeds(reason: string, command: string, ...args: readonly string[]): 
 
 const apacheKafka = succeeds('install a JDK 17 or later and Maven', 'mvn', '--version')
 const chromium = succeeds('chromium is not installed', 'chromium', '--version')
+const go = succeeds('Go is not installed', 'go', 'version')
 const kubernetes = variable('SAMSA_KUBE_KIT')
 const docker = [
   succeeds('no Docker daemon is running', 'docker', 'version'),
@@ -131,6 +132,12 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'bridge', kind: 'real', script: ['bridge:test'] },
   { name: 'registry', kind: 'real', script: ['registry:test'], requires: [apacheKafka] },
   { name: 'console', kind: 'real', script: ['console:test'], requires: [chromium, apacheKafka] },
+  {
+    name: 'fault-test',
+    kind: 'real',
+    script: ['fault-test:programs'],
+    requires: [apacheKafka, go, registry],
+  },
   { name: 'exporter', kind: 'real', script: ['exporter:test'] },
   { name: 'connect', kind: 'real', script: ['connect:test'] },
   { name: 'mirror', kind: 'real', script: ['mirror:test'] },

@@ -3,6 +3,7 @@ import type { faultTest } from 'samsa/testing'
 export type FaultTestOptions = Parameters<typeof faultTest>[0]
 export type Start = FaultTestOptions['start']
 export type Outcome = Awaited<ReturnType<typeof faultTest>>['outcome']
+export type Version = 'faulty' | 'corrected'
 
 /** An application with a known bug, and its corrected version. */
 export interface Program {
@@ -12,6 +13,9 @@ export interface Program {
   readonly outcomes: readonly Outcome[]
   /** Words of the likely cause in the report. */
   readonly cause: RegExp
-  /** Builds or installs what the version needs. Returns the options of `faultTest`, or the arguments of `samsa fault-test`. */
-  prepare(version: 'faulty' | 'corrected'): Promise<FaultTestOptions | readonly string[]>
+  /**
+   * Builds or installs what the version needs. Returns the options of `faultTest`, or the arguments of
+   * `samsa fault-test`. `samsa` is the directory of the package under test.
+   */
+  prepare(version: Version, samsa: string): Promise<FaultTestOptions | readonly string[]>
 }

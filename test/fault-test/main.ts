@@ -1,0 +1,169 @@
+/**
+ * `pnpm fault-test:programs`: judges the fault test by applications with known bugs. It must catch each faulty version
+ * within ten seeds and name the cause, and it must pass the corrected version on every seed.
+ */
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { runProgram } from '../peers/run-program.ts'
+import type { Version } from './programs/program.ts'
+import { programs } from './programs/programs.table.ts'
+import { type FinishedSeed, runChunk, type Subject } from './run-chunk.ts'
+
+const FAULTY_SEEDS = 10
+/** A process needs some seeds to warm up. Longer chunks would show progress rarely, and share the work unevenly. */
+const CHUNK_SEEDS = 25
+
+const usage = `Usage: pnpm fault-test:programs [NAME…] [options]
+
+  --seeds N        seeds for each corrected version (default 20)
+  --from S         the first seed (default 1)
+  --parallel P     processes at once (default 2)
+  --only VERSION   faulty or corrected
+  --package DIR    an installed samsa package (default: pack this checkout)
+  --reports DIR    where to keep the reports (default: a temporary directory)
+
+${Object.entries(programs)
+  .map(([name, { bug }]) => `  ${name.padEnd(29)}${bug}`)
+  .join('\n')}`
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seeds: { type: 'string', default: '20' },
+    from: { type: 'string', default: '1' },
+    parallel: { type: 'string', default: '2' },
+    only: { type: 'string' },
+    package: { type: 'string' },
+    reports: { type: 'string' },
+    help: { type: 'boolean' },
+  },
+})
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`)
+}
+
+function exitWithUsage(problem?: string): never {
+  print(problem === undefined ? usage : `${problem}\n\n${usage}`)
+  process.exit(problem === undefined ? 0 : 2)
+}
+
+function readCount(option: 'seeds' | 'from' | 'parallel'): number {
+  if (/^[1-9]\d*$/.test(values[option])) return Number(values[option])
+  return exitWithUsage(`--${option} expects a positive integer, got "${values[option]}".`)
+}
+
+if (values.help) exitWithUsage()
+const [seeds, from, parallel] = [readCount('seeds'), readCount('from'), readCount('parallel')]
+const versions = (['faulty', 'corrected'] as const).filter((it) => it === (values.only ?? it))
+if (versions.length === 0) exitWithUsage('--only expects faulty or corrected.')
+const names = positionals.length === 0 ? Object.keys(programs) : positionals
+for (const name of names) if (!Object.hasOwn(programs, name)) exitWithUsage(`No program ${name}.`)
+
+const callerDirectory = process.env['INIT_CWD'] ?? '.'
+const reports =
+  values.reports === undefined
+    ? await mkdtemp(join(tmpdir(), 'samsa-fault-reports-'))
+    : resolve(callerDirectory, values.reports)
+const results = new Map(
+  names.map((name): [string, Record<Version, FinishedSeed[]>] => [
+    name,
+    { faulty: [], corrected: [] },
+  ]),
+)
+
+/** The package starts several times faster than the sources, and is what users run. */
+async function packInto(directory: string): Promise<string> {
+  const script = join(import.meta.dirname, '../../scripts/pack-samsa.ts')
+  const tarball = await runProgram(process.execPath, [script, directory])
+  await runProgram('tar', ['xzf', tarball], { cwd: directory })
+  return join(directory, 'package')
+}
+
+/** Runs a range of seeds. A faulty version ends at its first failure, and a corrected one goes on in a new process. */
+async function runRange(subject: Subject, first: number, end: number): Promise<void> {
+  const { name, version } = subject
+  const finished = await runChunk(subject, first, end - first)
+  results.get(name)![version].push(...finished)
+  const { outcome, report, seed } = finished.at(-1)!
+  if (outcome === 'passed') return print(`${name}, ${version}: seeds ${first} to ${seed} passed`)
+  const path = join(reports, `${name}-${version}-${seed}.txt`)
+  await writeFile(path, report)
+  print(`${name}, ${version}: ${outcome} at seed ${seed}, see ${path}`)
+  if (version === 'corrected' && seed + 1 < end) await runRange(subject, seed + 1, end)
+}
+
+async function runAll(samsa: string): Promise<void> {
+  const ranges: Parameters<typeof runRange>[] = []
+  for (const name of names) {
+    for (const version of versions) {
+      const prepared = await programs[name]!.prepare(version, samsa)
+      const commandArguments = 'start' in prepared ? undefined : prepared
+      const end = from + (version === 'faulty' ? FAULTY_SEEDS : seeds)
+      for (let first = from; first < end; first += CHUNK_SEEDS) {
+        const subject = { name, version, samsa, commandArguments }
+        ranges.push([subject, first, Math.min(end, first + CHUNK_SEEDS)])
+      }
+    }
+  }
+  // A run that is interrupted has then tested every program.
+  const waiting = ranges.toSorted((one, other) => one[1] - other[1]).values()
+  const work = async (): Promise<void> => {
+    for (const range of waiting) await runRange(...range)
+  }
+  await Promise.all(Array.from({ length: parallel }, work))
+}
+
+/** Returns why the result of a faulty version is not the expected one, if so. */
+function findMiss(name: string, { outcome, report }: FinishedSeed): string | undefined {
+  const { cause, outcomes } = programs[name]!
+  if (outcome === 'passed') return 'NOT CAUGHT'
+  if (!outcomes.includes(outcome)) return `WRONG OUTCOME ${outcome}`
+  const [, stated = ''] = /^Likely cause\n((?: {2}.*\n)+)/m.exec(report) ?? []
+  return cause.test(stated.replaceAll(/\s+/g, ' ')) ? undefined : 'WRONG CAUSE'
+}
+
+function summarize(name: string): { readonly isGood: boolean; readonly row: readonly string[] } {
+  const { faulty, corrected } = results.get(name)!
+  const last = faulty.at(-1)
+  const miss = last && findMiss(name, last)
+  const passed = corrected.filter(({ outcome }) => outcome === 'passed')
+  const sum = (field: 'faultsHit' | 'faultsPlanned'): number =>
+    passed.reduce((total, seed) => total + seed[field], 0)
+  const seconds = passed.map((seed) => seed.seconds).sort((one, other) => one - other)
+  const row = [
+    name,
+    last === undefined ? '-' : (miss ?? `${last.seed} (${last.outcome})`),
+    String(passed.length),
+    String(corrected.length - passed.length),
+    `${sum('faultsHit')} of ${sum('faultsPlanned')}`,
+    ...[seconds[seconds.length >> 1], seconds.at(-1)].map((it) => it?.toFixed(1) ?? '-'),
+  ]
+  return { isGood: miss === undefined && passed.length === corrected.length, row }
+}
+
+function printTable(rows: readonly (readonly string[])[]): void {
+  const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]!.length))
+  for (const row of rows) {
+    const cells = row.map((cell, column) => cell.padEnd(widthOf(column)))
+    print(cells.join('  ').trimEnd())
+  }
+}
+
+await mkdir(reports, { recursive: true })
+if (values.package === undefined) {
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-fault-package-'))
+  await packInto(directory)
+    .then(runAll)
+    .finally(() => rm(directory, { recursive: true }))
+} else await runAll(resolve(callerDirectory, values.package))
+
+const summaries = names.map(summarize)
+print('')
+printTable([
+  ['Program', 'Caught at seed', 'Passed', 'Failed', 'Faults hit', 'Median s', 'Longest s'],
+  ...summaries.map(({ row }) => row),
+])
+if (!summaries.every(({ isGood }) => isGood)) process.exitCode = 1

@@ -1,0 +1,87 @@
+/** Applications in Python, Go and Java. They run as processes, through `samsa fault-test`. */
+import { createHash } from 'node:crypto'
+import { readFile, writeFile } from 'node:fs/promises'
+import { basename, delimiter, dirname, join } from 'node:path'
+import { cache } from '../../peers/cache.ts'
+import { fastStartOptions, installKafka, javaExecutable } from '../../peers/kafka.ts'
+import { installPeer } from '../../peers/releases.ts'
+import { runProgram } from '../../peers/run-program.ts'
+import type { Program } from './program.ts'
+
+const here = import.meta.dirname
+
+function pipeline(guarantee: string, command: readonly string[]): readonly string[] {
+  return ['--input', 'orders', '--output', 'invoices', '--guarantee', guarantee, '--', ...command]
+}
+
+/** The path is fixed, so that Go links the program only if it is stale. */
+async function buildGo(): Promise<string> {
+  const program = join(here, '../../../node_modules/.cache/go/billing')
+  await runProgram('go', ['build', '-buildvcs=false', '-o', program, '.'], {
+    cwd: join(here, 'go'),
+  })
+  return program
+}
+
+function jdkTool(name: string): string {
+  return join(dirname(javaExecutable), name)
+}
+
+/** Returns the command. Every seed starts a JVM, so the client's classes come from a class data archive. */
+async function buildJava(): Promise<readonly string[]> {
+  const jars = (await installKafka()).classPath.split(delimiter)
+  const [client, logging] = ['kafka-clients-', 'slf4j-api-'].map((name) =>
+    jars.find((jar) => basename(jar).startsWith(name))!,
+  ) as [string, string]
+  const libraries = [client, logging].join(delimiter)
+  const source = join(here, 'Billing.java')
+  const hash = createHash('sha256')
+    .update(libraries)
+    .update(await readFile(source))
+    .digest('hex')
+  const archiveIn = (directory: string): string =>
+    `-XX:SharedArchiveFile=${join(directory, 'client.jsa')}`
+  const built = await cache.install(`billing-java-${hash.slice(0, 8)}`, async (directory) => {
+    const fastStart = fastStartOptions.map((option) => `-J${option}`)
+    await runProgram(jdkTool('javac'), [...fastStart, '-cp', libraries, '-d', directory, source])
+    const entries = await runProgram(jdkTool('jar'), [...fastStart, 'tf', client])
+    const classes = entries.match(/^org\/apache\/kafka\/(?!shaded|clients\/admin).+(?=\.class)/gm)!
+    const list = join(directory, 'classes.txt')
+    await writeFile(list, `${classes.join('\n')}\n`)
+    const dump = ['-Xshare:dump', `-XX:ExtraSharedClassListFile=${list}`, archiveIn(directory)]
+    await runProgram(javaExecutable, [...dump, '-cp', libraries])
+  })
+  const options = [...fastStartOptions, '-Xmx128m', '-XX:-UsePerfData', archiveIn(built)]
+  return [javaExecutable, ...options, '-cp', [libraries, built].join(delimiter), 'Billing']
+}
+
+export const commandPrograms: Readonly<Record<string, Program>> = {
+  'librdkafka-store': {
+    bug: 'Offsets are stored automatically, while a thread does the work.',
+    outcomes: ['committed-early'],
+    cause: /enable\.auto\.offset\.store=false/,
+    async prepare(version) {
+      const python = join(await installPeer('python'), 'bin/python')
+      return pipeline('at-least-once', [python, join(here, 'billing.py'), version])
+    },
+  },
+  'franz-go-parallel': {
+    bug: 'Parallel work commits its highest offset.',
+    outcomes: ['committed-early'],
+    cause: /highest offset.*CommitRecords/,
+    prepare: async (version) => pipeline('at-least-once', [await buildGo(), 'parallel', version]),
+  },
+  'franz-go-transactions': {
+    bug: 'The offsets are committed outside the transaction, before its end.',
+    outcomes: ['committed-early'],
+    cause: /outside the transaction.*NewGroupTransactSession/,
+    prepare: async (version) =>
+      pipeline('exactly-once', [await buildGo(), 'transactions', version]),
+  },
+  'java-transactions': {
+    bug: 'The offsets are committed outside the transaction, after its end.',
+    outcomes: ['repeated'],
+    cause: /outside the transaction.*sendOffsetsToTransaction/,
+    prepare: async (version) => pipeline('exactly-once', [...(await buildJava()), version]),
+  },
+}
