@@ -5,6 +5,7 @@ import signal
 import sys
 import threading
 import time
+from collections import deque
 from concurrent.futures import ThreadPoolExecutor
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
@@ -44,8 +45,11 @@ def handle(order):
     time.sleep(0.005)  # Stands for a call to another system.
     producer.produce("invoices", order.value(), order.key(), on_delivery=lambda error, _: exit_after(error))
     producer.flush()
-    if stores_on_poll:
-        return
+    return order
+
+
+def store(order):
+    """Only the polling thread may call this: on another thread, it would wait for a pause between two polls."""
     try:
         consumer.store_offsets(order)
     except KafkaException as exception:
@@ -57,14 +61,19 @@ def handle(order):
 stopping = threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: stopping.set())
 consumer.subscribe(["orders"])
-# One worker keeps the records in order, so a stored offset never covers unfinished work.
+started = deque()
 with ThreadPoolExecutor(max_workers=1) as worker:
     while not stopping.is_set():
-        order = consumer.poll(0.1)
+        # Offsets are stored in order, so none covers unfinished work.
+        while started and started[0].done():
+            finished = started.popleft().result()
+            if not stores_on_poll:
+                store(finished)
+        order = consumer.poll(0.05)
         if order is None:
             continue
         if order.error() is None:
-            worker.submit(handle, order).add_done_callback(lambda done: exit_after(done.exception()))
+            started.append(worker.submit(handle, order))
         elif order.error().fatal():
             exit_after(order.error())
         else:

@@ -64,18 +64,25 @@ const startConsumer =
     }
   }
 
+/**
+ * - `concurrent`: each record is sent at once. After a failed send, 2.15.0 still reuses sequence numbers that way.
+ * - `serial`: each record waits for the previous one.
+ * - `batched`: the records that have come during one send go into the next.
+ */
 const startProducer =
-  ({ Producer }: Library, areSendsConcurrent: boolean): Start =>
+  ({ Producer }: Library, sends: 'concurrent' | 'serial' | 'batched'): Start =>
   ({ brokers }) => {
     const producer = new Producer({ ...common, bootstrapBrokers: brokers, idempotent: true })
-    let previous: Promise<unknown> = Promise.resolve()
+    const waiting: platformatic.MessageToProduce<Buffer, Buffer, Buffer, Buffer>[] = []
+    const sendWaiting = (): Promise<unknown> =>
+      producer.send({ messages: waiting.splice(0, sends === 'batched' ? Infinity : 1) })
+    let last: Promise<unknown> = Promise.resolve()
     return {
       send({ key, value }) {
-        const message = { topic: 'invoices', key: Buffer.from(key), value: Buffer.from(value!) }
-        const send = (): Promise<unknown> => producer.send({ messages: [message] })
-        const sent = areSendsConcurrent ? send() : previous.then(send)
-        previous = sent.catch(() => {})
-        return sent
+        waiting.push({ topic: 'invoices', key: Buffer.from(key), value: Buffer.from(value!) })
+        if (sends === 'concurrent') return sendWaiting()
+        if (sends === 'serial' || waiting.length === 1) last = last.then(sendWaiting, sendWaiting)
+        return last
       },
       stop: () => producer.close(),
     }
@@ -99,7 +106,10 @@ export const platformaticPrograms: Readonly<Record<string, Program>> = {
     prepare: async (version) => ({
       output: 'invoices',
       guarantee: 'at-least-once',
-      start: startProducer(await load(version === 'faulty' ? OLD : CURRENT), true),
+      start:
+        version === 'faulty'
+          ? startProducer(await load(OLD), 'concurrent')
+          : startProducer(await load(CURRENT), 'batched'),
     }),
   },
   'platformatic-producer-state': {
@@ -109,7 +119,7 @@ export const platformaticPrograms: Readonly<Record<string, Program>> = {
     prepare: async (version) => ({
       output: 'invoices',
       guarantee: 'at-least-once',
-      start: startProducer(await load(version === 'faulty' ? OLD : CURRENT), false),
+      start: startProducer(await load(version === 'faulty' ? OLD : CURRENT), 'serial'),
       timeoutMs: version === 'faulty' ? 10_000 : undefined,
     }),
   },
