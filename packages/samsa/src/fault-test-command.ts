@@ -107,7 +107,10 @@ The exit code is 0 if the guarantee held, 1 if it was broken, and 2 or 3 if the 
       onLine: (line) => void (given.verbose && log(`| ${line}`)),
       formatRepeat: (plan) => `Run the same command with --plan ${plan.join(',') || 'none'}`,
     })
-    const endListening = terminal.onStop(() => stopping.abort(new Error('interrupted')))
+    const interrupt = (): void => stopping.abort(new Error('interrupted'))
+    const endListening = terminal.onStop(interrupt)
+    // The application is in a session of its own, so closing the terminal would not end it.
+    process.on('SIGHUP', interrupt)
     try {
       const { result, isBroken } = await script.runSeeds(settings, launcher, startHookedCluster)
       await terminal.print(`${result.outcome === 'passed' ? '' : '\n'}${result.report}\n`)
@@ -119,6 +122,7 @@ The exit code is 0 if the guarantee held, 1 if it was broken, and 2 or 3 if the 
       return INCONCLUSIVE
     } finally {
       endListening()
+      process.off('SIGHUP', interrupt)
     }
   },
 })

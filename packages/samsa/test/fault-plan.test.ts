@@ -67,14 +67,9 @@ test('shrinking keeps the faults that a failure needs, although it appears only 
     lastRequests: [],
   })
   let runs = 0
-  const shrunk = await shrink(failWith(plan, 'repeated'), {
-    hasTime: () => true,
-    async run(faults) {
-      if (!faults.includes(plan[2]!)) return failWith(faults, 'no-progress')
-      return faults.includes(plan[0]!) && runs++ % 2 === 1
-        ? failWith(faults, 'repeated')
-        : undefined
-    },
+  const shrunk = await shrink(failWith(plan, 'repeated'), async (faults) => {
+    if (!faults.includes(plan[2]!)) return failWith(faults, 'no-progress')
+    return faults.includes(plan[0]!) && runs++ % 2 === 1 ? failWith(faults, 'repeated') : undefined
   })
   expect(shrunk).toMatchObject({ failure: { plan: [plan[0], plan[2]] }, runs: 3, failures: 1 })
 })

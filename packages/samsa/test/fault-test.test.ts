@@ -28,6 +28,8 @@ function clientOptions(brokers: readonly string[]) {
 interface Behavior {
   readonly producer?: Partial<ProducerOptions>
   readonly consumer?: Partial<ConsumerOptions>
+  readonly from?: string
+  readonly to?: string
   readonly commitsFirst?: boolean
   readonly changeKey?: (key: Uint8Array | null) => string
 }
@@ -46,7 +48,7 @@ function copy(behavior: Behavior = {}): Start {
         ...behavior.consumer,
       })
       const producer = new Producer({ ...common, lingerMs: 0, ...behavior.producer })
-      consumer.subscribe(['orders'])
+      consumer.subscribe([behavior.from ?? 'orders'])
       try {
         for (;;) {
           const records = await consumer.poll(20)
@@ -55,7 +57,11 @@ function copy(behavior: Behavior = {}): Start {
           if (behavior.commitsFirst) await consumer.commit()
           const toKey = behavior.changeKey ?? ((key) => key)
           await producer.sendAll(
-            records.map(({ key, value }) => ({ topic: 'invoices', key: toKey(key), value })),
+            records.map(({ key, value }) => ({
+              topic: behavior.to ?? 'invoices',
+              key: toKey(key),
+              value,
+            })),
           )
           await consumer.commit()
         }
@@ -101,13 +107,19 @@ test('duplicates are counted under at-least-once, and break exactly-once', async
     'repeated',
     options.plan,
   ])
-  expect(message).toMatch(/record-\d+ is in invoices twice[^]*FAULT response-lost[^]*idempotent/)
+  expect(message).toMatch(/record-\d+ is in invoices twice[^]*FAULT response-lost[^]*idempotence/)
   expect(message).toContain("plan: ['response-lost:Produce:1']")
 })
 
 test('a commit before the work is found without any fault', async () => {
   const { result } = await fail({ ...pipeline, start: copy({ commitsFirst: true }) })
   expect(result).toMatchObject({ outcome: 'committed-early', plan: [] })
+})
+
+test('a confirmed record that is missing is lost, even among the first records', async () => {
+  const start: Start = () => ({ send: () => Promise.resolve(), stop() {} })
+  const { result } = await fail({ ...pipeline, input: undefined, start })
+  expect(result).toMatchObject({ outcome: 'lost', plan: [] })
 })
 
 test('a broker that crashes loses what it acknowledged with acks=1', async () => {
@@ -172,6 +184,62 @@ test('an error that means "not written" appends nothing', thorough, async () => 
     start,
   })
   expect(result.report).toMatch(/2 of 2 faults hit, \d+ records, 0 duplicates/)
+})
+
+test('a held request is not overtaken by later ones on its connection', thorough, async () => {
+  const start = produce({ isIdempotent: false, inFlightMax: 5 })
+  const plan = ['request-delayed:Produce:1']
+  const options = { output: 'invoices', topics: { invoices: 1 }, plan, log: false, start } as const
+  expect((await faultTest({ ...options, guarantee: 'order-by-key' })).outcome).toBe('passed')
+})
+
+test('a misspelled group is reported, because no commit was checked', thorough, async () => {
+  const start = copy({ commitsFirst: true })
+  const { message } = await fail({ ...pipeline, group: 'biling', plan: [], start })
+  expect(message).toContain('does not use the group biling. Its groups: billing.')
+})
+
+test(
+  'an application with an intermediate topic may commit before the output',
+  thorough,
+  async () => {
+    const start: Start = async (context) => {
+      const stages = [
+        copy({ to: 'priced' }),
+        copy({ from: 'priced', consumer: { groupId: 'second' } }),
+      ]
+      const stops = await Promise.all(stages.map(async (stage) => stage(context)))
+      return () => stops.forEach((stop) => (stop as () => void)())
+    }
+    const plan = ['response-lost:Produce:1']
+    const result = await faultTest({ ...pipeline, topics: { priced: 1 }, plan, log: false, start })
+    expect(result.outcome).toBe('passed')
+  },
+)
+
+test('record IDs differ between seeds, and exit restarts the application', thorough, async () => {
+  const ids: string[] = []
+  const runs: string[] = []
+  const start: Start = async (context) => {
+    runs.push(context.run)
+    const application = (await produce({})(context)) as api.Application
+    const send = async (record: Parameters<NonNullable<api.Application['send']>>[0]) => {
+      ids.push(record.id)
+      await application.send!(record)
+      if (record.id === 'record-17') context.exit()
+    }
+    return { stop: () => application.stop(), send }
+  }
+  const plan = ['throttled:Produce:1', 'throttled:Produce:2']
+  await faultTest({
+    output: 'invoices',
+    guarantee: 'exactly-once',
+    seeds: 2,
+    plan,
+    log: false,
+    start,
+  })
+  expect([runs.length, new Set(runs).size, new Set(ids).size]).toEqual([3, 2, ids.length])
 })
 
 test('a consumer that resets to the end of the log is told so', thorough, async () => {

@@ -349,6 +349,10 @@ export interface ApplicationContext {
   readonly brokers: string[]
   /** Counts the application's `instances` from 0. It is the same after a restart, so it suits a transactional ID. */
   readonly instance: number
+  /** Differs for each cluster. Keep stored offsets and state directories apart by it. */
+  readonly run: string
+  /** Call this where a process would exit after a fatal error. The test stops the instance, and starts it again. */
+  readonly exit: (error?: unknown) => void
   /** Reports that the work for a record is done. Only for an application without an `output`. */
   readonly processed: (id: string | Uint8Array) => void
 }
@@ -377,7 +381,7 @@ export interface FaultTestOptions {
   /** Topics to create, as for `startKafka`. The input and the output have 3 partitions unless they are listed. */
   readonly topics?: KafkaOptions['topics']
   /**
-   * Creates the workload's records, counted from 0. By default the key is `record-N`, and the value is
+   * Creates the workload's records, counted from 0 across all seeds. By default the key is `record-N`, and the value is
    * `{"id":"record-N"}`. With `order-by-key`, the keys are `key-0` to `key-7` instead.
    */
   readonly record?: ((index: number) => WorkloadRecord) | undefined
@@ -448,7 +452,7 @@ export interface SeedResult {
 }
 
 export interface FaultTestResult {
-  /** The outcome of the last seed. The test ends at the first seed that does not pass. */
+  /** The test ends at the first seed that fails. It is `no-fault-hit` only if that is so for all seeds. */
   readonly outcome: FaultTestOutcome
   readonly seeds: readonly SeedResult[]
   /** The smallest plan that was seen to fail, for the `plan` option. */

@@ -238,7 +238,7 @@ export class Dispatcher<Services extends DispatcherServices> {
     const { handler } = served
     if (this.#intercept === undefined) return handler.admit(body, context)
     const { version, clientId, connection } = context
-    const request = { api: handler.api, version, clientId, body }
+    const request = { api: handler.api, version, clientId, connection, body }
     return this.#intercept(request, () => {
       const decideHere = (): Admission<unknown> => handler.admit(body, context)
       if (handler.isForController?.(body, context) !== true) return decideHere()

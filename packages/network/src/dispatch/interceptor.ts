@@ -7,6 +7,8 @@ export interface InterceptedRequest {
   readonly version: number
   /** The client id from the request header; null if absent. */
   readonly clientId: string | null
+  /** The same object for all requests of a connection. */
+  readonly connection: { readonly isOpen: boolean }
   readonly body: unknown
 }
 

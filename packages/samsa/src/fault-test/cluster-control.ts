@@ -6,6 +6,7 @@ import {
   ClientConnection,
   type ClusterOptions,
   type TopicDescription,
+  type TransactionDescription,
   valueOf,
 } from '@samsa/client'
 import {
@@ -72,7 +73,7 @@ export class ClusterControl {
   }
 
   /** Removes a member by leaving on its behalf. For the client, that is the same as the end of its session. */
-  async expel(member: Member): Promise<void> {
+  async expireSession(member: Member): Promise<void> {
     const { groupId } = member
     await this.#retry(`group ${groupId} to remove a member`, async () => {
       const coordinators = await this.admin.findGroupCoordinators([groupId])
@@ -88,22 +89,26 @@ export class ClusterControl {
 
   /** Lets the open transactions exceed their timeout, and waits until the coordinator has aborted them. */
   async timeOutTransactions(timeoutsMs: ReadonlyMap<string, number>): Promise<void> {
-    if (timeoutsMs.size === 0) return
-    const listOpen = async (): Promise<readonly string[]> => {
-      const outcomes = await this.admin.describeTransactions([...timeoutsMs.keys()])
-      return [...outcomes.values()]
-        .flatMap((outcome) =>
-          outcome.ok && outcome.value.state === 'Ongoing' ? outcome.value : [],
-        )
-        .map(({ transactionalId, producerEpoch }) => `${producerEpoch} ${transactionalId}`)
-    }
+    const listOpen = async (): Promise<readonly string[]> =>
+      (await this.#describeOpen([...timeoutsMs.keys()])).map(
+        (it) => `${it.producerEpoch} ${it.transactionalId}`,
+      )
     const open = await listOpen()
-    if (open.length === 0) return
-    const timeoutMs = Math.max(...timeoutsMs.values())
-    this.cluster.advanceWallClock(timeoutMs + 1)
+    this.cluster.advanceWallClock(Math.max(0, ...timeoutsMs.values()) + 1)
     await this.#retry('the transactions to time out', async () =>
       (await listOpen()).every((it) => !open.includes(it)),
     )
+  }
+
+  /** Aborts the open transactions of producers that are gone. */
+  async abortTransactions(transactionalIds: readonly string[]): Promise<void> {
+    const open = (await this.#describeOpen(transactionalIds)).map((it) => it.transactionalId)
+    if (open.length > 0) allOf(await this.admin.fenceProducers(open))
+  }
+
+  async #describeOpen(ids: readonly string[]): Promise<readonly TransactionDescription[]> {
+    const outcomes = ids.length === 0 ? [] : (await this.admin.describeTransactions(ids)).values()
+    return [...outcomes].flatMap((it) => (it.ok && it.value.state === 'Ongoing' ? it.value : []))
   }
 
   /** Makes the next replica the leader of each partition of the selected topics. */
@@ -145,7 +150,12 @@ export class ClusterControl {
     const replicas = partitions.flatMap(({ partition, replicas: ids }) =>
       ids.map((brokerId) => ({ topic, partition, brokerId })),
     )
-    const ends = (await this.admin.describeReplicaLogs(replicas)).map(valueOf)
+    let ends: readonly { readonly logEndOffset: number }[] = []
+    // The client does not retry a request for a broker that is fenced.
+    await this.#retry(`the log ends of ${topic}`, async () => {
+      ends = (await this.admin.describeReplicaLogs(replicas)).map(valueOf)
+      return true
+    })
     return replicas.map((replica, index) => ({ ...replica, offset: ends[index]!.logEndOffset }))
   }
 

@@ -31,7 +31,7 @@ export type FaultName =
   | 'throttled'
   | 'producer-state-expires'
   | 'coordinator-loads'
-  | 'member-expelled'
+  | 'session-expires'
   | 'log-start-passes'
   | 'transaction-times-out'
   | 'producer-fenced'
@@ -82,7 +82,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     about: 'the coordinator returns COORDINATOR_LOAD_IN_PROGRESS',
     on: ['OffsetCommit', 'TxnOffsetCommit'],
   },
-  'member-expelled': {
+  'session-expires': {
     about: "the member's session expires, and the group rebalances",
     on: ['Produce', 'OffsetCommit', 'TxnOffsetCommit'],
     needs: 'member',

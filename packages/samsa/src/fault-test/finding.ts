@@ -1,5 +1,5 @@
 import type * as api from '../../types/testing.d.ts'
-import type { TrackedRecord } from './workload.ts'
+import type { TrackedRecord } from './tracked-record.ts'
 
 /** Why a seed did not pass. */
 export interface Finding {
@@ -27,4 +27,9 @@ export function describeThrown(thrown: unknown): string {
   // `instanceof Error` is false for an error from another realm, such as Jest's.
   const { stack } = (thrown ?? {}) as { readonly stack?: unknown }
   return typeof stack === 'string' ? stack.split('\n').slice(0, 8).join('\n') : String(thrown)
+}
+
+/** The test cannot judge the application, for example because its options do not fit. */
+export function notRun(text: string, details?: string): FindingError {
+  return new FindingError({ outcome: 'not-run', text, details })
 }

@@ -9,13 +9,14 @@ import type { Launcher } from './application/launcher.ts'
 import { formatFault } from './plan.ts'
 import { formatFailure, formatSeed, formatSuccess } from './report/format-report.ts'
 import { type Failure, runSeed, type StartCluster } from './run-seed.ts'
+import type { SeedOptions } from './seed-parts.ts'
 import { type FaultTestSettings, resolveSettings } from './settings.ts'
-import { shrink } from './shrink.ts'
+import { shrink, type Shrunk } from './shrink.ts'
 
 export { createCommandLauncher } from './application/command-launcher.ts'
 export { createRecord, findId, orderedKeyOf, resolveSettings } from './settings.ts'
 
-/** No further run of a smaller plan starts after this time. */
+/** The time for runs of smaller plans. */
 const SHRINK_MS_MAX = 30_000
 
 class FaultTestError extends BrokerError implements api.FaultTestError {
@@ -62,36 +63,55 @@ async function runAll(
   launcher: Launcher,
   start: StartCluster,
 ): Promise<CheckedResult> {
-  const { guarantees, log, plan } = settings
+  const { guarantees, log, plan, signal } = settings
   const clock = new NodeClock({ holdsProcess: false })
   const seeds: api.SeedResult[] = []
+  let index = 0
+  const nextIndex = (): number => index++
   for (const seed of settings.seeds) {
-    const options = { settings, launcher, clock, seed, plan, log }
-    const { result, failure } = await runSeed(start, options)
+    const options = { settings, launcher, clock, seed, plan, nextIndex, log, signal }
+    const { result, failure, isLeftRunning } = await runSeed(start, options)
     seeds.push(result)
     log(formatSeed(result))
     if (failure === undefined) continue
+    // A seed whose faults all miss counts for nothing, but the others may still test the application.
+    const mayHit =
+      seeds.length < settings.seeds.length || seeds.some((it) => it.outcome === 'passed')
+    if (failure.outcome === 'no-fault-hit' && plan === undefined && mayHit) continue
     const isBroken = breaksGuarantee(failure)
-    // An application in this process that has thrown or has not stopped may disturb further runs.
-    const canShrink = settings.shrinks && isBroken && failure.outcome !== 'application-failed'
-    const endMs = clock.monotonicMs() + SHRINK_MS_MAX
-    if (canShrink) log(`seed ${seed}: ${failure.text}`)
-    const shrunk = await shrink(failure, {
-      // One more wait for progress would exceed the time by itself.
-      hasTime: () =>
-        canShrink &&
-        clock.monotonicMs() + (failure.outcome === 'no-progress' ? settings.timeoutMs : 0) < endMs,
-      run: async (smaller) => {
-        log(`seed ${seed}: trying ${smaller.map(formatFault).join(', ') || 'no faults'}`)
-        return (await runSeed(start, { ...options, plan: smaller, log: () => {} })).failure
-      },
-    })
+    const canRerun = isBroken && !isLeftRunning && failure.outcome !== 'application-failed'
+    const shrunk =
+      settings.shrinks && canRerun
+        ? await shrinkInTime(failure, start, options)
+        : { failure, runs: 0, failures: 0 }
     const report = formatFailure(result, shrunk, launcher)
     const smallest = shrunk.failure.plan.map(formatFault)
     return { isBroken, result: { outcome: failure.outcome, seeds, plan: smallest, report } }
   }
   const report = formatSuccess(guarantees, seeds)
   return { isBroken: false, result: { outcome: 'passed', seeds, report } }
+}
+
+function shrinkInTime(
+  failure: Failure,
+  start: StartCluster,
+  options: SeedOptions,
+): Promise<Shrunk> {
+  const { clock, log, seed, settings } = options
+  log(`seed ${seed}: ${failure.text}`)
+  const timeout = new AbortController()
+  // A stall takes the whole timeout to show, so it can be repeated only if that is short.
+  const isTooSlow = failure.outcome === 'no-progress' && settings.timeoutMs >= SHRINK_MS_MAX
+  const timer = clock.setTimer(SHRINK_MS_MAX, () => timeout.abort())
+  const signal = AbortSignal.any([timeout.signal, ...(options.signal ? [options.signal] : [])])
+  const shrunk = shrink(failure, async (plan) => {
+    if (isTooSlow) throw new Error('there is no time for another run')
+    log(`seed ${seed}: trying ${plan.map(formatFault).join(', ') || 'no faults'}`)
+    const finished = await runSeed(start, { ...options, plan, signal, log: () => {} })
+    if (finished.isLeftRunning) throw new Error('the application has not stopped')
+    return finished.failure
+  })
+  return shrunk.finally(() => timer.cancel())
 }
 
 function breaksGuarantee({ outcome, plan }: Failure): boolean {

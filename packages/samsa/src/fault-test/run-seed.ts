@@ -3,7 +3,8 @@ import type { startHookedCluster } from '../testing/hooked-cluster.ts'
 import { describeThrown, type Finding, FindingError } from './finding.ts'
 import { formatFault, type PlannedFault } from './plan.ts'
 import { explain } from './report/causes.ts'
-import { type SeedOptions, SeedRun } from './seed-run.ts'
+import { type SeedOptions, SeedParts } from './seed-parts.ts'
+import { Steps } from './steps.ts'
 import type { TimelineEvent } from './timeline.ts'
 
 export type StartCluster = typeof startHookedCluster
@@ -19,61 +20,81 @@ export interface Failure extends Finding {
 export interface FinishedSeed {
   readonly result: api.SeedResult
   readonly failure: Failure | undefined
+  /** An application in this process may still be running, and would disturb further runs. */
+  readonly isLeftRunning: boolean
 }
 
 /** Runs one seed on a cluster of its own, and leaves nothing of that cluster running. */
 export async function runSeed(start: StartCluster, options: SeedOptions): Promise<FinishedSeed> {
-  const { clock, seed, settings } = options
-  settings.signal?.throwIfAborted()
+  const { clock, seed, settings, signal } = options
+  signal?.throwIfAborted()
   const startMs = clock.monotonicMs()
-  let run: SeedRun | undefined
-  const cluster = await start(settings.kafka, (request, handle) => run?.intercept(request, handle))
-  let finding: Finding | undefined
+  let parts: SeedParts | undefined
+  const cluster = await start(settings.kafka, (request, next) => parts?.intercept(request, next))
+  let stopWatching: (() => void) | undefined
+  let steps: Steps
+  let hasStopped: boolean
   try {
-    run = await SeedRun.create(cluster, options)
-    finding = await runWatched(run, options)
+    parts = await SeedParts.create(cluster, options)
+    steps = new Steps(parts, options)
+    stopWatching = watch(parts, options)
+    hasStopped = await runSteps(parts, steps)
   } finally {
-    await cluster.kafka.kill()
+    await cluster.kafka.kill().finally(stopWatching)
   }
-  settings.signal?.throwIfAborted()
-  const { faults, plan, targets, timeline } = run
-  const hit = faults.filter(({ hasHit }) => hasHit).map(({ planned }) => planned)
+  signal?.throwIfAborted()
+  const { finding, injector, targets, timeline } = parts
+  const { hits } = injector
   return {
     result: {
       seed,
       outcome: finding?.outcome ?? 'passed',
-      faults: plan.map((it) => ({ fault: formatFault(it), hasHit: hit.includes(it) })),
+      faults: steps.plan.map((it) => ({ fault: formatFault(it), hasHit: hits.includes(it) })),
       records: targets.workload.records.length,
       duplicates: targets.workload.duplicates,
       durationMs: Math.round(clock.monotonicMs() - startMs),
     },
     failure: finding && {
       ...finding,
-      plan: hit,
+      plan: hits,
       events: timeline.select([finding.record, finding.overtaker].flatMap((it) => it?.id ?? [])),
-      cause: explain(finding, hit, targets),
+      cause: explain(finding, hits, targets),
       lastRequests: targets.observer.lastRequests,
     },
+    isLeftRunning: !hasStopped,
   }
 }
 
+/** Runs the steps until the first finding, and returns whether the application could be stopped. */
+async function runSteps(parts: SeedParts, steps: Steps): Promise<boolean> {
+  const { injector, targets, timeline, traffic } = parts
+  const { control, instances, settings } = targets
+  const fail = (error: unknown): void => parts.fail(error)
+  if (settings.output !== undefined) traffic.readOutput(settings.output).catch(fail)
+  await Promise.race([steps.run(), parts.failed]).catch(fail)
+  timeline.close()
+  injector.disarm()
+  // A restart in progress must finish, or it would start a node after the cluster has stopped.
+  const [closed] = await Promise.allSettled([instances.close('kill'), injector.settle()])
+  traffic.close()
+  control.close()
+  return closed.status === 'fulfilled'
+}
+
 /** Ends the seed if the test is aborted, or if an application in this process has an error that nothing catches. */
-async function runWatched(run: SeedRun, options: SeedOptions): Promise<Finding | undefined> {
-  const { signal } = options.settings
+function watch(parts: SeedParts, { launcher, signal }: SeedOptions): () => void {
   const failWith = (text: string) => (thrown: unknown) =>
-    run.fail(
+    parts.fail(
       new FindingError({ outcome: 'application-failed', text, details: describeThrown(thrown) }),
     )
-  const onException = failWith('The application threw an uncaught exception.')
-  const onRejection = failWith('The application left a rejection unhandled.')
-  const onAbort = (): void => run.fail(signal!.reason)
-  if (!options.launcher.startsProcesses)
+  const onException = failWith('This process had an uncaught exception.')
+  const onRejection = failWith('This process had an unhandled rejection.')
+  const onAbort = (): void => parts.fail(signal!.reason)
+  if (!launcher.startsProcesses)
     process.on('uncaughtException', onException).on('unhandledRejection', onRejection)
   signal?.addEventListener('abort', onAbort)
   if (signal?.aborted === true) onAbort()
-  try {
-    return await run.run()
-  } finally {
+  return () => {
     process.off('uncaughtException', onException).off('unhandledRejection', onRejection)
     signal?.removeEventListener('abort', onAbort)
   }

@@ -12,26 +12,29 @@ export interface Shrunk {
   readonly failures: number
 }
 
-export interface ShrinkOptions {
-  readonly run: (plan: readonly PlannedFault[]) => Promise<Failure | undefined>
-  readonly hasTime: () => boolean
-}
-
-/** Drops faults from a failed plan as long as the outcome stays the same, and then repeats what is left. */
-export async function shrink(first: Failure, { run, hasTime }: ShrinkOptions): Promise<Shrunk> {
+/**
+ * Drops faults from a failed plan as long as the outcome stays the same, and then repeats what is left. If `run` rejects,
+ * for example because the time is up, the result is the smallest failure so far.
+ */
+export async function shrink(
+  first: Failure,
+  run: (plan: readonly PlannedFault[]) => Promise<Failure | undefined>,
+): Promise<Shrunk> {
   const reproduce = async (plan: readonly PlannedFault[]): Promise<Failure | undefined> => {
     const failure = await run(plan)
     return failure?.outcome === first.outcome ? failure : undefined
   }
   let smallest = first
-  // The last fault is the most likely cause, so it is dropped last.
-  for (const dropped of first.plan) {
-    for (let tries = 0; tries < TRIES && smallest.plan.includes(dropped) && hasTime(); tries++)
-      smallest = (await reproduce(smallest.plan.filter((it) => it !== dropped))) ?? smallest
-  }
   let [runs, failures] = [0, 0]
-  for (; runs < TRIES && hasTime(); runs++) {
-    if ((await reproduce(smallest.plan)) !== undefined) failures++
+  try {
+    // The last fault is the most likely cause, so it is dropped last.
+    for (const dropped of first.plan) {
+      for (let tries = 0; tries < TRIES && smallest.plan.includes(dropped); tries++)
+        smallest = (await reproduce(smallest.plan.filter((it) => it !== dropped))) ?? smallest
+    }
+    for (; runs < TRIES; runs++) if ((await reproduce(smallest.plan)) !== undefined) failures++
+  } catch {
+    // The finding is already certain, and must be reported.
   }
   return { failure: smallest, runs, failures }
 }

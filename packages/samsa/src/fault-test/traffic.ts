@@ -3,9 +3,10 @@ import { Consumer, Producer } from '@samsa/client'
 import { murmur2 } from '@samsa/protocol'
 import type * as api from '../../types/testing.d.ts'
 import { toKafkaRecord, toProducerRecord } from '../testing/records.ts'
+import { notRun } from './finding.ts'
 import type { FaultTargets } from './inject/fault-context.ts'
 import type { Timeline } from './timeline.ts'
-import { notRun, type TrackedRecord } from './workload.ts'
+import type { TrackedRecord } from './tracked-record.ts'
 
 /** Records are written in bursts, so that the application has several in flight. */
 export const BURST_RECORDS = 6
@@ -104,7 +105,7 @@ export class Traffic {
       record.isFinished = true
       this.#timeline.add('send resolves', [id])
     } catch (error) {
-      record.isAbandoned = true
+      record.hasFailed = true
       const [reason] = String(error).split('\n')
       this.#timeline.add(`send rejects with ${reason}`, [id])
     }

@@ -1,57 +1,27 @@
-/**
- * The records of one seed, and the rules that they must satisfy.
- *
- * A record is *submitted* once the application may commit it: it has called `processed`, or a broker has handled its
- * Produce request, or the EndTxn that commits it. A record has a *result* once it was seen in the committed output, or
- * in `processed`. Commits are checked against the first, which is generous and immediate, and the guarantee against the
- * second, which is certain and later. Neither can therefore blame a correct application.
- */
 import { partitionName } from '@samsa/base'
 import { partitionForKey } from '@samsa/protocol'
 import type * as api from '../../types/testing.d.ts'
-import { type Finding, FindingError } from './finding.ts'
+import { type Finding, notRun } from './finding.ts'
 import type { FaultTestSettings } from './settings.ts'
+import type { RecordResult, TrackedRecord } from './tracked-record.ts'
 
-export interface RecordResult {
-  /** The partition of the output; −1 for a call of `processed`. */
-  readonly partition: number
-  readonly offset: number
-}
-
-export interface TrackedRecord {
-  readonly id: string
-  readonly index: number
-  readonly key: string
-  /** The record's position in the input; −1 if the application has no input. */
-  readonly partition: number
-  readonly offset: number
-  readonly results: RecordResult[]
-  isSubmitted: boolean
-  /** The application will not handle the record again: its commit was accepted, or its `send` has resolved. */
-  isFinished: boolean
-  /** The application's `send` rejected, so the record may be present or absent. */
-  isAbandoned: boolean
-}
-
+/** The records of one seed, and the guarantees that they must satisfy. */
 export class Workload {
   readonly records: TrackedRecord[] = []
   readonly #settings: FaultTestSettings
+  readonly #nextIndex: () => number
   readonly #byId = new Map<string, TrackedRecord>()
   /** The input's records by partition and offset. The test is the input's only producer, so offsets have no gaps. */
   readonly #partitions: TrackedRecord[][]
 
-  constructor(settings: FaultTestSettings, inputPartitions: number) {
+  constructor(settings: FaultTestSettings, inputPartitions: number, nextIndex: () => number) {
+    this.#nextIndex = nextIndex
     this.#settings = settings
     this.#partitions = Array.from({ length: inputPartitions }, () => [])
   }
 
   get partitionsCount(): number {
     return this.#partitions.length
-  }
-
-  /** The oldest record of the input that has no result. While it stays the same, a consumer makes no progress. */
-  get oldestWaiting(): TrackedRecord | undefined {
-    return this.#settings.input === undefined ? undefined : this.listPending()[0]
   }
 
   get duplicates(): number {
@@ -61,16 +31,16 @@ export class Workload {
   /** Creates the next record. */
   add(): readonly [TrackedRecord, api.WorkloadRecord] {
     const index = this.records.length
-    const created = this.#settings.record(index)
+    const created = this.#settings.record(this.#nextIndex())
     if (typeof created?.key !== 'string' || created.value === undefined)
-      throw notRun(`record(${index}) must return an object with a string as key, and a value.`)
+      throw notRun('record must return an object with a string as key, and a value.')
     const { key, id = key } = created
     if (this.#byId.has(id))
       throw notRun(`Two records have the ID ${id}. Give each record its own key, or an id.`)
     const count = this.#partitions.length
     const partition = count === 0 ? -1 : partitionForKey(Buffer.from(key), count)
     const offset = this.#partitions[partition]?.length ?? -1
-    const flags = { isSubmitted: false, isFinished: false, isAbandoned: false }
+    const flags = { isSubmitted: false, isFinished: false, hasFailed: false }
     const record: TrackedRecord = { id, index, key, partition, offset, results: [], ...flags }
     this.records.push(record)
     this.#byId.set(id, record)
@@ -92,11 +62,19 @@ export class Workload {
     record.results.push(result)
   }
 
+  /** How many of the first records have a result or, without an input, are confirmed. */
+  countDone(first: number): number {
+    const hasInput = this.#settings.input !== undefined
+    return this.records
+      .slice(0, first)
+      .filter((it) => (hasInput ? it.results.length > 0 : it.isFinished)).length
+  }
+
   /** The records for which the test is still waiting. */
   listPending(): readonly TrackedRecord[] {
     return this.records.filter((record) =>
       this.#settings.input === undefined
-        ? !record.isFinished && !record.isAbandoned
+        ? !record.isFinished && !record.hasFailed
         : record.results.length === 0,
     )
   }
@@ -151,8 +129,4 @@ export class Workload {
     }
     return undefined
   }
-}
-
-export function notRun(text: string, details?: string): FindingError {
-  return new FindingError({ outcome: 'not-run', text, details })
 }

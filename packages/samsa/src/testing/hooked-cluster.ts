@@ -14,7 +14,9 @@ import { startWithSettings } from './start-kafka.ts'
 export interface HookedRequest {
   readonly nodeId: number
   readonly apiName: string
+  readonly version: number
   readonly clientId: string | null
+  readonly connection: { readonly isOpen: boolean }
   readonly body: unknown
 }
 
@@ -50,6 +52,11 @@ class HookedFaults extends Faults {
   readonly #hook: RequestHook
   /** How often each node has stopped. A request that was held across a stop must not reach the stopped broker. */
   readonly #stops = new Map<number, number>()
+  /**
+   * For each connection, resolves when its latest request has reached the broker, or with false if that request was
+   * lost. The broker itself lets a Produce start before the previous one has taken effect.
+   */
+  readonly #held = new WeakMap<object, Promise<boolean>>()
 
   constructor(clock: NodeClock, nodeIds: readonly number[], hook: RequestHook) {
     super(clock, nodeIds)
@@ -61,20 +68,28 @@ class HookedFaults extends Faults {
   }
 
   override interceptorOf(nodeId: number): Interceptor {
-    return ({ api: { name }, clientId, body }, admit) => {
+    return ({ api: { name }, version, clientId, connection, body }, admit) => {
       const stops = this.#stops.get(nodeId)
       const effect = new Completion<void>()
+      const response = new Completion<unknown>()
+      const held = this.#held.get(connection)
+      const turn = Promise.withResolvers<boolean>()
       let isAdmitted = false
       const handle = async (): Promise<Reply> => {
         if (this.#stops.get(nodeId) !== stops) return 'close'
         const admission = admit()
         isAdmitted = true
+        turn.resolve(true)
         return toReply(admission, effect)
       }
-      const replied = this.#hook({ nodeId, apiName: name, clientId, body }, handle)
+      const runHook = (): Promise<Reply> | undefined =>
+        this.#hook({ nodeId, apiName: name, version, clientId, connection, body }, handle)
+      const replied =
+        held?.then((isOpen) => (isOpen ? (runHook() ?? handle()) : 'close')) ?? runHook()
       if (replied === undefined) return admit()
-      const response = new Completion<unknown>()
+      this.#held.set(connection, turn.promise)
       const respond = (reply: Reply): void => {
+        turn.resolve(reply !== 'close')
         if (!isAdmitted) effect.resolve()
         response.resolve(
           reply === 'close' ? CLOSE_CONNECTION : reply === 'none' ? NO_RESPONSE : reply,
@@ -94,7 +109,9 @@ async function toReply(admission: Admission<unknown>, effect: Completion<void>):
   const { response } = admission
   const result: unknown =
     response instanceof Completion
-      ? await new Promise((resolve, reject) => response.whenSettled(resolve, reject))
+      ? await new Promise((resolve) =>
+          response.whenSettled(resolve, () => resolve(CLOSE_CONNECTION)),
+        )
       : response
   if (result === NO_RESPONSE) return 'none'
   return result === CLOSE_CONNECTION ? 'close' : (result as object)

@@ -27,6 +27,7 @@ export function createCommandLauncher(options: CommandOptions): Launcher {
         env: {
           ...options.environment,
           KAFKA_BOOTSTRAP_SERVERS: context.brokers.join(','),
+          SAMSA_RUN: context.run,
           SAMSA_INSTANCE: String(context.instance),
         },
         stdio: ['ignore', 'pipe', 'pipe'],

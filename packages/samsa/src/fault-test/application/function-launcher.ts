@@ -1,5 +1,5 @@
 import type * as api from '../../../types/testing.d.ts'
-import { notRun } from '../workload.ts'
+import { describeThrown, notRun } from '../finding.ts'
 import type { Launcher } from './launcher.ts'
 
 /** Runs the application in this process, through the `start` option of `faultTest`. */
@@ -8,8 +8,12 @@ export function createFunctionLauncher(options: api.FaultTestOptions): Launcher 
     startsProcesses: false,
     formatRepeat: (plan) =>
       `Add the option plan: [${plan.map((fault) => `'${fault}'`).join(', ')}] to faultTest.`,
-    async start({ brokers, instance, processed }) {
-      const started = await options.start({ brokers, instance, processed })
+    async start({ onExit, ...context }) {
+      const exit = (error?: unknown): void => {
+        const details = error === undefined ? undefined : describeThrown(error)
+        onExit({ outcome: 'application-failed', text: 'The application called exit.', details })
+      }
+      const started = await options.start({ ...context, exit })
       const application = typeof started === 'function' ? { stop: started } : started
       if (typeof application?.stop !== 'function')
         throw notRun('start must return the function that stops the application, or { stop }.')

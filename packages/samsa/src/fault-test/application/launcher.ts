@@ -1,7 +1,7 @@
 import type * as api from '../../../types/testing.d.ts'
 import type { Finding } from '../finding.ts'
 
-export interface LaunchContext extends api.ApplicationContext {
+export interface LaunchContext extends Omit<api.ApplicationContext, 'exit'> {
   /** Reports that the instance has exited by itself. */
   readonly onExit: (finding: Finding) => void
 }

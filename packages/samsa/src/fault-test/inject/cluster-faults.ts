@@ -24,21 +24,21 @@ function duringRequest(cause: (context: FaultContext) => Promise<void>): FaultEf
   }
 }
 
-async function expel({ control, observer, request }: FaultContext): Promise<void> {
+async function expireMember({ control, observer, request }: FaultContext): Promise<void> {
   const { memberId } = request.body as { readonly memberId?: string }
   const { all } = observer.members
   const member = all.find((it) => it.memberId === memberId) ?? all.at(-1)
   if (member === undefined) return
   observer.members.remove(member.memberId)
-  await control.expel(member)
+  await control.expireSession(member)
 }
 
-export const expelMember: FaultEffect = beforeRequest(expel)
+export const expireSession: FaultEffect = beforeRequest(expireMember)
 
 /** Deletes only records that have a result, so an application that resets to the earliest offset loses nothing. */
 export const passLogStart: FaultEffect = beforeRequest(async (context) => {
   const { control, observer, settings, workload } = context
-  await expel(context)
+  await expireMember(context)
   const deletions = [...observer.fetchedPartitions].map((partition) => {
     const records = workload.slice(partition, 0, Infinity)
     const kept = records.find(({ results }) => results.length === 0)
@@ -94,15 +94,11 @@ export const crashAllBrokers: FaultEffect = duringRequest(async (context) => {
   await restoreLeaders(context)
 })
 
-/** The new instance may have another transactional ID, and would then wait for the old instance's transaction. */
-function restart(context: FaultContext, how: 'stop' | 'kill'): Promise<void> {
-  const { control, instances, observer } = context
-  return instances.restart(how, () => control.timeOutTransactions(observer.transactionTimeouts))
-}
+export const restartApplication: FaultEffect = duringRequest(({ instances }) =>
+  instances.restart('stop'),
+)
 
-export const restartApplication: FaultEffect = duringRequest((context) => restart(context, 'stop'))
-
-export const killApplication: FaultEffect = async (context) => {
-  await context.include(restart(context, 'kill'))
+export const killApplication: FaultEffect = async ({ include, instances }) => {
+  await include(instances.restart('kill'))
   return 'close'
 }

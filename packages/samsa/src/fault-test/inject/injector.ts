@@ -18,7 +18,7 @@ const effects: Readonly<Record<FaultName, FaultEffect>> = {
   throttled: single.throttle,
   'producer-state-expires': single.forgetProducer,
   'coordinator-loads': single.reportCoordinatorLoading,
-  'member-expelled': cluster.expelMember,
+  'session-expires': cluster.expireSession,
   'log-start-passes': cluster.passLogStart,
   'transaction-times-out': cluster.timeOutTransaction,
   'producer-fenced': cluster.fenceProducer,
@@ -32,22 +32,27 @@ const effects: Readonly<Record<FaultName, FaultEffect>> = {
   'application-killed': cluster.killApplication,
 }
 
-/** A fault that waits for its request, or has begun. */
-export interface ArmedFault {
+/** A client that sends a request only every few seconds would make a seed slow, so then its next one is the `nth`. */
+const COUNTING_MS_MAX = 2000
+
+/** A fault that waits for its request. */
+interface ArmedFault {
   readonly planned: PlannedFault
+  readonly armedAtMs: number
   /** The matching requests so far, by client ID. */
   readonly counts: Map<string | null, number>
-  hasHit: boolean
-  /** The work that the fault has started, such as a restart. */
-  readonly work: Promise<void>[]
 }
 
 /** Applies one fault at a time to the application's requests. */
 export class Injector {
+  /** The faults that have begun. */
+  readonly hits: PlannedFault[] = []
   readonly #targets: FaultTargets
   readonly #timeline: Timeline
   readonly #forgottenProducers = new Set<string>()
   readonly #heldReplication = new Map<number, Promise<void>>()
+  /** The work that the faults have started, such as restarts. */
+  readonly #work: Promise<void>[] = []
   #armed: ArmedFault | undefined
 
   constructor(targets: FaultTargets, timeline: Timeline) {
@@ -55,26 +60,31 @@ export class Injector {
     this.#timeline = timeline
   }
 
-  arm(planned: PlannedFault): ArmedFault {
-    this.#armed = { planned, counts: new Map(), hasHit: false, work: [] }
-    return this.#armed
+  arm(planned: PlannedFault): void {
+    this.#armed = { planned, armedAtMs: this.#timeline.elapsedMs, counts: new Map() }
   }
 
   disarm(): void {
     this.#armed = undefined
   }
 
+  /** Resolves when the faults that have begun have ended. */
+  settle(): Promise<unknown> {
+    return Promise.all(this.#work)
+  }
+
   /** Decides the reply to a request of the application. */
   apply(request: ClientRequest, handle: () => Promise<Reply>): Promise<Reply> {
     const armed = this.#armed
+    const context = this.#createContext(request, handle)
     if (armed === undefined || !this.#isDue(armed, request))
-      return single.rejectForgottenProducers(this.#createContext(request, handle, []))
+      return single.rejectForgottenProducers(context)
     const { planned } = armed
     this.#armed = undefined
-    armed.hasHit = true
+    this.hits.push(planned)
     this.#targets.instances.allowExits()
     this.#timeline.add(`FAULT ${formatFault(planned)}: ${faultKinds[planned.name].about}`)
-    return effects[planned.name](this.#createContext(request, handle, armed.work))
+    return effects[planned.name](context)
   }
 
   /** Decides the reply to a follower's Fetch request. */
@@ -84,11 +94,11 @@ export class Injector {
     return held === undefined ? reply : held.then(() => 'close')
   }
 
-  #isDue({ planned, counts }: ArmedFault, request: ClientRequest): boolean {
+  #isDue({ planned, armedAtMs, counts }: ArmedFault, request: ClientRequest): boolean {
     if (request.trigger !== planned.on || !this.#applies(planned, request)) return false
     const count = (counts.get(request.clientId) ?? 0) + 1
     counts.set(request.clientId, count)
-    return count >= planned.nth
+    return count >= planned.nth || this.#timeline.elapsedMs - armedAtMs > COUNTING_MS_MAX
   }
 
   /** A saved plan may name a fault that does not apply, and an application may have producers of several kinds. */
@@ -110,20 +120,16 @@ export class Injector {
     }
   }
 
-  #createContext(
-    request: ClientRequest,
-    handle: () => Promise<Reply>,
-    work: Promise<void>[],
-  ): FaultContext {
+  #createContext(request: ClientRequest, handle: () => Promise<Reply>): FaultContext {
     return {
       ...this.#targets,
       request,
       handle,
       forgottenProducers: this.#forgottenProducers,
-      include(promise) {
+      include: (promise) => {
         // The run awaits the work later, and reports its error then.
         promise.catch(() => {})
-        work.push(promise)
+        this.#work.push(promise)
         return promise
       },
       holdReplication: (nodeId) => {

@@ -12,6 +12,7 @@ import {
   type ShareAcknowledgeRequest,
 } from '@samsa/protocol'
 import type { Reply } from '../../testing/hooked-cluster.ts'
+import { notRun } from '../finding.ts'
 import type { OutputBatch } from '../observe/client-request.ts'
 import { RELEASE } from '../observe/commit-checker.ts'
 import type { FaultContext, FaultEffect } from './fault-context.ts'
@@ -57,7 +58,7 @@ export const failOnePartition: FaultEffect = (context) => {
     (body as ProduceRequest).acks === -1
       ? ErrorCode.NOT_ENOUGH_REPLICAS
       : ErrorCode.NOT_LEADER_OR_FOLLOWER
-  return rejectBatches(context, batches.slice(0, 1), { errorCode })
+  return rejectBatches(context, batches.slice(0, 1), () => ({ errorCode }))
 }
 
 export const forgetProducer: FaultEffect = (context) => {
@@ -66,24 +67,29 @@ export const forgetProducer: FaultEffect = (context) => {
 }
 
 /**
- * Responds as a broker before Kafka 2.5 does once retention has deleted a producer's last records. The high log start
- * offset is how clients tell that from data loss.
+ * Responds as a broker before Kafka 2.5 does once retention has deleted a producer's last records. The log start offset
+ * is how clients tell that from data loss. The real broker keeps the state, which a new epoch replaces.
  */
 export function rejectForgottenProducers(context: FaultContext): Promise<Reply> {
-  const { forgottenProducers, request } = context
-  const rejected = request.batches.filter(
-    ({ producer, baseSequence }) => forgottenProducers.has(producer!) && baseSequence > 0,
-  )
+  const { forgottenProducers, observer, request } = context
+  const forgotten = request.batches.filter(({ producer }) => forgottenProducers.has(producer!))
+  if (forgotten.some((it) => it.baseSequence === 0 && observer.reusesSequence(it)))
+    throw notRun(
+      'The client resets its sequence numbers without a new epoch, which producer-state-expires does not support. Skip that fault.',
+    )
+  const rejected = forgotten.filter(({ baseSequence }) => baseSequence > 0)
   if (rejected.length === 0) return context.handle()
-  const errorCode = ErrorCode.UNKNOWN_PRODUCER_ID
-  return rejectBatches(context, rejected, { errorCode, logStartOffset: 2 ** 31 })
+  return rejectBatches(context, rejected, (partition) => ({
+    errorCode: ErrorCode.UNKNOWN_PRODUCER_ID,
+    logStartOffset: observer.outputEnds.get(partition) ?? 0,
+  }))
 }
 
 /** Fails the partitions of some batches without appending them. The broker handles the rest of the request. */
 async function rejectBatches(
   { handle, request, topics }: FaultContext,
   rejected: readonly OutputBatch[],
-  error: { readonly errorCode: number; readonly logStartOffset?: number },
+  errorOf: (partition: number) => { readonly errorCode: number; readonly logStartOffset?: number },
 ): Promise<Reply> {
   const body = request.body as ProduceRequest
   const indexes = new Set(rejected.map(({ partition }) => partition))
@@ -104,7 +110,7 @@ async function rejectBatches(
   const { responses } = reply as ProduceResponse
   const partitionResponses = [
     ...[...indexes].map((index) =>
-      produceResponseTopicPartition({ index, baseOffset: -1, ...error }),
+      produceResponseTopicPartition({ index, baseOffset: -1, ...errorOf(index) }),
     ),
     ...responses.filter(topics.isOutput).flatMap((topic) => topic.partitionResponses),
   ]

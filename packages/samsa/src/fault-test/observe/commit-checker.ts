@@ -2,14 +2,21 @@ import { partitionName } from '@samsa/base'
 import type {
   EndTxnRequest,
   OffsetCommitRequest,
+  ProduceRequest,
   ShareAcknowledgeRequest,
   TxnOffsetCommitRequest,
 } from '@samsa/protocol'
 import type { Finding } from '../finding.ts'
 import type { FaultTestSettings } from '../settings.ts'
 import type { Timeline } from '../timeline.ts'
-import type { TrackedRecord, Workload } from '../workload.ts'
-import { type ClientRequest, producerKeyOf, type Topics } from './client-request.ts'
+import type { TrackedRecord } from '../tracked-record.ts'
+import type { Workload } from '../workload.ts'
+import {
+  type ClientRequest,
+  producerKeyOf,
+  type TopicReference,
+  type Topics,
+} from './client-request.ts'
 
 export const ACCEPT = 1
 export const RELEASE = 2
@@ -39,12 +46,23 @@ export interface CommitCheckerOptions {
  * would lose it in a crash, so no crash is needed to find the loss.
  */
 export class CommitChecker {
+  checkedCount: number = 0
   readonly #options: CommitCheckerOptions
   /** By producer ID and epoch, which keeps a fenced producer apart from its successor. */
   readonly #transactions = new Map<string, OpenTransaction>()
+  #writesOtherTopics = false
+  #readsOtherTopics = false
 
   constructor(options: CommitCheckerOptions) {
     this.#options = options
+  }
+
+  /**
+   * Whether the application writes and reads other topics, such as repartition or retry topics. It may then commit a
+   * record long before the output has it, so only the outcome can be checked.
+   */
+  get hasStages(): boolean {
+    return this.#writesOtherTopics && this.#readsOtherTopics
   }
 
   isInOpenTransaction(record: TrackedRecord): boolean {
@@ -54,6 +72,7 @@ export class CommitChecker {
   /** Checks a request as it arrives, because a commit is wrong even if a fault keeps it from the broker. */
   check(request: ClientRequest): void {
     const { apiName, body } = request
+    this.#recordOtherTopics(request)
     if (apiName === 'TxnOffsetCommit') return
     const transaction = apiName === 'EndTxn' ? this.#transactionOf(body) : undefined
     if (transaction !== undefined && !(body as EndTxnRequest).committed) {
@@ -63,9 +82,10 @@ export class CommitChecker {
     }
     const { fail, timeline, workload } = this.#options
     for (const { text, records } of transaction?.commits ?? this.#listCommits(request)) {
+      this.checkedCount++
       timeline.add(text, idsOf(records))
       const record = records.find((it) => !it.isSubmitted && !transaction?.outputs.has(it))
-      if (record === undefined) continue
+      if (record === undefined || this.hasStages) continue
       const found = `${text}, but ${workload.describe(record)} has not been processed. A crash now would lose it.`
       fail({ outcome: 'committed-early', record, text: `The ${found.slice('the '.length)}` })
     }
@@ -94,6 +114,15 @@ export class CommitChecker {
     for (const record of transaction.outputs) record.isSubmitted = true
     this.#transactions.delete(producerKeyOf(body as EndTxnRequest))
     return () => finish(transaction.commits)
+  }
+
+  #recordOtherTopics({ apiName, body }: ClientRequest): void {
+    const { isInput, isOutput } = this.#options.topics
+    const isOther = (topic: TopicReference): boolean => !isInput(topic) && !isOutput(topic)
+    if (apiName === 'Produce')
+      this.#writesOtherTopics ||= (body as ProduceRequest).topicData.some(isOther)
+    else if (['Fetch', 'ListOffsets', 'ShareFetch'].includes(apiName))
+      this.#readsOtherTopics ||= (body as { topics: TopicReference[] }).topics.some(isOther)
   }
 
   #transactionOf(body: unknown): OpenTransaction {

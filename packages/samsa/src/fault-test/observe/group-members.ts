@@ -6,6 +6,8 @@ export interface Member {
   readonly memberId: string
   /** The API with which the member joined, which decides how it can be removed. */
   readonly joinApi: string
+  /** The connection of the member's latest request. */
+  readonly connection: HookedRequest['connection']
 }
 
 interface MemberRequest {
@@ -31,6 +33,7 @@ export class GroupMembers {
   readonly #members = new Map<string, Member>()
   /** A former member may still be in its group, if its LeaveGroup failed or a new coordinator has not seen it. */
   #former: readonly Member[] = []
+  readonly #replaced = new Set<string>()
   /** The size of each group before the first fault. */
   readonly #usualSizes = new Map<string, number>()
 
@@ -43,7 +46,7 @@ export class GroupMembers {
       this.#usualSizes.set(groupId, members.length)
   }
 
-  /** Records that a member has left or was expelled. */
+  /** Records that a member has left, or that its session has expired. */
   remove(memberId: string): void {
     const member = this.#members.get(memberId)
     if (member === undefined) return
@@ -51,8 +54,14 @@ export class GroupMembers {
     this.#former = [...this.#former, member].slice(-FORMER_MEMBERS_MAX)
   }
 
+  removeDisconnected(): readonly Member[] {
+    const gone = this.all.filter(({ connection }) => !connection.isOpen)
+    for (const { memberId } of gone) this.remove(memberId)
+    return gone
+  }
+
   /** Records a request. If a new member joins, returns the members that it must not wait for. */
-  onRequest({ apiName, body }: HookedRequest): readonly Member[] {
+  onRequest({ apiName, body, connection }: HookedRequest): readonly Member[] {
     const request = body as MemberRequest
     const { groupId, memberEpoch = 0 } = request
     const memberId = request.memberId ?? ''
@@ -64,22 +73,27 @@ export class GroupMembers {
     const known = this.#members.get(memberId)
     if (known !== undefined) {
       this.#members.delete(memberId)
-      this.#members.set(memberId, known)
+      this.#members.set(memberId, { ...known, connection })
       return []
     }
+    // A member that was taken for replaced is alive, so its group has grown.
+    if (this.#replaced.delete(memberId))
+      this.#usualSizes.set(groupId!, this.#usualSizes.get(groupId!)! + 1)
     const isNew = apiName === 'JoinGroup' ? memberId === '' : memberEpoch === 0
     if (!joinApis.test(apiName) || !isNew) return []
     const others = this.all.filter((member) => member.groupId === groupId)
     const size = this.#usualSizes.get(groupId!) ?? Infinity
-    for (const old of others.slice(0, Math.max(0, others.length + 1 - size)))
+    for (const old of others.slice(0, Math.max(0, others.length + 1 - size))) {
       this.remove(old.memberId)
+      this.#replaced.add(old.memberId)
+    }
     this.#former = this.#former.filter((member) => member.memberId !== memberId)
     // The coordinator itself replaces a static member.
     if (request.groupInstanceId || request.instanceId) return []
     return this.#former.filter((member) => member.groupId === groupId)
   }
 
-  onResponse({ apiName, body }: HookedRequest, reply: Reply): void {
+  onResponse({ apiName, body, connection }: HookedRequest, reply: Reply): void {
     if (typeof reply !== 'object' || !joinApis.test(apiName)) return
     const request = body as MemberRequest
     const { errorCode, memberId: assigned } = reply as {
@@ -90,6 +104,11 @@ export class GroupMembers {
     if (!memberId || (request.memberEpoch ?? 0) < 0) return
     if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.remove(memberId)
     else if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.MEMBER_ID_REQUIRED)
-      this.#members.set(memberId, { groupId: request.groupId!, memberId, joinApi: apiName })
+      this.#members.set(memberId, {
+        groupId: request.groupId!,
+        memberId,
+        joinApi: apiName,
+        connection,
+      })
   }
 }

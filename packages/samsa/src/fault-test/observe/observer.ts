@@ -12,9 +12,9 @@ import { errorName } from '@samsa/protocol'
 import type * as api from '../../../types/testing.d.ts'
 import type { Reply } from '../../testing/hooked-cluster.ts'
 import type { Trait, Trigger } from '../fault-kinds.table.ts'
-import { describeThrown } from '../finding.ts'
+import { describeThrown, notRun } from '../finding.ts'
 import { RECORD } from '../timeline.ts'
-import { notRun, type TrackedRecord } from '../workload.ts'
+import type { TrackedRecord } from '../tracked-record.ts'
 import { type ClientRequest, listErrors, type OutputBatch } from './client-request.ts'
 import { CommitChecker, type CommitCheckerOptions, idsOf } from './commit-checker.ts'
 import { GroupMembers, type Member } from './group-members.ts'
@@ -44,6 +44,9 @@ export class Observer {
   readonly profile: Set<Trigger | Trait> = new Set()
   /** The names of the client libraries, and the client IDs. */
   readonly clients: Set<string> = new Set()
+  readonly groups: Set<string> = new Set()
+  /** For each partition of the output, the offset after the last acknowledged record. */
+  readonly outputEnds: Map<number, number> = new Map()
   readonly fetchedPartitions: Set<number> = new Set()
   /** Records that the consumer passed over when it reset its position to the end of the log. */
   readonly skippedByReset: Set<TrackedRecord> = new Set()
@@ -58,7 +61,11 @@ export class Observer {
   readonly #endOffsets = new Map<number, number>()
   /** The first record of each idempotent batch, by producer, partition and sequence number. */
   readonly #sequences = new Map<string, TrackedRecord | undefined>()
-  readonly #unidentified = new Map<string, api.KafkaRecord>()
+  /** The connections that have carried requests with each transactional ID. */
+  readonly #producerConnections = new Map<string, Set<ClientRequest['connection']>>()
+  /** The input's partitions whose next fetch follows an offset lookup, which may have reset the position. */
+  readonly #positioning = new Set<number>()
+  #unidentified: api.KafkaRecord | undefined
   #hasIdentified = false
 
   constructor(options: ObserverOptions) {
@@ -66,9 +73,15 @@ export class Observer {
     this.commits = new CommitChecker(options)
   }
 
-  /** The output records that match no record of the workload, as long as none has matched. */
-  get unidentified(): readonly api.KafkaRecord[] {
-    return this.#hasIdentified ? [] : [...this.#unidentified.values()]
+  /** An output record that matches no record of the workload, as long as none has matched. */
+  get unidentified(): api.KafkaRecord | undefined {
+    return this.#hasIdentified ? undefined : this.#unidentified
+  }
+
+  listDisconnectedProducers(): readonly string[] {
+    return [...this.#producerConnections]
+      .filter(([, all]) => [...all].every(({ isOpen }) => !isOpen))
+      .map(([id]) => id)
   }
 
   /** Finds the workload's record from which an output record was created. */
@@ -77,26 +90,45 @@ export class Observer {
     try {
       const record = workload.find(settings.identify(output))
       if (record !== undefined) this.#hasIdentified = true
-      else if (!this.#hasIdentified) this.#unidentified.set(`${output.key} ${output.value}`, output)
+      else this.#unidentified = output
       return record
     } catch (error) {
       throw notRun('The identify function threw an error.', describeThrown(error))
     }
   }
 
+  /** Whether an earlier batch of the producer had this batch's sequence number, but began with another record. */
+  reusesSequence(batch: OutputBatch): boolean {
+    if (batch.producer === undefined) return false
+    const key = `${batch.producer} ${batch.partition} ${batch.baseSequence}`
+    const [first] = this.#recordsOf(batch)
+    if (!this.#sequences.has(key)) this.#sequences.set(key, first)
+    return this.#sequences.get(key) !== first
+  }
+
   onRequest(request: ClientRequest): void {
     const { apiName, body, clientId, trigger } = request
     this.clients.add(clientId ?? '')
-    if (apiName === 'ApiVersions') this.clients.add((body as ApiVersionsRequest).clientSoftwareName)
+    const { groupId, transactionalId } = body as { groupId?: string; transactionalId?: string }
+    if (groupId) this.groups.add(groupId)
+    if (transactionalId) {
+      const connections = this.#producerConnections.get(transactionalId) ?? new Set()
+      this.#producerConnections.set(transactionalId, connections.add(request.connection))
+    }
+    if (apiName === 'ApiVersions') {
+      const name = (body as ApiVersionsRequest).clientSoftwareName
+      this.clients.add(name || `ApiVersions v${request.version}`)
+    }
     if (trigger !== undefined && trigger !== 'Fetch') this.profile.add(trigger)
     if (trigger === 'Produce') this.#onProduce(request)
     if (apiName === 'Fetch') this.#onFetch(body as FetchRequest)
     if (apiName === 'OffsetFetch') this.profile.add('OffsetCommit')
-    if (apiName === 'InitProducerId') {
-      const { transactionalId, transactionTimeoutMs } = body as InitProducerIdRequest
-      if (transactionalId) this.transactionTimeouts.set(transactionalId, transactionTimeoutMs)
-    }
-    this.members.onRequest(request).forEach(this.#options.expire)
+    if (apiName === 'InitProducerId' && transactionalId)
+      this.transactionTimeouts.set(
+        transactionalId,
+        (body as InitProducerIdRequest).transactionTimeoutMs,
+      )
+    for (const member of this.members.onRequest(request)) this.#options.expire(member)
     this.commits.check(request)
   }
 
@@ -120,6 +152,8 @@ export class Observer {
   onReply({ apiName, nodeId }: ClientRequest, batches: readonly OutputBatch[], reply: Reply): void {
     if (this.#options.timeline.isClosed) return
     const errors = listErrors(reply).filter((name) => name !== 'MEMBER_ID_REQUIRED')
+    if (apiName === 'OffsetFetch' || errors.includes('OFFSET_OUT_OF_RANGE'))
+      for (const partition of this.fetchedPartitions) this.#positioning.add(partition)
     const outcome = reply === 'close' ? 'no response' : errors.join(', ') || 'no error'
     const text = `${apiName} to broker ${nodeId}: ${outcome}`
     if (this.lastRequests.at(-1) !== text && this.lastRequests.push(text) > LAST_REQUESTS)
@@ -133,12 +167,10 @@ export class Observer {
     if (acks === -1) this.profile.add('acks=all')
     else if (this.acks !== 0) this.acks = acks === 0 ? 0 : 1
     for (const batch of batches) {
-      const { baseSequence, isTransactional, partition, producer } = batch
+      const { isTransactional, partition, producer } = batch
       if (producer !== undefined) this.profile.add(isTransactional ? 'transactions' : 'idempotence')
       const records = this.#recordsOf(batch)
-      const key = `${producer} ${partition} ${baseSequence}`
-      if (!this.#sequences.has(key)) this.#sequences.set(key, records[0])
-      const reusesSequence = producer !== undefined && this.#sequences.get(key) !== records[0]
+      const reusesSequence = this.reusesSequence(batch)
       for (const record of records) {
         const attempts = (this.sends.get(record)?.attempts ?? 0) + 1
         this.sends.set(record, { attempts, error: 'no response', reusesSequence })
@@ -159,6 +191,8 @@ export class Observer {
       .flatMap(({ partitionResponses }) => partitionResponses)
       .find(({ index }) => index === batch.partition)
     const error = response === undefined ? 'no response' : errorName(response.errorCode)
+    if (error === 'NONE')
+      this.outputEnds.set(batch.partition, response!.baseOffset + batch.records.length)
     const records = this.#recordsOf(batch)
     for (const record of records)
       this.sends.get(record)!.error = error === 'NONE' ? undefined : error
@@ -173,8 +207,9 @@ export class Observer {
       this.profile.add('Fetch')
       this.fetchedPartitions.add(partition)
       const isAtEnd = this.#endOffsets.get(partition) === fetchOffset
+      const mayHaveReset = this.#positioning.delete(partition)
       this.#endOffsets.delete(partition)
-      if (!isAtEnd) continue
+      if (!isAtEnd || !mayHaveReset) continue
       const skipped = workload.slice(partition, 0, fetchOffset).filter((it) => !it.isSubmitted)
       for (const record of skipped) this.skippedByReset.add(record)
       const name = partitionName(settings.input!, partition)

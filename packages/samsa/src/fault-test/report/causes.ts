@@ -3,13 +3,8 @@ import type { Finding } from '../finding.ts'
 import type { FaultTargets } from '../inject/fault-context.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { PlannedFault } from '../plan.ts'
-import type { TrackedRecord } from '../workload.ts'
-import {
-  type ClientSettings,
-  clientSettings,
-  javaSettings,
-  kafkajsSettings,
-} from './client-settings.table.ts'
+import type { TrackedRecord } from '../tracked-record.ts'
+import { type ClientSettings, clientSettings, javaSettings } from './client-settings.table.ts'
 
 interface Evidence {
   readonly record: TrackedRecord
@@ -34,7 +29,7 @@ export function explain(
   const evidence = {
     record,
     observer,
-    client: findClient(observer, instances.areProcesses),
+    client: findClient(observer),
     hasInput: settings.input !== undefined,
     hasOutput: settings.output !== undefined,
   }
@@ -52,11 +47,9 @@ export function explain(
   return outcome === 'reordered' ? explainReordering(evidence) : explainStall(evidence, hit)
 }
 
-function findClient({ clients }: Observer, isProcess: boolean): ClientSettings {
-  const known = [...clientSettings, kafkajsSettings].find(({ names }) =>
-    [...clients].some((name) => names.test(name)),
-  )
-  return known ?? (isProcess ? javaSettings : kafkajsSettings)
+function findClient({ clients }: Observer): ClientSettings {
+  const known = clientSettings.find(({ names }) => [...clients].some((name) => names.test(name)))
+  return known ?? javaSettings
 }
 
 function explainEarlyCommit({ client, observer, record }: Evidence): string {
@@ -104,10 +97,12 @@ function explainReordering({ client, observer, record }: Evidence): string {
   return 'Records of one key are handled or sent concurrently, or get different output keys. Finish each record of a key before the next, and keep the key in the output.'
 }
 
-function explainStall({ observer }: Evidence, hit: readonly PlannedFault[]): string {
+function explainStall({ observer, record }: Evidence, hit: readonly PlannedFault[]): string {
   if (observer.lastRequests.some((request) => request.includes('UNKNOWN_PRODUCER_ID')))
     return 'The producer does not start a new epoch after UNKNOWN_PRODUCER_ID. Upgrade the client, or create a new producer after that error. Kafka 2.5 and later never return it, but some compatible brokers do: skip producer-state-expires if yours do not.'
+  if (observer.commits.hasStages && record.isFinished)
+    return 'The record was committed, so it may have been lost between the stages of the application.'
   if (hit.at(-1)?.name === 'producer-fenced' || hit.at(-1)?.name === 'transaction-times-out')
-    return 'A fenced producer cannot continue. Create a new one and return to the committed offsets, or exit so that the process is restarted.'
+    return "A fenced producer cannot continue. End the process, or call start's exit function, so that a new instance continues from the committed offsets."
   return 'The client has given up after an error, or is waiting for a timeout. Restart a consumer that has crashed, and allow more retries. If the client only needs longer, raise the timeout of this test.'
 }

@@ -9,6 +9,7 @@ export interface ClientSettings {
   readonly commitInTransaction: string
 }
 
+/** Also the advice for an unknown client, because most libraries use these names. */
 export const javaSettings: ClientSettings = {
   names: /^apache-kafka-java$/,
   commitAfterWork:
@@ -20,6 +21,12 @@ export const javaSettings: ClientSettings = {
 }
 
 export const clientSettings: readonly ClientSettings[] = [
+  {
+    ...javaSettings,
+    names: /-StreamThread-/,
+    commitAfterWork: 'Finish the work inside the processor, not on another thread.',
+    commitInTransaction: 'Set processing.guarantee=exactly_once_v2.',
+  },
   javaSettings,
   {
     names: /rdkafka|^confluent-kafka/,
@@ -44,7 +51,8 @@ export const clientSettings: readonly ClientSettings[] = [
     commitAfterWork: 'Call MarkMessage, in order, only after the work and its send have succeeded.',
     resetToEarliest: 'Set Consumer.Offsets.Initial = sarama.OffsetOldest.',
     acksAll: 'Set Producer.RequiredAcks = sarama.WaitForAll.',
-    idempotence: 'Set Producer.Idempotent = true and Net.MaxOpenRequests = 1.',
+    idempotence:
+      'Set Producer.Idempotent = true, Producer.RequiredAcks = sarama.WaitForAll and Net.MaxOpenRequests = 1.',
     commitInTransaction: 'Call AddMessageToTxn, with Consumer.Offsets.AutoCommit.Enable = false.',
   },
   {
@@ -66,15 +74,15 @@ export const clientSettings: readonly ClientSettings[] = [
     idempotence: 'Set enable_idempotence=True.',
     commitInTransaction: 'Call send_offsets_to_transaction, with enable_auto_commit=False.',
   },
+  {
+    // The ApiVersions request of kafkajs is too old to have a software name.
+    names: /^(kafkajs|ApiVersions v2)$/,
+    commitAfterWork:
+      'In kafkajs, await the work and each send inside eachMessage or eachBatch, and let errors escape.',
+    resetToEarliest: 'In kafkajs, subscribe with fromBeginning: true.',
+    acksAll: 'In kafkajs, send with acks: -1.',
+    idempotence: 'In kafkajs, create the producer with idempotent: true, and await each send.',
+    commitInTransaction:
+      'In kafkajs, call transaction.sendOffsets, and run with autoCommit: false.',
+  },
 ]
-
-/** kafkajs sends no software name, because its ApiVersions is too old for that field. */
-export const kafkajsSettings: ClientSettings = {
-  names: /^kafkajs$/,
-  commitAfterWork:
-    'In kafkajs, await the work and each send inside eachMessage or eachBatch, and let errors escape.',
-  resetToEarliest: 'In kafkajs, subscribe with fromBeginning: true.',
-  acksAll: 'In kafkajs, send with acks: -1.',
-  idempotence: 'In kafkajs, create the producer with idempotent: true, and await each send.',
-  commitInTransaction: 'In kafkajs, call transaction.sendOffsets, and run with autoCommit: false.',
-}

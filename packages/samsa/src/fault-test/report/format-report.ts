@@ -55,7 +55,7 @@ export function formatSuccess(
     sum((seed) => seed.duplicates),
     'duplicate',
   )
-  return `${guarantees.join(' and ')} held in ${formatCount(seeds.length, 'seed')}: ${hits} of ${planned} hit, ${records}, ${duplicates}.`
+  return `${guarantees.join(' and ')} held in ${formatCount(seeds.filter(({ outcome }) => outcome === 'passed').length, 'seed')}: ${hits} of ${planned} hit, ${records}, ${duplicates}.`
 }
 
 export function formatFailure(
@@ -67,8 +67,10 @@ export function formatFailure(
   const plan = failure.plan.map(formatFault)
   const isAboutFaults = record !== undefined || plan.length > 0
   const isStuck = outcome === 'no-progress' || outcome === 'not-started'
-  const again =
-    runs === 0 ? 'not repeated' : `failed again in ${failures} of ${formatCount(runs, 'run')}`
+  const planTitle =
+    runs === 0
+      ? 'Plan'
+      : `Smallest plan that failed (failed again in ${failures} of ${formatCount(runs, 'run')})`
   const sections: readonly (readonly [string, readonly string[] | undefined | false])[] = [
     [`Seed ${seed}: ${headlines[outcome]}.`, wrap(text)],
     [
@@ -79,10 +81,7 @@ export function formatFailure(
     ["The application's last requests", isStuck && lastRequests],
     ['Faults that never hit', outcome === 'no-fault-hit' && faults.map(({ fault }) => fault)],
     ['Likely cause', cause !== undefined && wrap(cause)],
-    [
-      `Smallest plan that failed (${again})`,
-      isAboutFaults && [plan.join(', ') || 'No fault is needed.'],
-    ],
+    [planTitle, isAboutFaults && [plan.join(', ') || 'No fault is needed.']],
     [
       'To repeat',
       isAboutFaults && [
