@@ -127,7 +127,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     isDisruptive: true,
   },
   outage: {
-    about: 'all brokers crash and restart',
+    about: 'all brokers stop and start again',
     on: ['Fetch', 'ShareFetch', 'Produce'],
     isDisruptive: true,
   },

@@ -124,9 +124,6 @@ function buildKafkaOptions(options: SharedOptions): api.KafkaOptions {
     topics: isValid ? { ...(Object.fromEntries(own) as typeof topics), ...topics } : topics,
     configs: {
       'min.insync.replicas': 2,
-      // After an outage, a restarted broker can register only when its previous session has expired. With a shorter
-      // session, a busy machine fences brokers, which is a fault that no plan has chosen.
-      'broker.session.timeout.ms': 2000,
       // A transaction times out on command, when the wall clock moves. The coordinator must notice that quickly.
       'transaction.abort.timed.out.transaction.cleanup.interval.ms': 20,
       // The faults of one seed must not use up a record's deliveries.

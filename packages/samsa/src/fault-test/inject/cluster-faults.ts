@@ -87,9 +87,10 @@ export const restartBrokers: FaultEffect = duringRequest(async (context) => {
   await restoreLeaders(context)
 })
 
-export const crashAllBrokers: FaultEffect = duringRequest(async (context) => {
+/** After a crash of all brokers, each would wait for its previous session to expire, which makes a seed slow. */
+export const stopAllBrokers: FaultEffect = duringRequest(async (context) => {
   const { kafka } = context.control.cluster
-  await kafka.kill()
+  await kafka.stop()
   await kafka.start()
   await restoreLeaders(context)
 })

@@ -27,7 +27,7 @@ const effects: Readonly<Record<FaultName, FaultEffect>> = {
   'coordinator-moves': cluster.moveCoordinators,
   'broker-crashes': cluster.crashBroker,
   'rolling-restart': cluster.restartBrokers,
-  outage: cluster.crashAllBrokers,
+  outage: cluster.stopAllBrokers,
   'application-restarts': cluster.restartApplication,
   'application-killed': cluster.killApplication,
 }
