@@ -66,7 +66,7 @@ function explainEarlyCommit({ client, observer, record }: Evidence): string {
 function explainLoss({ client, observer, record }: Evidence): string {
   const send = observer.sends.get(record)
   if (send?.reusesSequence === true)
-    return 'The client gave two different batches the same sequence number, so the broker dropped the second as a duplicate. That is a bug in the client: upgrade it, or await each send before the next.'
+    return 'The client gave two different batches the same sequence number, so the broker dropped the second as a duplicate. That is a bug in the client, which even its newest release may have. Await each send before the next.'
   if (send !== undefined && observer.acks !== 'all' && (observer.acks === 0 || !send.error))
     return `With acks=${observer.acks}, a send succeeds before the record is replicated. ${client.acksAll}`
   const why = send === undefined ? 'never reached a broker' : `failed (${send.error ?? 'aborted'})`
