@@ -132,14 +132,16 @@ function summarize(name: string): { readonly isGood: boolean; readonly row: read
   const passed = corrected.filter(({ outcome }) => outcome === 'passed')
   const sum = (field: 'faultsHit' | 'faultsPlanned'): number =>
     passed.reduce((total, seed) => total + seed[field], 0)
-  const seconds = passed.map((seed) => seed.seconds).sort((one, other) => one - other)
+  const byTime = passed.toSorted((one, other) => one.seconds - other.seconds)
+  const longest = byTime.at(-1)
   const row = [
     name,
     last === undefined ? '-' : (miss ?? `${last.seed} (${last.outcome})`),
     String(passed.length),
     String(corrected.length - passed.length),
     `${sum('faultsHit')} of ${sum('faultsPlanned')}`,
-    ...[seconds[seconds.length >> 1], seconds.at(-1)].map((it) => it?.toFixed(1) ?? '-'),
+    byTime[byTime.length >> 1]?.seconds.toFixed(1) ?? '-',
+    longest === undefined ? '-' : `${longest.seconds.toFixed(1)} (seed ${longest.seed})`,
   ]
   return { isGood: miss === undefined && passed.length === corrected.length, row }
 }
@@ -155,9 +157,11 @@ function printTable(rows: readonly (readonly string[])[]): void {
 await mkdir(reports, { recursive: true })
 if (values.package === undefined) {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-fault-package-'))
-  await packInto(directory)
-    .then(runAll)
-    .finally(() => rm(directory, { recursive: true }))
+  try {
+    await runAll(await packInto(directory))
+  } finally {
+    await rm(directory, { recursive: true })
+  }
 } else await runAll(resolve(callerDirectory, values.package))
 
 const summaries = names.map(summarize)

@@ -68,7 +68,7 @@ export const commandPrograms: Readonly<Record<string, Program>> = {
   'franz-go-parallel': {
     bug: 'Parallel work commits its highest offset.',
     outcomes: ['committed-early'],
-    cause: /highest offset.*CommitRecords/,
+    cause: /wait for the work.*CommitRecords/,
     prepare: async (version) => pipeline('at-least-once', [await buildGo(), 'parallel', version]),
   },
   'franz-go-transactions': {

@@ -14,6 +14,9 @@ const CURRENT = '2.15.0'
 /** The last release with platformatic/kafka#309 and #326. Its producer is that of 2.1.0. */
 const OLD = '2.2.3'
 
+/** The old release can also get stuck at a former leader, which would hide the bug that a program is about. */
+const leaderFaults = ['leader-moves', 'broker-crashes', 'rolling-restart', 'outage']
+
 /** A short delay only makes the seeds quicker. */
 const common = { clientId: 'billing', retryDelay: 100 } as const
 
@@ -67,7 +70,8 @@ const startConsumer =
 /**
  * - `concurrent`: each record is sent at once. After a failed send, 2.15.0 still reuses sequence numbers that way.
  * - `serial`: each record waits for the previous one.
- * - `batched`: the records that have come during one send go into the next.
+ * - `batched`: the records that have come during one send go into the next. 2.15.0 retries them all at the
+ *   leader of the first record's partition, and forever.
  */
 const startProducer =
   ({ Producer }: Library, sends: 'concurrent' | 'serial' | 'batched'): Start =>
@@ -109,7 +113,18 @@ export const platformaticPrograms: Readonly<Record<string, Program>> = {
       start:
         version === 'faulty'
           ? startProducer(await load(OLD), 'concurrent')
-          : startProducer(await load(CURRENT), 'batched'),
+          : startProducer(await load(CURRENT), 'serial'),
+    }),
+  },
+  'platformatic-batches': {
+    bug: 'A send to several partitions never ends if their leaders move apart.',
+    outcomes: ['no-progress'],
+    cause: /not the leader/,
+    prepare: async (version) => ({
+      output: 'invoices',
+      guarantee: 'at-least-once',
+      start: startProducer(await load(CURRENT), version === 'faulty' ? 'batched' : 'serial'),
+      timeoutMs: version === 'faulty' ? 10_000 : undefined,
     }),
   },
   'platformatic-producer-state': {
@@ -120,7 +135,7 @@ export const platformaticPrograms: Readonly<Record<string, Program>> = {
       output: 'invoices',
       guarantee: 'at-least-once',
       start: startProducer(await load(version === 'faulty' ? OLD : CURRENT), 'serial'),
-      timeoutMs: version === 'faulty' ? 10_000 : undefined,
+      ...(version === 'faulty' && { timeoutMs: 10_000, skip: leaderFaults }),
     }),
   },
 }

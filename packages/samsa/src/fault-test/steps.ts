@@ -207,7 +207,7 @@ export class Steps {
     if (record === undefined) return
     const done = input === undefined ? 'confirmed' : 'committed'
     const text = `${workload.describe(record)} was ${done}, but is not in ${output}.`
-    throw new FindingError({ outcome: 'lost', record, text })
+    throw new FindingError(this.#parts.explainUnidentified() ?? { outcome: 'lost', record, text })
   }
 }
 

@@ -1,10 +1,13 @@
 /** Derives the likely cause of a finding, and its remedy, from what the brokers saw. */
 import type { Finding } from '../finding.ts'
 import type { FaultTargets } from '../inject/fault-context.ts'
-import type { Observer } from '../observe/observer.ts'
+import type { Observer, SendHistory } from '../observe/observer.ts'
 import type { PlannedFault } from '../plan.ts'
 import type { TrackedRecord } from '../tracked-record.ts'
 import { type ClientSettings, clientSettings, javaSettings } from './client-settings.table.ts'
+
+/** A correct client finds a new leader within a few retries. */
+const USUAL_ATTEMPTS_MAX = 10
 
 interface Evidence {
   readonly record: TrackedRecord
@@ -100,6 +103,10 @@ function explainReordering({ client, observer, record }: Evidence): string {
 function explainStall({ observer, record }: Evidence, hit: readonly PlannedFault[]): string {
   if (observer.lastRequests.some((request) => request.includes('UNKNOWN_PRODUCER_ID')))
     return 'The producer does not start a new epoch after UNKNOWN_PRODUCER_ID. Upgrade the client, or create a new producer after that error. Kafka 2.5 and later never return it, but some compatible brokers do: skip producer-state-expires if yours do not.'
+  const isMisrouted = ({ attempts, error }: SendHistory): boolean =>
+    attempts > USUAL_ATTEMPTS_MAX && error === 'NOT_LEADER_OR_FOLLOWER'
+  if ([...observer.sends.values()].some(isMisrouted))
+    return 'The producer keeps sending to a broker that is not the leader. That is a bug in the client, which even its newest release may have. Send to one partition at a time, or create a new producer after a timeout.'
   if (observer.commits.hasStages && record.isFinished)
     return 'The record was committed, so it may have been lost between the stages of the application.'
   if (hit.at(-1)?.name === 'producer-fenced' || hit.at(-1)?.name === 'transaction-times-out')
