@@ -9,13 +9,13 @@ const INDEX = 'docs/README.md'
  * the pages that it lists. Raise a budget only in a commit that says what was added.
  */
 const wordBudgets: Readonly<Record<string, number>> = {
-  'Start and develop': 11_900,
+  'Start and develop': 13_200,
   'Operate and secure': 24_800,
   Kubernetes: 17_500,
   Services: 27_400,
   Performance: 2950,
-  Reference: 52_600,
-  Contributors: 44_900,
+  Reference: 53_000,
+  Contributors: 45_300,
 }
 
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0

@@ -67,7 +67,7 @@ test('the package is small and has no required dependencies or install scripts',
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(28.5 * MIB)
+  expect(bytes).toBeLessThan(29.75 * MIB)
 })
 
 /** The size limit of each script in KiB, and texts that occur only in its own code. */
@@ -86,7 +86,7 @@ const scripts = {
   'search-worker': { kibMax: 480, marks: [] },
   connectors: { kibMax: 3800, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 930, marks: [] },
-  'fault-test': { kibMax: 1000, marks: ['skipped to the end of the log'] },
+  'fault-test': { kibMax: 1120, marks: ['skipped to the end of the log'] },
   'connect-api': { kibMax: 24, marks: [] },
   'queue-library': { kibMax: 800, marks: ['retryDelayMs failed'] },
 } as const

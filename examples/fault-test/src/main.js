@@ -1,4 +1,4 @@
 import { startBilling } from './billing.js'
 
 const billing = await startBilling(process.env.KAFKA_BOOTSTRAP_SERVERS.split(','))
-process.once('SIGTERM', () => billing.stop())
+process.once('SIGTERM', () => void billing.stop())

@@ -25,7 +25,7 @@ const options = {
   output: text({ value: 'TOPIC', about: 'the topic that it produces to', isRequired: true }),
   guarantee: texts({
     value: 'NAME',
-    about: 'at-least-once, exactly-once or order-by-key; may be repeated',
+    about: 'at-least-once, exactly-once or order-by-key',
     completes: ['at-least-once', 'exactly-once', 'order-by-key'],
     isRequired: true,
   }),
@@ -36,7 +36,7 @@ const options = {
   ),
   seed: integer({ value: 'N', about: 'the first seed', without: '1' }, 1, 2 ** 30),
   plan: text({ value: 'FAULTS', about: "inject these faults instead of a seed's, or none" }),
-  skip: texts({ value: 'FAULT', about: 'never choose this fault; may be repeated' }),
+  skip: texts({ value: 'FAULT', about: 'never choose this fault' }),
   instances: integer({ value: 'N', about: 'how many processes run at once', fallback: '1' }, 1, 8),
   timeout: duration({ value: 'TIME', about: 'how long to wait for progress', fallback: '60s' }),
   port: port({
@@ -79,7 +79,9 @@ type Options = {
 export const faultTestCommand: Command = command({
   words: { command: words('COMMAND', 'the application and its arguments, after --') },
   options,
-  notes: `For each seed, the test starts three brokers, runs the command with KAFKA_BOOTSTRAP_SERVERS set, writes keyed records to the
+  notes: `Put -- before the command, so that its options are not read as Samsa's.
+
+For each seed, the test starts three brokers, runs the command with KAFKA_BOOTSTRAP_SERVERS set, writes keyed records to the
 input and injects faults, one of which kills the command. A seed fixes the faults, not the client's timing.
 docs/fault-tests.md lists the faults.
 
@@ -182,7 +184,10 @@ function toRecordOptions(
 }
 
 function splitLists(lists: readonly string[]): readonly string[] {
-  return lists.flatMap((list) => list.split(',')).map((item) => item.trim())
+  return lists
+    .flatMap((list) => list.split(','))
+    .map((item) => item.trim())
+    .filter((item) => item !== '')
 }
 
 /** The options are validated by the same code as those of `faultTest`, whose errors are `TypeError`s. */

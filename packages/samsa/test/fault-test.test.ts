@@ -162,7 +162,7 @@ const thorough = { tags: 'thorough' } as const
 
 test('every fault of a pipeline hits, and a correct pipeline passes', thorough, async () => {
   const plan = Object.entries(faultKinds)
-    .filter(([, { needs }]) => needs !== 'transactions' && needs !== 'process')
+    .filter(([, { isSlow, needs }]) => !isSlow && needs !== 'transactions' && needs !== 'process')
     .flatMap(([name, { on }]) =>
       on
         .filter((api) => /^(Produce|Fetch|OffsetCommit)$/.test(api))
@@ -242,11 +242,37 @@ test('record IDs differ between seeds, and exit restarts the application', thoro
   expect([runs.length, new Set(runs).size, new Set(ids).size]).toEqual([3, 2, ids.length])
 })
 
-test('a consumer that resets to the end of the log is told so', thorough, async () => {
-  const start = copy({ consumer: { offsetReset: 'latest' } })
-  const plan = Array<string>(5).fill('log-start-passes:OffsetCommit:1')
-  const { message } = await fail({ ...pipeline, plan, start, timeoutMs: 10_000 })
-  expect(message).toContain('skipped to the end of the log')
+test(
+  'a consumer that resets to the end of the log gets that as the likely cause',
+  thorough,
+  async () => {
+    const start = copy({ consumer: { offsetReset: 'latest' } })
+    const plan = Array<string>(5).fill('log-start-passes:OffsetCommit:1')
+    const { message } = await fail({ ...pipeline, plan, start, timeoutMs: 10_000 })
+    expect(message).toContain('skipped to the end of the log')
+  },
+)
+
+test('a consumer without a group loses records in a restart', thorough, async () => {
+  const start: Start = async ({ brokers, processed }) => {
+    const consumer = new Consumer({ ...clientOptions(brokers), offsetReset: 'latest' })
+    await consumer.assignTopics(['orders'])
+    const read = async (): Promise<never> => {
+      for (;;) for (const { key } of await consumer.poll(100)) processed(key!)
+    }
+    read().catch(() => {})
+    return () => consumer.abort()
+  }
+  const plan = Array<string>(10).fill('application-restarts:Fetch:1')
+  const { message, result } = await fail({
+    ...pipeline,
+    output: undefined,
+    plan,
+    start,
+    timeoutMs: 5000,
+  })
+  expect(result.outcome).toBe('lost')
+  expect(message).toContain('Give it a group')
 })
 
 test('a plan whose faults never hit is no pass', thorough, async () => {

@@ -446,6 +446,8 @@ export interface SeedResult {
   /** The seed's plan, and whether each fault hit a request. */
   readonly faults: readonly { readonly fault: string; readonly hasHit: boolean }[]
   readonly records: number
+  /** How many commits of a partition, or acknowledgements of a record, were checked. */
+  readonly commits: number
   /** How often a record was processed again, which only `exactly-once` forbids. */
   readonly duplicates: number
   readonly durationMs: number

@@ -18,6 +18,8 @@ export interface FaultKind {
   readonly needs?: Trait
   /** The fault moves leaders or restarts something. Recovery is slower, so a seed has only one such fault. */
   readonly isDisruptive?: true
+  /** The fault takes too long for a seed, and occurs only in a given plan. */
+  readonly isSlow?: true
 }
 
 /** Saved plans use these names, so a name keeps its meaning in later versions. */
@@ -41,6 +43,7 @@ export type FaultName =
   | 'broker-crashes'
   | 'rolling-restart'
   | 'outage'
+  | 'long-outage'
   | 'application-restarts'
   | 'application-killed'
 
@@ -130,6 +133,11 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     about: 'all brokers stop and start again',
     on: ['Fetch', 'ShareFetch', 'Produce'],
     isDisruptive: true,
+  },
+  'long-outage': {
+    about: "all brokers are down for longer than most clients' default retries",
+    on: ['Fetch', 'ShareFetch', 'Produce'],
+    isSlow: true,
   },
   'application-restarts': {
     about: 'the application is stopped and started again',

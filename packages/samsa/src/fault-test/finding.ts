@@ -9,7 +9,7 @@ export interface Finding {
   readonly record?: TrackedRecord | undefined
   /** The later record that overtook `record`. */
   readonly overtaker?: TrackedRecord | undefined
-  /** The application's exception or last lines of output. */
+  /** An exception, or an example that explains the text. */
   readonly details?: string | undefined
 }
 

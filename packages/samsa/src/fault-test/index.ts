@@ -21,7 +21,7 @@ const SHRINK_MS_MAX = 30_000
 
 class FaultTestError extends BrokerError implements api.FaultTestError {
   override readonly name = 'FaultTestError'
-  readonly code: api.FaultTestError['code']
+  readonly code: 'TESTING_GUARANTEE_BROKEN' | 'TESTING_INCONCLUSIVE'
   declare readonly result: api.FaultTestResult
 
   constructor(code: api.FaultTestError['code'], result: api.FaultTestResult) {
@@ -63,7 +63,7 @@ async function runAll(
   launcher: Launcher,
   start: StartCluster,
 ): Promise<CheckedResult> {
-  const { guarantees, log, plan, signal } = settings
+  const { log, plan, signal } = settings
   const clock = new NodeClock({ holdsProcess: false })
   const seeds: api.SeedResult[] = []
   let index = 0
@@ -88,7 +88,7 @@ async function runAll(
     const smallest = shrunk.failure.plan.map(formatFault)
     return { isBroken, result: { outcome: failure.outcome, seeds, plan: smallest, report } }
   }
-  const report = formatSuccess(guarantees, seeds)
+  const report = formatSuccess(settings, seeds)
   return { isBroken: false, result: { outcome: 'passed', seeds, report } }
 }
 

@@ -37,7 +37,8 @@ export function choosePlan(
 ): readonly PlannedFault[] {
   const random = new SeededRandom(seed)
   const applicable = kinds.filter(
-    ([name, { needs, on }]) =>
+    ([name, { isSlow, needs, on }]) =>
+      !isSlow &&
       !skipped.includes(name) &&
       (needs === undefined || profile.has(needs)) &&
       on.some((trigger) => profile.has(trigger)),
@@ -83,7 +84,7 @@ export function parseFault(text: string): PlannedFault {
   const known = checkFaultName(name)
   const triggers: readonly string[] = faultKinds[known].on
   if (triggers.includes(on)) return { name: known, on: on as Trigger, nth: Number(nth) }
-  throw new TypeError(`${name} applies to ${triggers.join(', ')}, not to ${on}.`)
+  throw new TypeError(`the fault ${name} applies to ${triggers.join(', ')}, not to ${on}.`)
 }
 
 export function checkFaultName(name: string): FaultName {

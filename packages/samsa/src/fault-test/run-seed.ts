@@ -14,6 +14,8 @@ export interface Failure extends Finding {
   readonly plan: readonly PlannedFault[]
   readonly events: readonly TimelineEvent[]
   readonly cause: string | undefined
+  /** The last lines that the command has printed. */
+  readonly output?: string | undefined
   readonly lastRequests: readonly string[]
 }
 
@@ -51,11 +53,13 @@ export async function runSeed(start: StartCluster, options: SeedOptions): Promis
       outcome: finding?.outcome ?? 'passed',
       faults: steps.plan.map((it) => ({ fault: formatFault(it), hasHit: hits.includes(it) })),
       records: targets.workload.records.length,
+      commits: targets.observer.commits.checkedCount,
       duplicates: targets.workload.duplicates,
       durationMs: Math.round(clock.monotonicMs() - startMs),
     },
     failure: finding && {
       ...finding,
+      output: targets.instances.output,
       plan: hits,
       events: timeline.select([finding.record, finding.overtaker].flatMap((it) => it?.id ?? [])),
       cause: explain(finding, hits, targets),

@@ -125,9 +125,11 @@ export class SeedParts {
     if (observer.unidentified === undefined || example === undefined) return undefined
     const { key, value } = observer.unidentified
     const option = instances.areProcesses ? '--identify' : 'the identify option'
+    const isInValue = workload.records.some(({ id }) => value?.includes(id))
+    const hint = instances.areProcesses && isInValue ? ' Try --identify value.' : ''
     return {
       outcome: 'not-run',
-      text: `The records in ${settings.output} match no record of the test, such as ${example.id}. Say with ${option} where the ID is.`,
+      text: `The records in ${settings.output} match no record of the test, such as ${example.id}. Say with ${option} where the ID is.${hint}`,
       details: `One has the key ${JSON.stringify(key)} and the value ${JSON.stringify(value?.slice(0, 200))}.`,
     }
   }
@@ -145,6 +147,7 @@ export class SeedParts {
   /** Ends the sessions and transactions of an instance that is gone, for which its successor would have to wait. */
   async #cleanUpAfterInstance(): Promise<void> {
     const { clock, control, observer } = this.targets
+    observer.expectNewPositions()
     // Let the brokers see that the instance's connections have closed.
     await new Promise<void>((resolve) => clock.afterIo(resolve))
     const members = observer.members.removeDisconnected()

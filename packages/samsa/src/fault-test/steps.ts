@@ -88,7 +88,7 @@ export class Steps {
       const never = `The application did not connect to the cluster in ${settings.timeoutMs} ms.`
       await waitFor('it to connect', () => observer.clients.size > 0, never)
       // Records written any earlier would be skipped by a consumer that starts at the end of the log.
-      const unread = `The application has connected, but does not read all partitions of ${input}.`
+      const unread = `The application has connected, but does not read ${input}, or not all its partitions.`
       await waitFor(`it to read ${input}`, () => this.#readsInput(input), unread)
     }
     this.#parts.traffic.writeBurst()
@@ -178,8 +178,10 @@ export class Steps {
   }
 
   #describeStall(after: string): Finding {
-    const { settings, workload } = this.#targets
+    const { observer, settings, workload } = this.#targets
     const record = workload.listPending()[0] ?? workload.records.at(-1)!
+    if (observer.skippedByReset.has(record))
+      return { outcome: 'lost', record, text: `The consumer skipped ${workload.describe(record)}.` }
     const state = settings.input === undefined ? 'is not confirmed' : 'is still waiting'
     const text = `The application made no progress for ${settings.timeoutMs} ms after ${after}. ${workload.describe(record)} ${state}.`
     return { outcome: 'no-progress', text, record }

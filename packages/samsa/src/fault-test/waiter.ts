@@ -31,7 +31,7 @@ export class Waiter {
     describeTimeout: () => Finding,
   ): Promise<void> {
     const { clock, log, seed, settings } = this.#options
-    const { instances, workload } = this.#parts.targets
+    const { workload } = this.#parts.targets
     const count = workload.records.length + BURST_RECORDS
     let done = workload.countDone(count)
     let sinceMs = clock.monotonicMs()
@@ -41,8 +41,7 @@ export class Waiter {
       const [nowMs, before] = [clock.monotonicMs(), done]
       done = workload.countDone(count)
       if (done > before) [sinceMs, notices] = [nowMs, 0]
-      if (nowMs - sinceMs > settings.timeoutMs)
-        throw new FindingError({ details: instances.output, ...describeTimeout() })
+      if (nowMs - sinceMs > settings.timeoutMs) throw new FindingError(describeTimeout())
       if (nowMs - sinceMs > (notices + 1) * NOTICE_INTERVAL_MS)
         log(`seed ${seed}: waiting ${(++notices * NOTICE_INTERVAL_MS) / 1000} s for ${what}`)
     }

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { FindingError } from '../finding.ts'
+import { notRun } from '../finding.ts'
 import type { Instance, LaunchContext, Launcher } from './launcher.ts'
 
 /** How long a process has after SIGTERM, as in `docker stop`. */
@@ -35,11 +35,9 @@ export function createCommandLauncher(options: CommandOptions): Launcher {
         detached: process.platform !== 'win32',
       })
       await once(child, 'spawn').catch(({ code, message }: NodeJS.ErrnoException) => {
-        const reason = code === 'ENOENT' ? 'no such program' : message
-        throw new FindingError({
-          outcome: 'not-started',
-          text: `Cannot run ${program}: ${reason}.`,
-        })
+        const hint = program!.includes(' ') ? '. Remove the quotes around the command' : ''
+        const reason = code === 'ENOENT' ? `no such program${hint}` : message
+        throw notRun(`Cannot run ${program}: ${reason}.`)
       })
       return new ProcessInstance(child, context, options.onLine)
     },
@@ -67,9 +65,7 @@ class ProcessInstance implements Instance {
     child.once('exit', (code, signal) => {
       if (this.#isEnding) return
       const text = `The command exited with ${signal ?? `code ${code}`}.`
-      void this.kill().then(() =>
-        onExit({ outcome: 'application-failed', text, details: this.output }),
-      )
+      void this.kill().then(() => onExit({ outcome: 'application-failed', text }))
     })
   }
 

@@ -30,6 +30,7 @@ export class Instances {
   readonly #running = new Map<number, Instance>()
   /** Instances that are stopping, which a failed seed must not wait for. */
   readonly #stopping = new Set<Instance>()
+  readonly #all: Instance[] = []
   readonly #starts: Promise<unknown>[] = []
   /** How often each instance has exited since the last fault; undefined before the first fault. */
   #exits: Map<number, number> | undefined
@@ -47,8 +48,9 @@ export class Instances {
     return this.#isClosed
   }
 
+  /** The last lines of the latest process that has printed any. */
   get output(): string | undefined {
-    return this.#running.get(0)?.output || undefined
+    return this.#all.findLast(({ output }) => output)?.output
   }
 
   async start(): Promise<void> {
@@ -96,6 +98,7 @@ export class Instances {
     const started = launcher
       .start({ ...context, brokers: [...context.brokers], instance: index, onExit })
       .then(async (instance) => {
+        this.#all.push(instance)
         // A start that has timed out may still succeed.
         if (this.#isClosed) await (instance.kill?.() ?? instance.stop())
         else this.#running.set(index, instance)

@@ -88,12 +88,15 @@ export const restartBrokers: FaultEffect = duringRequest(async (context) => {
 })
 
 /** After a crash of all brokers, each would wait for its previous session to expire, which makes a seed slow. */
-export const stopAllBrokers: FaultEffect = duringRequest(async (context) => {
-  const { kafka } = context.control.cluster
-  await kafka.stop()
-  await kafka.start()
-  await restoreLeaders(context)
-})
+export function stopAllBrokers(downMs: number): FaultEffect {
+  return duringRequest(async (context) => {
+    const { kafka } = context.control.cluster
+    await kafka.stop()
+    await sleep(context.clock, downMs)
+    await kafka.start()
+    await restoreLeaders(context)
+  })
+}
 
 export const restartApplication: FaultEffect = duringRequest(({ instances }) =>
   instances.restart('stop'),

@@ -27,7 +27,8 @@ const effects: Readonly<Record<FaultName, FaultEffect>> = {
   'coordinator-moves': cluster.moveCoordinators,
   'broker-crashes': cluster.crashBroker,
   'rolling-restart': cluster.restartBrokers,
-  outage: cluster.stopAllBrokers,
+  outage: cluster.stopAllBrokers(0),
+  'long-outage': cluster.stopAllBrokers(15_000),
   'application-restarts': cluster.restartApplication,
   'application-killed': cluster.killApplication,
 }
@@ -115,7 +116,8 @@ export class Injector {
         return this.#targets.observer.members.all.length > 0
       case 'process':
         return this.#targets.instances.areProcesses
-      default:
+      case 'consumer':
+      case undefined:
         return true
     }
   }

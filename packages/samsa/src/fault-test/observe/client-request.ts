@@ -38,8 +38,8 @@ export interface ClientRequest extends HookedRequest {
 }
 
 export interface Topics {
-  isInput(topic: TopicReference): boolean
-  isOutput(topic: TopicReference): boolean
+  readonly isInput: (topic: TopicReference) => boolean
+  readonly isOutput: (topic: TopicReference) => boolean
 }
 
 export function matchTopic(name?: string, topicId?: string): (topic: TopicReference) => boolean {

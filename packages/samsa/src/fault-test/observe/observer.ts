@@ -78,6 +78,11 @@ export class Observer {
     return this.#hasIdentified ? undefined : this.#unidentified
   }
 
+  /** The consumer is about to look up its positions, and may reset them. */
+  expectNewPositions(): void {
+    for (const partition of this.fetchedPartitions) this.#positioning.add(partition)
+  }
+
   listDisconnectedProducers(): readonly string[] {
     return [...this.#producerConnections]
       .filter(([, all]) => [...all].every(({ isOpen }) => !isOpen))
@@ -153,7 +158,7 @@ export class Observer {
     if (this.#options.timeline.isClosed) return
     const errors = listErrors(reply).filter((name) => name !== 'MEMBER_ID_REQUIRED')
     if (apiName === 'OffsetFetch' || errors.includes('OFFSET_OUT_OF_RANGE'))
-      for (const partition of this.fetchedPartitions) this.#positioning.add(partition)
+      this.expectNewPositions()
     const outcome = reply === 'close' ? 'no response' : errors.join(', ') || 'no error'
     const text = `${apiName} to broker ${nodeId}: ${outcome}`
     if (this.lastRequests.at(-1) !== text && this.lastRequests.push(text) > LAST_REQUESTS)

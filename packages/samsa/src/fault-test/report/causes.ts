@@ -4,7 +4,7 @@ import type { FaultTargets } from '../inject/fault-context.ts'
 import type { Observer, SendHistory } from '../observe/observer.ts'
 import type { PlannedFault } from '../plan.ts'
 import type { TrackedRecord } from '../tracked-record.ts'
-import { type ClientSettings, clientSettings, javaSettings } from './client-settings.table.ts'
+import { clientSettings, generalSettings } from './client-settings.table.ts'
 
 /** A correct client finds a new leader within a few retries. */
 const USUAL_ATTEMPTS_MAX = 10
@@ -12,7 +12,7 @@ const USUAL_ATTEMPTS_MAX = 10
 interface Evidence {
   readonly record: TrackedRecord
   readonly observer: Observer
-  readonly client: ClientSettings
+  readonly client: typeof generalSettings
   readonly hasInput: boolean
   readonly hasOutput: boolean
 }
@@ -23,9 +23,14 @@ export function explain(
   { instances, observer, settings, workload }: FaultTargets,
 ): string | undefined {
   if (outcome === 'not-started' && observer.clients.size === 0) {
-    const source = instances.areProcesses ? 'KAFKA_BOOTSTRAP_SERVERS' : "start's brokers argument"
-    return `The application must take the cluster's addresses from ${source}, without TLS or SASL.`
+    const [source, port] = instances.areProcesses
+      ? ['KAFKA_BOOTSTRAP_SERVERS', '--port 9092']
+      : ["start's brokers argument", 'port: 9092']
+    return `The application must take the cluster's addresses from ${source}, without TLS or SASL. If its address is fixed, as in localhost:9092, use ${port}.`
   }
+  const recordOptions = instances.areProcesses ? '--key and --value' : 'the record option'
+  if (outcome === 'application-failed' && hit.length === 0 && workload.records.length > 0)
+    return `If the application cannot read the test's records, give it valid ones with ${recordOptions}.`
   if (outcome === 'no-fault-hit')
     return 'The plan waits for requests that this application does not send, or all faults are skipped.'
   if (record === undefined) return undefined
@@ -37,22 +42,22 @@ export function explain(
     hasOutput: settings.output !== undefined,
   }
   if (observer.skippedByReset.has(record) && record.results.length === 0) {
-    return `The group had no valid offset, so the consumer skipped to the end of the log. ${evidence.client.resetToEarliest}`
+    const group = observer.groups.size === 0 ? 'Give it a group, and commit its offsets. ' : ''
+    return `The consumer had no valid offset, so it skipped to the end of the log. ${group}${evidence.client.resetToEarliest}`
   }
   if (outcome === 'committed-early') {
     const cause = explainEarlyCommit(evidence)
     if (workload.records.some(({ isSubmitted }) => isSubmitted)) return cause
-    const options = instances.areProcesses ? '--key and --value' : 'the record option'
-    return `${cause} If the application skips the test's records on purpose, give it valid ones with ${options}.`
+    return `${cause} If the application skips the test's records on purpose, give it valid ones with ${recordOptions}.`
   }
   if (outcome === 'lost') return explainLoss(evidence)
   if (outcome === 'repeated') return explainDuplicate(evidence)
   return outcome === 'reordered' ? explainReordering(evidence) : explainStall(evidence, hit)
 }
 
-function findClient({ clients }: Observer): ClientSettings {
+function findClient({ clients }: Observer): typeof generalSettings {
   const known = clientSettings.find(({ names }) => [...clients].some((name) => names.test(name)))
-  return known ?? javaSettings
+  return known ?? generalSettings
 }
 
 function explainEarlyCommit({ client, observer, record }: Evidence): string {
@@ -61,7 +66,7 @@ function explainEarlyCommit({ client, observer, record }: Evidence): string {
     return `The offset is committed outside the transaction, which may still abort. ${client.commitInTransaction}`
   if (observer.profile.has('ShareAcknowledge'))
     return 'The worker acknowledges a job before its work is done, or rejects it after a temporary error. Await the work in the handler, and release the job, or throw, if it fails.'
-  if (error !== undefined)
+  if (error !== undefined && error !== 'no response')
     return `The record's send had not succeeded (${error}), and the application went on. ${client.commitAfterWork}`
   return `The offset is committed before the work is done: by automatic commits, by work that is not awaited, or by parallel work that commits its highest offset. ${client.commitAfterWork}`
 }
@@ -102,7 +107,7 @@ function explainReordering({ client, observer, record }: Evidence): string {
 
 function explainStall({ observer, record }: Evidence, hit: readonly PlannedFault[]): string {
   if (observer.lastRequests.some((request) => request.includes('UNKNOWN_PRODUCER_ID')))
-    return 'The producer does not start a new epoch after UNKNOWN_PRODUCER_ID. Upgrade the client, or create a new producer after that error. Kafka 2.5 and later never return it, but some compatible brokers do: skip producer-state-expires if yours do not.'
+    return 'The producer does not start a new epoch after UNKNOWN_PRODUCER_ID. Kafka 2.5 and later never return that error, but some compatible brokers do. If yours do not, add producer-state-expires to the skip option (--skip). Otherwise create a new producer after that error.'
   const isMisrouted = ({ attempts, error }: SendHistory): boolean =>
     attempts > USUAL_ATTEMPTS_MAX && error === 'NOT_LEADER_OR_FOLLOWER'
   if ([...observer.sends.values()].some(isMisrouted))

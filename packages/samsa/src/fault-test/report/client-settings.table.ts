@@ -9,8 +9,17 @@ export interface ClientSettings {
   readonly commitInTransaction: string
 }
 
-/** Also the advice for an unknown client, because most libraries use these names. */
-export const javaSettings: ClientSettings = {
+/** The advice for a client that is not recognized. */
+export const generalSettings: Omit<ClientSettings, 'names'> = {
+  commitAfterWork:
+    'Turn off automatic commits, and commit each offset, in order, after its work and its send have succeeded.',
+  resetToEarliest: 'Set the offset reset (auto.offset.reset) to earliest.',
+  acksAll: 'Require the acknowledgement of all in-sync replicas (acks=all).',
+  idempotence: "Turn on the producer's idempotence (enable.idempotence).",
+  commitInTransaction: 'Send the offsets to the transaction, and turn off automatic commits.',
+}
+
+const javaSettings: ClientSettings = {
   names: /^apache-kafka-java$/,
   commitAfterWork:
     'Set enable.auto.commit=false, wait for the work and for each send, and then call commitSync.',
@@ -45,6 +54,14 @@ export const clientSettings: readonly ClientSettings[] = [
     acksAll: 'Use kgo.RequiredAcks(kgo.AllISRAcks()).',
     idempotence: 'Remove kgo.DisableIdempotentWrite().',
     commitInTransaction: 'Use kgo.NewGroupTransactSession.',
+  },
+  {
+    ...generalSettings,
+    names: /segmentio\/kafka-go/,
+    commitAfterWork:
+      'Use FetchMessage instead of ReadMessage, and call CommitMessages after the work.',
+    resetToEarliest: 'Set StartOffset: kafka.FirstOffset.',
+    acksAll: 'Set RequiredAcks: kafka.RequireAll.',
   },
   {
     names: /^sarama$/,

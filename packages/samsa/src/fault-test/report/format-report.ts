@@ -2,6 +2,7 @@ import { formatCount } from '@samsa/base'
 import type * as api from '../../../types/testing.d.ts'
 import type { Launcher } from '../application/launcher.ts'
 import { formatFault } from '../plan.ts'
+import type { FaultTestSettings } from '../settings.ts'
 import type { Shrunk } from '../shrink.ts'
 import type { TimelineEvent } from '../timeline.ts'
 
@@ -37,7 +38,7 @@ export function formatSeed({
 }
 
 export function formatSuccess(
-  guarantees: readonly api.Guarantee[],
+  { guarantees, input }: FaultTestSettings,
   seeds: readonly api.SeedResult[],
 ): string {
   const sum = (count: (seed: api.SeedResult) => number): number =>
@@ -55,7 +56,11 @@ export function formatSuccess(
     sum((seed) => seed.duplicates),
     'duplicate',
   )
-  return `${guarantees.join(' and ')} held in ${formatCount(seeds.filter(({ outcome }) => outcome === 'passed').length, 'seed')}: ${hits} of ${planned} hit, ${records}, ${duplicates}.`
+  const warning =
+    input !== undefined && sum((seed) => seed.commits) === 0
+      ? '\nWarning: the application never committed, so after a restart it may read the whole input again.'
+      : ''
+  return `${guarantees.join(' and ')} held in ${formatCount(seeds.filter(({ outcome }) => outcome === 'passed').length, 'seed')}: ${hits} of ${planned} hit, ${records}, ${duplicates}.${warning}`
 }
 
 export function formatFailure(
@@ -63,7 +68,7 @@ export function formatFailure(
   { failure, runs, failures }: Shrunk,
   launcher: Launcher,
 ): string {
-  const { cause, details, events, lastRequests, outcome, record, text } = failure
+  const { cause, details, events, lastRequests, outcome, output, record, text } = failure
   const plan = failure.plan.map(formatFault)
   const isAboutFaults = record !== undefined || plan.length > 0
   const isStuck = outcome === 'no-progress' || outcome === 'not-started'
@@ -73,15 +78,13 @@ export function formatFailure(
       : `Smallest plan that failed (failed again in ${failures} of ${formatCount(runs, 'run')})`
   const sections: readonly (readonly [string, readonly string[] | undefined | false])[] = [
     [`Seed ${seed}: ${headlines[outcome]}.`, wrap(text)],
-    [
-      launcher.startsProcesses && outcome !== 'not-run' ? 'Last output' : 'Details',
-      details?.split('\n'),
-    ],
+    ['Details', details?.split('\n')],
+    ["The command's last output", output?.split('\n')],
     ['Timeline', isAboutFaults && formatEvents(events)],
     ["The application's last requests", isStuck && lastRequests],
     ['Faults that never hit', outcome === 'no-fault-hit' && faults.map(({ fault }) => fault)],
     ['Likely cause', cause !== undefined && wrap(cause)],
-    [planTitle, isAboutFaults && [plan.join(', ') || 'No fault is needed.']],
+    [planTitle, isAboutFaults && [plan.join(',') || 'No fault is needed.']],
     [
       'To repeat',
       isAboutFaults && [
