@@ -116,6 +116,9 @@ test('a download shows a command only if it gives the same, and takes no rows of
   await button(tab, 'Cancel').click()
   await page.getByRole('searchbox').fill('value.id = ')
   await page.getByText('Invalid search at character').waitFor()
+  expect(await button(tab, 'Download').isDisabled()).toBe(true)
+  await page.getByRole('searchbox').fill('value.id = -1')
+  await page.getByRole('link', { name: '1', exact: true }).waitFor({ state: 'detached' })
   await button(tab, 'Download').click()
   await expect
     .poll(readCommands)
