@@ -128,8 +128,8 @@ export async function measureTail(setup: ConsoleSetup): Promise<readonly Row[]> 
   }
   await producer.send({ topic, value: 'the last record', timestamp: Date.now() + 1000 })
   await page.getByText('the last record').waitFor({ timeout: 5000 })
-  const formatThirds = (name: string, key: 'heap' | 'resident'): Row => [
-    `Tail: ${name} after each third, MB`,
+  const formatThirds = (name: string, key: 'frameMs' | 'heap' | 'resident'): Row => [
+    `Tail: ${name}`,
     thirds.map((third) => third[key].toFixed(key === 'heap' ? 1 : 0)).join(', '),
     '',
   ]
@@ -139,7 +139,8 @@ export async function measureTail(setup: ConsoleSetup): Promise<readonly Row[]> 
       '≤',
       FRAME_MS_MAX,
     ]),
-    formatThirds("the page's heap", 'heap'),
-    formatThirds("the console's RSS", 'resident'),
+    formatThirds('longest frame in each third, ms', 'frameMs'),
+    formatThirds("the page's heap after each third, MB", 'heap'),
+    formatThirds("the console's RSS after each third, MB", 'resident'),
   ]
 }

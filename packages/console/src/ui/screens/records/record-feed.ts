@@ -13,7 +13,7 @@ import { problemOf, stream } from '../../frame/api.ts'
 const PAGE_SIZE = 50
 /** The limits on rows keep the page's memory and rendering time bounded. */
 export const ROWS_MAX = 1000
-export const LIVE_ROWS_MAX = 200
+export const LIVE_ROWS_MAX = 100
 const RATE_EVENTS = 8
 const RECONNECT_MS = 3000
 

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact'
+import { useMemo } from 'preact/hooks'
 import type { Content, RecordView } from '../../../api/records/types.ts'
 import { Badge } from '../../components/badge.tsx'
 import { timeZone } from '../../components/format.ts'
@@ -25,6 +26,14 @@ function skipToMatch(content: Content, texts: readonly string[]): Content {
   const first = Math.min(...positions)
   if (positions.length === 0 || first < VISIBLE_LENGTH) return content
   return { ...content, text: `…${content.text.slice(first - LEAD_LENGTH)}` }
+}
+
+/** A live tail renders its table several times a second, but a row's value never changes. */
+function ValueText({ value, texts }: { value: Content | null; texts: readonly string[] }) {
+  return useMemo(
+    () => <ContentText content={value && skipToMatch(value, texts)} texts={texts} />,
+    [value, texts.join('\n')],
+  )
 }
 
 interface RecordTableProps {
@@ -72,7 +81,7 @@ export function RecordTable({ texts, ...table }: RecordTableProps) {
           {isMarker(kind) ? (
             <small>producer ID {producerId}</small>
           ) : (
-            <ContentText content={value && skipToMatch(value, texts)} texts={texts} />
+            <ValueText value={value} texts={texts} />
           )}
         </div>
       ),
