@@ -52,7 +52,16 @@ export interface BrokerRun {
 type Table = readonly (readonly string[])[]
 
 /** The products whose benchmarks record a finished table. Each has a section of the same name in the page. */
-const PRODUCTS = ['shares', 'connect', 'mirror', 'bridge', 'registry', 'balancer', 'tools'] as const
+const PRODUCTS = [
+  'shares',
+  'connect',
+  'mirror',
+  'bridge',
+  'registry',
+  'console',
+  'balancer',
+  'tools',
+] as const
 
 export interface BenchmarkResults extends Record<
   (typeof PRODUCTS)[number],

@@ -13,7 +13,7 @@ const wordBudgets: Readonly<Record<string, number>> = {
   'Operate and secure': 24_800,
   Kubernetes: 17_500,
   Services: 27_400,
-  Performance: 2950,
+  Performance: 3200,
   Reference: 53_000,
   Contributors: 45_300,
 }

@@ -297,7 +297,7 @@ test('a live tail keeps a bounded number of rows, and pausing keeps them', async
   await page.getByText('arrived too fast to list').waitFor()
   await click(tab, 'Pause')
   await page.getByText('Paused').waitFor()
-  expect(await tab.readTable('Records')).toHaveLength(200)
+  expect(await tab.readTable('Records')).toHaveLength(100)
 })
 
 test('looking creates no topic and no group', async () => {
