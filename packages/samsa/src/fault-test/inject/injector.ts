@@ -111,6 +111,7 @@ export class Injector {
   /** A saved plan may name a fault that does not apply, and an application may have producers of several kinds. */
   #applies({ name }: PlannedFault, { batches, body }: ClientRequest): boolean {
     const { needs } = faultKinds[name]
+    if (needs === undefined) return true
     switch (needs) {
       case 'acks=all':
         return (body as ProduceRequest).acks === -1
@@ -123,7 +124,6 @@ export class Injector {
       case 'process':
         return this.#targets.instances.areProcesses
       case 'consumer':
-      case undefined:
         return true
     }
   }
