@@ -1,3 +1,4 @@
+import { messageOf, splitList } from '@samsa/base'
 import {
   command,
   type Command,
@@ -120,7 +121,7 @@ The exit code is 0 if the guarantee held, 1 if it was broken, and 2 or 3 if the 
       return isBroken ? ExitCode.failed : INCONCLUSIVE
     } catch (error) {
       // Other commands exit with 1 after an error, but here that code means a broken guarantee.
-      log(`samsa: the test could not be run: ${(error as Error).message}`)
+      log(`samsa: the test could not be run: ${messageOf(error)}`)
       return INCONCLUSIVE
     } finally {
       endListening()
@@ -134,7 +135,7 @@ function toTestOptions(
   script: typeof faultTests,
 ): Omit<api.FaultTestOptions, 'start'> {
   const { input, output, partitions, plan, seed } = given
-  const guarantee = splitLists(given.guarantee) as readonly api.Guarantee[]
+  const guarantee = given.guarantee.flatMap((list) => splitList(list)) as readonly api.Guarantee[]
   const count = given.seeds ?? (seed === undefined && plan === undefined ? 10 : 1)
   return {
     input,
@@ -144,8 +145,8 @@ function toTestOptions(
     ...toRecordOptions(given, guarantee.includes('order-by-key'), script),
     group: given.group,
     seeds: Array.from({ length: count }, (_, index) => (seed ?? 1) + index),
-    plan: plan === undefined ? undefined : plan === 'none' ? [] : splitLists([plan]),
-    skip: splitLists(given.skip),
+    plan: plan === undefined ? undefined : plan === 'none' ? [] : splitList(plan),
+    skip: given.skip.flatMap((list) => splitList(list)),
     instances: given.instances,
     timeoutMs: given.timeout,
     shrink: !given['no-shrink'],
@@ -181,13 +182,6 @@ function toRecordOptions(
     identify: ({ key, value, headers }) =>
       identify === 'key' ? key : findId(header === undefined ? value : headers[header]),
   }
-}
-
-function splitLists(lists: readonly string[]): readonly string[] {
-  return lists
-    .flatMap((list) => list.split(','))
-    .map((item) => item.trim())
-    .filter((item) => item !== '')
 }
 
 /** The options are validated by the same code as those of `faultTest`, whose errors are `TypeError`s. */

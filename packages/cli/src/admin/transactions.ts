@@ -51,8 +51,6 @@ export const hangingShape: JsonShape<HangingTransaction> = object('', {
   ),
 })
 
-export { formatAbortCommand } from '@samsa/client/checks'
-
 /**
  * Builds the command line that aborts a transaction through its coordinator. The transactional ID is quoted for the
  * shell, because it may contain any character.

@@ -6,14 +6,10 @@ import {
   type TopicPartition,
 } from '@samsa/base'
 import type { TopicDescription } from '@samsa/client'
+import { formatAbortCommand } from '@samsa/client/checks'
 import { Failures, formatFailure } from '../admin/failures.ts'
 import { resolveTopics } from '../admin/resolve-topics.ts'
-import {
-  formatAbortCommand,
-  hangingShape,
-  type HangingTransaction,
-  maxTimeoutOption,
-} from '../admin/transactions.ts'
+import { hangingShape, type HangingTransaction, maxTimeoutOption } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'

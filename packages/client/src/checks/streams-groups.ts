@@ -1,6 +1,7 @@
 /** What the command line and the console do differently for a Kafka Streams application. */
 import { escapeUnprintable } from '@samsa/base'
 import type { Admin, GroupListing } from '../admin/index.ts'
+import { valueOf } from '../admin/outcome.ts'
 
 export const NOT_READY = 'NotReady'
 export const NOT_READY_REASON =
@@ -57,8 +58,6 @@ async function findRepartitionTopics(
     // A group that reads nothing else is a plain consumer.
     return moves.every(({ topic }) => hasSuchName(topic)) ? () => false : hasSuchName
   }
-  const described = (await admin.describeStreamsGroups([groupId])).get(groupId)!
-  if (!described.ok) throw described.failure
-  const { subtopologies } = described.value
+  const { subtopologies } = valueOf((await admin.describeStreamsGroups([groupId])).get(groupId)!)
   return (topic) => subtopologies.some((it) => it.repartitionSourceTopics.includes(topic))
 }

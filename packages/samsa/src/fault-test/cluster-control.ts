@@ -1,5 +1,6 @@
 import { type Clock, sleep, type TopicPartition } from '@samsa/base'
 import { NodeNet, NodeRandom } from '@samsa/base/node'
+import { parseHostPort } from '@samsa/base/settings'
 import {
   Admin,
   allOf,
@@ -53,10 +54,7 @@ export class ClusterControl {
       clock,
       random: new NodeRandom(),
       net: new NodeNet({ holdsProcess: false }),
-      bootstrap: cluster.kafka.brokers.map((broker) => {
-        const [host, port] = broker.split(':')
-        return { host: host!, port: Number(port) }
-      }),
+      bootstrap: cluster.kafka.brokers.map((broker) => parseHostPort(broker)!),
       clientId: OWN_CLIENT_ID,
       retryBackoffMs: BACKOFF_MS,
       retryBackoffMsMax: BACKOFF_MS_MAX,

@@ -13,7 +13,7 @@ import { orUnknown } from '../frame/or-unknown.ts'
 import { object } from '../frame/shape.ts'
 import type { Empty } from '../frame/types.ts'
 import { CACHE_MS, type UserClients } from '../frame/user-clients.ts'
-import { isInternal } from '../topics/list-topics.ts'
+import { isInternal, listAllTopics } from '../topics/list-topics.ts'
 import { listOnline, sumEndOffsets } from '../topics/read-topic.ts'
 import type { BrokerRow, ClusterContract, ClusterStatus, QuorumRow } from './types.ts'
 
@@ -78,9 +78,7 @@ export const getTraffic: Operation<ClusterContract['cluster.traffic']> = {
   input: noInput,
   async run(_, context) {
     const { kafka, service } = context
-    const topics = (await kafka.cached('topics', CACHE_MS, () => kafka.admin.listTopics())).filter(
-      (topic) => !isInternal(topic),
-    )
+    const topics = (await listAllTopics(kafka)).filter((topic) => !isInternal(topic))
     const partitions = topics.reduce((sum, topic) => sum + topic.partitions.length, 0)
     const sampledAtMs = service.doors.clock.wallMs()
     const online = topics.flatMap(listOnline)
@@ -96,7 +94,7 @@ export const listBrokers: Operation<ClusterContract['cluster.brokers']> = {
     const { admin } = kafka
     const [cluster, topics, logDirs = new Map()] = await Promise.all([
       admin.describeCluster({ includesFenced: true }),
-      kafka.cached('topics', CACHE_MS, () => admin.listTopics()),
+      listAllTopics(kafka),
       orUnknown(service.doors.clock, admin.describeLogDirs()),
     ])
     return { rows: describeBrokers({ cluster, topics, logDirs }) }

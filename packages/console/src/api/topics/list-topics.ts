@@ -4,7 +4,7 @@ import type { Operation, OperationContext } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
 import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
 import { boolean, object, optional } from '../frame/shape.ts'
-import { CACHE_MS } from '../frame/user-clients.ts'
+import { CACHE_MS, type UserClients } from '../frame/user-clients.ts'
 import { listOnline, lookUpOffsets } from './read-topic.ts'
 import type { TopicContract, TopicList, TopicListInput, TopicRow } from './types.ts'
 
@@ -28,7 +28,7 @@ async function run(input: TopicListInput, context: OperationContext): Promise<To
   const { admin } = kafka
   const { clock } = service.doors
   const [all, sizes] = await Promise.all([
-    kafka.cached('topics', CACHE_MS, () => admin.listTopics()),
+    listAllTopics(kafka),
     orUnknown(
       clock,
       kafka.cached('topic sizes', CACHE_MS, () => readSizes(admin)),
@@ -141,4 +141,8 @@ async function readOffsets(
       sums.set(name, { start: sum(starts), end: sum(ends) })
   }
   return sums
+}
+
+export function listAllTopics(kafka: UserClients): Promise<readonly TopicDescription[]> {
+  return kafka.cached('topics', CACHE_MS, () => kafka.admin.listTopics())
 }

@@ -126,7 +126,7 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
   }
   const submit = async (): Promise<void> => {
     const address = await write('records.produce', { topic, partition, ...draft })
-    // The session can end while the request is under way.
+    // The session can end while the request is in flight.
     dropDraft()
     onProduced(address)
   }
