@@ -262,6 +262,11 @@ test(
 test('a consumer without a group loses records in a restart', thorough, async () => {
   const start: Start = async ({ brokers, processed }) => {
     const consumer = new Consumer({ ...clientOptions(brokers), offsetReset: 'latest' })
+    const partitions = await consumer.partitionsOf('orders')
+    const before = await consumer.endOffsets(partitions)
+    // A restart can be so quick that no record arrives in between.
+    if (before.some((offset) => offset > 0))
+      await expect.poll(() => consumer.endOffsets(partitions)).not.toEqual(before)
     await consumer.assignTopics(['orders'])
     const read = async (): Promise<never> => {
       for (;;) for (const { key } of await consumer.poll(100)) processed(key!)
@@ -269,7 +274,7 @@ test('a consumer without a group loses records in a restart', thorough, async ()
     read().catch(() => {})
     return () => consumer.abort()
   }
-  const plan = Array<string>(10).fill('application-restarts:Fetch:1')
+  const plan = ['application-restarts:Fetch:1']
   const { message, result } = await fail({
     ...pipeline,
     output: undefined,
