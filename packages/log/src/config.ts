@@ -17,6 +17,14 @@ export interface LogConfig {
   readonly retentionMs: number
   /** The `retention.bytes` setting: the size above which old segments are deleted; −1 for no size limit. */
   readonly retentionBytes: number
+  /** `remote.storage.enable`. Never set for a compacted log. */
+  readonly isTiered: boolean
+  /** `remote.log.copy.disable`: remote records stay readable, but local retention does not apply. */
+  readonly isRemoteCopyDisabled: boolean
+  /** `local.retention.ms`, with −2 replaced by `retention.ms`; −1 for no time limit. */
+  readonly localRetentionMs: number
+  /** `local.retention.bytes`, with −2 replaced by `retention.bytes`; −1 for no size limit. */
+  readonly localRetentionBytes: number
   /** `cleanup.policy`: delete, compact, or both. */
   readonly isDeleted: boolean
   readonly isCompacted: boolean
@@ -49,6 +57,10 @@ export const defaultLogConfig: LogConfig = {
   indexIntervalBytes: 4096,
   retentionMs: 604_800_000,
   retentionBytes: -1,
+  isTiered: false,
+  isRemoteCopyDisabled: false,
+  localRetentionMs: 604_800_000,
+  localRetentionBytes: -1,
   isDeleted: true,
   isCompacted: false,
   preallocate: false,

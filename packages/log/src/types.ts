@@ -15,6 +15,7 @@ import type { UndecidedGap } from './manifest/offset-range.ts'
 import type { LogConfig } from './config.ts'
 import type { LogDirectoriesLostError } from './errors.ts'
 import type { AbortedTransaction } from './index/aborted-transaction.ts'
+import type { LogTier } from './tier-types.ts'
 
 /**
  * The source of the batches, which determines what is validated and what is assigned.
@@ -161,8 +162,15 @@ export interface PartitionLog {
   readonly directoryId: Uuid
   readonly config: LogConfig
 
+  /** The partition's first offset. With tiered storage, it may lie below the first local segment. */
   readonly logStartOffset: Offset
+  /**
+   * The first offset that `read` and the lookups by timestamp cover. Records between the log start offset and this
+   * one are only in remote storage.
+   */
+  readonly localLogStartOffset: Offset
   readonly logEndOffset: Offset
+  readonly tier: LogTier
   /** Everything below this offset is known to be durable. */
   readonly recoveryPoint: Offset
   /** Records below this offset are compacted; −1 if the log was never compacted. */
@@ -194,6 +202,7 @@ export interface PartitionLog {
    */
   append(entry: AppendEntry, done: AppendDone): boolean
 
+  /** Reads local batches. An offset below `localLogStartOffset` gives OFFSET_OUT_OF_RANGE. */
   read(startOffset: Offset, options: ReadOptions, done: ReadDone): void
 
   /** Finds the earliest record with a timestamp ≥ `timestamp` and an offset < `upTo`; null if there is none. */
@@ -211,13 +220,17 @@ export interface PartitionLog {
    * new start offset once it is durable. Segments entirely below it are deleted by the next retention run.
    */
   deleteRecordsBefore(offset: Offset): Promise<Offset>
-  /** Removes everything at and above `offset`. Used by followers and the Raft log. */
+  /**
+   * Removes everything at and above `offset`. Used by followers and the Raft log. If `offset` is only in remote
+   * storage, the log restarts empty at its log start offset, because the producer state at `offset` is unknown.
+   */
   truncateTo(offset: Offset): Promise<void>
   /** Removes all records and restarts the log at `offset`, for example after a snapshot was fetched. */
   truncateFullyAndStartAt(offset: Offset): Promise<void>
   /**
    * Runs retention once: deletes whole segments that are below the log start offset or exceed the time or size
-   * limit, but none at or above the high watermark. Rejects with the failure that took the directory offline.
+   * limit, but none at or above the high watermark. A tiered log also deletes copied segments that exceed its local
+   * limits, and keeps its log start offset then. Rejects with the failure that took the directory offline.
    */
   applyRetention(highWatermark: Offset, nowMs: number): Promise<void>
   /**
@@ -249,7 +262,8 @@ export interface PartitionLog {
   lastStableOffset(highWatermark: Offset): Offset
   /**
    * Returns the aborted transactions with records in [from, upTo), in marker order. The result is synchronous if
-   * their indexes are open. Rejects with the failure that took the directory offline.
+   * their indexes are open. `from` may be below the local log start offset, but only transactions with a local
+   * marker are found. Rejects with the failure that took the directory offline.
    */
   abortedTransactions(
     from: Offset,

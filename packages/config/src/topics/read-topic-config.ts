@@ -42,9 +42,16 @@ function valueOf(values: TopicValues, name: string): ConfigValue {
 /** Normalizes any negative limit to −1, which means unlimited. */
 const orUnbounded = (limit: number): number => (limit < 0 ? -1 : limit)
 
+/** The value of `local.retention.*` that stands for the topic's `retention.*`. */
+const SAME_AS_TOTAL = -2
+
 function logConfigOf(values: TopicValues, producerIdExpirationMs: number): LogConfig {
   const number = (name: string): number => valueOf(values, name).number
   const policy = valueOf(values, 'cleanup.policy').list
+  const localLimit = (total: string): number => {
+    const limit = number(`local.${total}`)
+    return orUnbounded(limit === SAME_AS_TOTAL ? number(total) : limit)
+  }
   return {
     segmentBytes: values.get('internal.segment.bytes')?.number ?? number('segment.bytes'),
     segmentMs: number('segment.ms'),
@@ -53,6 +60,10 @@ function logConfigOf(values: TopicValues, producerIdExpirationMs: number): LogCo
     indexIntervalBytes: number('index.interval.bytes'),
     retentionMs: orUnbounded(number('retention.ms')),
     retentionBytes: orUnbounded(number('retention.bytes')),
+    isTiered: valueOf(values, 'remote.storage.enable').flag && !policy.includes('compact'),
+    isRemoteCopyDisabled: valueOf(values, 'remote.log.copy.disable').flag,
+    localRetentionMs: localLimit('retention.ms'),
+    localRetentionBytes: localLimit('retention.bytes'),
     isDeleted: policy.includes('delete'),
     isCompacted: policy.includes('compact'),
     preallocate: valueOf(values, 'preallocate').flag,

@@ -1,0 +1,89 @@
+import type { LeaderEpoch, Offset } from '@samsa/base'
+import type { EpochEntry } from './epoch/leader-epoch-cache.ts'
+
+/** A segment that takes no more appends. */
+export interface ClosedSegment {
+  readonly baseOffset: Offset
+  /** The next segment's base offset. Apache Kafka's end offset of a remote segment is one less. */
+  readonly nextOffset: Offset
+  readonly sizeBytes: number
+}
+
+/**
+ * A closed segment that is durable and has passed its CRC checks, with its other files in Apache Kafka's formats. It
+ * holds no file open, so it needs no release.
+ */
+export interface SegmentView extends ClosedSegment {
+  /** The largest timestamp, or the file's modification time if no batch has one. */
+  readonly maxTimestampMs: number
+  /** The leader epochs of the segment's offsets. The first starts at the base offset or the log start offset. */
+  readonly leaderEpochs: readonly EpochEntry[]
+  readonly offsetIndex: Uint8Array
+  readonly timeIndex: Uint8Array
+  /** Undefined if the segment has no abort marker. */
+  readonly transactionIndex: Uint8Array | undefined
+  /** The producer snapshot at `nextOffset`. */
+  readonly producerSnapshot: Uint8Array
+  /** A `leader-epoch-checkpoint` with the epochs from the log start offset up to `nextOffset`. */
+  readonly leaderEpochCheckpoint: Uint8Array
+  /**
+   * Fills `into` from this position of the `.log` file; the range must lie within `sizeBytes`. Rejects with
+   * LOG_SEGMENT_CHANGED once the segment is deleted or the log is truncated, moved or closed, so bytes that were
+   * read are always those that were checked.
+   */
+  read(position: number, into: Uint8Array): Promise<void>
+}
+
+/** What a follower needs to continue after the last offset of a remote segment. */
+export interface TierRestart {
+  /** The leader's log start offset, which is at most `nextOffset`. */
+  readonly logStartOffset: Offset
+  /** The offset after the remote segment. It becomes the local log start offset and the log end offset. */
+  readonly nextOffset: Offset
+  readonly leaderEpochCheckpoint: Uint8Array
+  readonly producerSnapshot: Uint8Array
+}
+
+/** The part of a log that tiered storage uses. The log itself knows nothing of object stores. */
+export interface LogTier {
+  /** The leader epochs from the log start offset on. The first starts later only if earlier ones were lost. */
+  readonly leaderEpochs: readonly EpochEntry[]
+  /**
+   * The last offset that is known to be in remote storage; −1 if there is none. It is undefined after a start, a
+   * truncation, `forgetHighestRemoteOffset` and a change of `remote.storage.enable`. Local retention deletes only
+   * segments that end at or below it.
+   */
+  readonly highestRemoteOffset: Offset | undefined
+  /**
+   * Declares that remote storage holds every record from the log start offset up to `at`, and that `at` was written
+   * in `epoch`. Returns false and changes nothing if this log has another epoch there, or is not tiered. An offset
+   * beyond the log's last record counts as that record. The epoch is ignored below the log start offset.
+   */
+  setHighestRemoteOffset(at: Offset, epoch: LeaderEpoch): boolean
+  /** Call when the replica's role or leader epoch changes. */
+  forgetHighestRemoteOffset(): void
+
+  /** Lists the closed segments that have records at or above both `from` and the log start offset. */
+  closedSegments(from: Offset): readonly ClosedSegment[]
+  /** Returns a closed segment's `maxTimestampMs` without reading its batches. Rejects with LOG_SEGMENT_CHANGED. */
+  maxTimestampOf(baseOffset: Offset): Promise<number>
+  /**
+   * Flushes a closed segment and checks all its batches. The caller must check that it ends at or below the last
+   * stable offset. Rejects with LOG_SEGMENT_DAMAGED if it has a corrupt batch or lost records that no administrator
+   * has accepted, with LOG_SEGMENT_CHANGED or LOG_POSTPONED if a retry may succeed, and with LOG_OFFLINE.
+   */
+  viewSegment(baseOffset: Offset): Promise<SegmentView>
+  /** Sets the function that is called after each roll. The closed segment may not be committed yet. */
+  setRollListener(listener: (() => void) | undefined): void
+
+  /**
+   * Removes all local records and continues after a remote segment. A crash leaves a prefix of the old log, an empty
+   * log at its log start offset, or the new log. Rejects with LOG_FILE_FORMAT before any change if a file is corrupt.
+   */
+  restart(state: TierRestart): Promise<void>
+  /**
+   * Restores leader epochs that were lost below the first known one, from the `leaderEpochCheckpoint` of the remote
+   * segment that has the offset before it. Throws LOG_FILE_FORMAT.
+   */
+  restoreEarlierEpochs(leaderEpochCheckpoint: Uint8Array): void
+}
