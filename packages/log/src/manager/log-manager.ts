@@ -14,7 +14,6 @@ import {
 import { defaultCleanerConfig } from '../clean/cleaner-config.ts'
 import { LogCleaner } from '../clean/log-cleaner.ts'
 import { LogChecker } from '../check/log-checker.ts'
-import type { OffsetCheckpointEntry } from '../checkpoint/offset-checkpoint.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogDirectoriesLostError, LogTopicIdMismatchError } from '../errors.ts'
@@ -40,9 +39,10 @@ import type {
   PartitionAssignments,
   WithheldReplica,
 } from '../types.ts'
+import { filesOf } from './checkpointed-offsets.ts'
 import { closeDirectory } from './close-directory.ts'
 import { FutureLogs } from './future-logs.ts'
-import { DirectoryFiles } from './directory-files.ts'
+import type { DirectoryFiles } from './directory-files.ts'
 import { runOrFailDirectory, logDirectoryFailure } from './fail-directory.ts'
 import { finishLoading, loadDirectories, type LoadedDirectory } from './load-directory.ts'
 import { LoadProgress } from './load-progress.ts'
@@ -128,16 +128,8 @@ export class LocalLogManager implements LogManager, LogOwner {
     this.#metadataLog = undefined
     this.#sources = undefined
     this.#isClosed = false
-    this.#files = directories.map(
-      (directory) =>
-        new DirectoryFiles(environment.disk, directory, {
-          recoveryPoints: () =>
-            this.#offsets(directory, (log) => log.core.checkpointed(log.recoveryPoint)),
-          logStartOffsets: () => this.#offsets(directory, startOffsetToCheckpoint),
-          highWatermarks: () => this.#offsets(directory, (log) => this.#highWatermarkToWrite(log)),
-          firstDirtyOffsets: () => this.#offsets(directory, knownFirstDirtyOffset),
-        }),
-    )
+    const logs = { all: () => this.#all(), highWatermark: (log: Log) => this.#highWatermark(log) }
+    this.#files = directories.map((directory) => filesOf(environment.disk, directory, logs))
     this.#partitionDirectories = new PartitionDirectories(environment, this.#files)
     this.#newLogs = new NewLogs(environment, directories, this.#partitionDirectories, this)
     this.#futureLogs = new FutureLogs(
@@ -472,28 +464,8 @@ export class LocalLogManager implements LogManager, LogOwner {
       ?.write('firstDirtyOffsets')
   }
 
-  *#offsets(
-    directory: OpenDirectory,
-    offsetOf: (log: Log) => Offset | undefined,
-  ): Generator<OffsetCheckpointEntry> {
-    for (const log of this.#all()) {
-      if (log.core.identity.directory !== directory.state) continue
-      const at = offsetOf(log)
-      if (at !== undefined) yield { topic: log.topic, partition: log.partition, offset: at }
-    }
-  }
-
   #highWatermark(log: Log): Offset | undefined {
     return this.#sources?.highWatermark(log)
-  }
-
-  /**
-   * Returns the high watermark to checkpoint. Until replication reports one, it is the value that was loaded from
-   * disk.
-   */
-  #highWatermarkToWrite(log: Log): Offset | undefined {
-    const at = this.#highWatermark(log) ?? log.core.loadedHighWatermark
-    return at === NO_OFFSET ? undefined : log.core.checkpointed(at)
   }
 
   async close(): Promise<void> {
@@ -550,19 +522,4 @@ export class LocalLogManager implements LogManager, LogOwner {
     for (const directory of new Set([...this.#open, this.#metadata])) await directory.unlock()
     this.#closeWheel()
   }
-}
-
-/**
- * Returns the log start offset to checkpoint. It is needed even if it equals the first segment's base offset,
- * because a power failure can bring back deleted segments. It is capped at the recovery point, so that after a
- * crash the log cannot end before its start offset.
- */
-function startOffsetToCheckpoint(log: Log): Offset | undefined {
-  const at = Math.min(log.logStartOffset, log.recoveryPoint)
-  return at > 0 ? offset(at) : undefined
-}
-
-/** Returns the first dirty offset, or undefined if the log was never compacted. */
-function knownFirstDirtyOffset({ core }: Log): Offset | undefined {
-  return core.firstDirtyOffset === NO_OFFSET ? undefined : core.firstDirtyOffset
 }

@@ -4,13 +4,10 @@ import {
   METADATA_TOPIC_ID,
   offset,
   type Offset,
-  type ProducerId,
   SerialQueue,
   type SyncClass,
   type Uuid,
 } from '@samsa/base'
-import type { EpochEndOffset } from '@samsa/protocol'
-import type { CorruptBatch } from '../check/corrupt-batches.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
@@ -20,7 +17,6 @@ import { ExclusiveCleaning } from '../clean/exclusive-cleaning.ts'
 import type { CleanerStopSignal } from '../clean/stop-signal.ts'
 import { rebuildIndexes } from '../recovery/recover-segment.ts'
 import type {
-  ActiveProducer,
   AppendDone,
   AppendEntry,
   LogListener,
@@ -39,6 +35,7 @@ import type { DirectoryMember } from './directory-state.ts'
 import { Flusher } from './flusher.ts'
 import { type LogCheckpoints, runTruncation } from './log-checkpoints.ts'
 import { type LoadedLog, LogCore, type LogIdentity } from './log-core.ts'
+import { LogProperties } from './log-properties.ts'
 import { findMaxTimestamp, findOffsetForTimestamp, retryIfTruncated } from './timestamp-lookup.ts'
 import { LogReader } from './reader.ts'
 import { replaceSegments } from './replace-segments.ts'
@@ -67,8 +64,7 @@ export interface LogOwner extends LogCheckpoints<Log> {
  * A partition's log, composed of parts that share one `LogCore`. It has two locks: the append queue
  * (`Appender.exclusive`), which is always taken first, and a serial task queue for syncs and work on closed segments.
  */
-export class Log implements PartitionLog, AppendHost, DirectoryMember {
-  readonly core: LogCore
+export class Log extends LogProperties implements PartitionLog, AppendHost, DirectoryMember {
   hasLostCleanedRecords = false
   readonly #owner: LogOwner
   readonly #appender: Appender
@@ -85,7 +81,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     loaded: LoadedLog,
     owner: LogOwner,
   ) {
-    this.core = new LogCore(environment, identity, config, loaded)
+    super(new LogCore(environment, identity, config, loaded))
     this.#owner = owner
     this.#flusher = new Flusher(this.core, this.#serial)
     this.#appender = new Appender(this)
@@ -95,74 +91,6 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     this.core.verifier = (segment) => this.#runExclusively(segment, verifyTimeIndex)
     this.core.rebuilder = (segment) => this.#runExclusively(segment, rebuildIndexes)
     identity.directory.join(this)
-  }
-
-  get topic(): string {
-    return this.core.identity.topic
-  }
-
-  get partition(): number {
-    return this.core.identity.partition
-  }
-
-  get name(): string {
-    return this.core.identity.name
-  }
-
-  get topicId(): Uuid {
-    return this.core.identity.topicId
-  }
-
-  get path(): string {
-    return this.core.identity.path
-  }
-
-  get directoryId(): Uuid {
-    return this.core.identity.directory.id
-  }
-
-  get config(): LogConfig {
-    return this.core.config
-  }
-
-  get logStartOffset(): Offset {
-    return this.core.logStartOffset
-  }
-
-  get logEndOffset(): Offset {
-    return this.core.logEndOffset
-  }
-
-  get firstDirtyOffset(): Offset {
-    return this.core.firstDirtyOffset
-  }
-
-  get recoveryPoint(): Offset {
-    return this.core.recoveryPoint
-  }
-
-  get latestLeaderEpoch(): LeaderEpoch {
-    return this.core.latestLeaderEpoch
-  }
-
-  get sizeBytes(): number {
-    return this.core.sizeBytes
-  }
-
-  get segmentCount(): number {
-    return this.core.segments.length
-  }
-
-  get corruptBatches(): readonly CorruptBatch[] {
-    return this.core.corruptBatches.all
-  }
-
-  get undecidedGaps(): PartitionLog['undecidedGaps'] {
-    return this.core.undecidedGaps
-  }
-
-  get isOffline(): boolean {
-    return this.core.isOffline
   }
 
   get appendQueueBytes(): number {
@@ -206,14 +134,6 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     const { environment, config } = this.core
     const run = (): Promise<void> => this.#serial.run(() => work(environment, segment, config))
     return segment === this.core.segment ? this.#appender.exclusive(run) : run()
-  }
-
-  endOffsetForEpoch(epoch: LeaderEpoch): EpochEndOffset {
-    return this.core.epochs.endOffsetFor(epoch, this.core.logEndOffset)
-  }
-
-  epochForOffset(at: Offset): LeaderEpoch {
-    return this.core.epochs.epochFor(at)
   }
 
   assignEpochStartOffset(epoch: LeaderEpoch, startOffset: Offset): void {
@@ -361,22 +281,6 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
 
   flush(syncClass: SyncClass): Promise<Offset> {
     return this.#flusher.flush(syncClass)
-  }
-
-  activeProducers(): readonly ActiveProducer[] {
-    return this.core.producerState.list()
-  }
-
-  activeProducer(producerId: ProducerId): ActiveProducer | undefined {
-    return this.core.producers.get(producerId)
-  }
-
-  get producerCount(): number {
-    return this.core.producers.size
-  }
-
-  get oldestTransactionTimestamp(): number {
-    return this.core.producerState.oldestTransactionTimestamp
   }
 
   lastStableOffset(highWatermark: Offset): Offset {

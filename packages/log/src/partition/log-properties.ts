@@ -1,0 +1,107 @@
+import type { LeaderEpoch, Offset, ProducerId, Uuid } from '@samsa/base'
+import type { EpochEndOffset } from '@samsa/protocol'
+import type { CorruptBatch } from '../check/corrupt-batches.ts'
+import type { LogConfig } from '../config.ts'
+import type { ActiveProducer, PartitionLog } from '../types.ts'
+import type { LogCore } from './log-core.ts'
+
+/** The members of a `PartitionLog` that only read its state in memory, and so need no lock. */
+export class LogProperties {
+  readonly core: LogCore
+
+  constructor(core: LogCore) {
+    this.core = core
+  }
+
+  get topic(): string {
+    return this.core.identity.topic
+  }
+
+  get partition(): number {
+    return this.core.identity.partition
+  }
+
+  get name(): string {
+    return this.core.identity.name
+  }
+
+  get topicId(): Uuid {
+    return this.core.identity.topicId
+  }
+
+  get path(): string {
+    return this.core.identity.path
+  }
+
+  get directoryId(): Uuid {
+    return this.core.identity.directory.id
+  }
+
+  get config(): LogConfig {
+    return this.core.config
+  }
+
+  get logStartOffset(): Offset {
+    return this.core.logStartOffset
+  }
+
+  get logEndOffset(): Offset {
+    return this.core.logEndOffset
+  }
+
+  get firstDirtyOffset(): Offset {
+    return this.core.firstDirtyOffset
+  }
+
+  get recoveryPoint(): Offset {
+    return this.core.recoveryPoint
+  }
+
+  get latestLeaderEpoch(): LeaderEpoch {
+    return this.core.latestLeaderEpoch
+  }
+
+  get sizeBytes(): number {
+    return this.core.sizeBytes
+  }
+
+  get segmentCount(): number {
+    return this.core.segments.length
+  }
+
+  get corruptBatches(): readonly CorruptBatch[] {
+    return this.core.corruptBatches.all
+  }
+
+  get undecidedGaps(): PartitionLog['undecidedGaps'] {
+    return this.core.undecidedGaps
+  }
+
+  get isOffline(): boolean {
+    return this.core.isOffline
+  }
+
+  endOffsetForEpoch(epoch: LeaderEpoch): EpochEndOffset {
+    return this.core.epochs.endOffsetFor(epoch, this.core.logEndOffset)
+  }
+
+  epochForOffset(at: Offset): LeaderEpoch {
+    return this.core.epochs.epochFor(at)
+  }
+
+  activeProducers(): readonly ActiveProducer[] {
+    return this.core.producerState.list()
+  }
+
+  activeProducer(producerId: ProducerId): ActiveProducer | undefined {
+    return this.core.producers.get(producerId)
+  }
+
+  get producerCount(): number {
+    return this.core.producers.size
+  }
+
+  get oldestTransactionTimestamp(): number {
+    return this.core.producerState.oldestTransactionTimestamp
+  }
+}
