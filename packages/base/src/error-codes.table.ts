@@ -262,6 +262,16 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy:
       "Start the brokers that have the other replicas, or stop the node and move all but one of the partition's directories elsewhere.",
   },
+  LOG_SEGMENT_CHANGED: {
+    meaning:
+      'A log was truncated, moved, reconfigured or shortened while tiered storage was using it.',
+    remedy: 'Nothing. The operation is retried.',
+  },
+  LOG_SEGMENT_DAMAGED: {
+    meaning:
+      'A segment with corrupt or lost records stops the copying of its partition to remote storage.',
+    remedy: 'Make an intact replica the leader, or stop the node and run `samsa log repair`.',
+  },
   LOG_TOO_MANY_FILES: {
     meaning: 'The process or the system has reached its open file limit. No data was lost.',
     remedy:

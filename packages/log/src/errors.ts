@@ -287,6 +287,29 @@ export class LogCorruptBatchError extends BrokerError {
   }
 }
 
+/** A closed segment must not be copied to remote storage, because the copy would hide that records are missing. */
+export class LogSegmentDamagedError extends BrokerError {
+  override readonly name = 'LogSegmentDamagedError'
+  readonly code = 'LOG_SEGMENT_DAMAGED'
+
+  constructor(path: string, why: string) {
+    super(
+      `${path} and all later segments are not copied to remote storage, because ${why}. Make an intact replica ` +
+        'the leader, or stop the node and accept the loss with: samsa log repair',
+    )
+  }
+}
+
+/** A log changed while tiered storage was using it. */
+export class LogSegmentChangedError extends BrokerError {
+  override readonly name = 'LogSegmentChangedError'
+  readonly code = 'LOG_SEGMENT_CHANGED'
+
+  constructor(partition: string, what: string) {
+    super(`${partition} has changed: ${what}. The operation is retried if it is still needed.`)
+  }
+}
+
 /** A corrupt batch could not be repaired with the data from another replica. The log is unchanged. */
 export class LogRepairError extends BrokerError {
   override readonly name = 'LogRepairError'

@@ -70,7 +70,7 @@ export interface LogTier {
   /**
    * Flushes a closed segment and checks all its batches. The caller must check that it ends at or below the last
    * stable offset. Rejects with LOG_SEGMENT_DAMAGED if it has a corrupt batch or lost records that no administrator
-   * has accepted, with LOG_SEGMENT_CHANGED or LOG_POSTPONED if a retry may succeed, and with LOG_OFFLINE.
+   * has accepted, and with LOG_OFFLINE if the disk has failed. After any other error, a retry may succeed.
    */
   viewSegment(baseOffset: Offset): Promise<SegmentView>
   /** Sets the function that is called after each roll. The closed segment may not be committed yet. */
@@ -78,7 +78,8 @@ export interface LogTier {
 
   /**
    * Removes all local records and continues after a remote segment. A crash leaves a prefix of the old log, an empty
-   * log at its log start offset, or the new log. Rejects with LOG_FILE_FORMAT before any change if a file is corrupt.
+   * log at its log start offset, or the new log. Rejects with LOG_FILE_FORMAT before any change if a file is corrupt,
+   * and with LOG_SEGMENT_CHANGED if the log is not tiered. A full disk leaves the empty log, and rejects too.
    */
   restart(state: TierRestart): Promise<void>
   /**

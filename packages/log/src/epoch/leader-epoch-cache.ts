@@ -102,6 +102,12 @@ export class LeaderEpochCache {
     this.#entries = [moved, ...this.#entries.slice(covering + 1)]
   }
 
+  /** Replaces all entries. Of two conflicting entries, the later one is kept. */
+  replace(entries: readonly EpochEntry[]): void {
+    this.clear()
+    for (const entry of entries) this.assign(entry.epoch, entry.startOffset)
+  }
+
   clear(): void {
     if (this.#entries.length > 0) this.#entries = []
   }

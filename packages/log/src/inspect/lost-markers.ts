@@ -49,6 +49,18 @@ export class OpenTransactions {
   /** Producers whose open transaction may have ended in a gap, so that their next batch may begin another. */
   readonly #interrupted = new Set<number>()
 
+  /** Adds the transactions that are open in a producer snapshot. */
+  load(producers: readonly ProducerEntry[]): void {
+    for (const producer of producers) {
+      const { producerId, producerEpoch, lastTimestamp: timestamp } = producer
+      const firstOffset = producer.currentTransactionFirstOffset
+      if (firstOffset === NO_OFFSET) continue
+      this.#open.set(producerId, [
+        { producerId, producerEpoch, timestamp, firstOffset, nextMarker: undefined },
+      ])
+    }
+  }
+
   take(batch: BatchView): void {
     if (!batch.isTransactional) return
     const { baseOffset: firstOffset, maxTimestamp: timestamp, producerEpoch, producerId } = batch

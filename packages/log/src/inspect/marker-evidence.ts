@@ -50,7 +50,8 @@ export async function readMarkerEvidence(
   }
 }
 
-async function readSnapshotAfter(
+/** Reads the first producer snapshot at or after `from`; undefined if there is none or it is corrupt. */
+export async function readSnapshotAfter(
   disk: Disk,
   checksum: Checksum,
   { names, path }: PartitionSurvey,

@@ -2,6 +2,7 @@ import type { Disk } from '@samsa/base'
 import { type BatchTools, buildEndMarker, type Checksum } from '@samsa/protocol'
 import { LogMarkersLostError, LogOldFormatError } from '../errors.ts'
 import { LOG_SUFFIX, offsetFileName } from '../files/names.ts'
+import { listedLocalStart } from '../manifest/manifest-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
 import { NO_COORDINATOR_EPOCH } from '../producer/control-marker.ts'
 import {
@@ -10,7 +11,7 @@ import {
   type MarkerOutcome,
   OpenTransactions,
 } from './lost-markers.ts'
-import { readMarkerEvidence } from './marker-evidence.ts'
+import { readMarkerEvidence, readSnapshotAfter } from './marker-evidence.ts'
 import { type SegmentPart, segmentParts } from './segment-parts.ts'
 import type { PartitionSurvey } from './survey.ts'
 
@@ -106,6 +107,7 @@ class RepairScan {
     const { expectedEndOffset, isEndUnknown, sizes } = this.#survey
     const bases = [...sizes.keys()]
     this.#nextOffset = bases[0] ?? 0
+    await this.#continueRemoteRecords(bases[0])
     for (const [index, baseOffset] of bases.entries()) {
       await this.#scanSegment(baseOffset, bases[index + 1])
     }
@@ -115,6 +117,23 @@ class RepairScan {
     const hasWholeBatch = this.#unreadable.some(({ isWholeBatch }) => isWholeBatch)
     const to = Math.max(expectedEndOffset, this.#nextOffset + Number(hasWholeBatch))
     if (isEndUnknown || to > this.#nextOffset) this.#addGap(isEndUnknown ? Infinity : to, true)
+  }
+
+  /** In a tiered log, transactions that began in remote storage may end in a local gap. */
+  async #continueRemoteRecords(firstBase: number | undefined): Promise<void> {
+    const { isBehind, logStartOffset, manifest } = this.#survey
+    if (manifest !== undefined && manifest.isTiered !== true) return
+    const listed = isBehind ? undefined : listedLocalStart(manifest, logStartOffset)
+    if (listed !== undefined && listed < (firstBase ?? Infinity)) {
+      this.segments.push({ baseOffset: listed, pieces: [], lostBytes: 0 })
+      this.#nextOffset = listed
+    }
+    const at = this.#nextOffset
+    if (at <= logStartOffset) return
+    this.#leaderEpoch =
+      manifest?.epochs.findLast(({ startOffset }) => startOffset < at)?.epoch ?? -1
+    const snapshot = await readSnapshotAfter(this.#disk, this.#checksum, this.#survey, at)
+    if (snapshot?.at === at) this.#open.load(snapshot.producers)
   }
 
   async #scanSegment(baseOffset: number, nextBase: number | undefined): Promise<void> {

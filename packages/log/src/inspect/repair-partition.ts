@@ -1,4 +1,5 @@
 import { type Disk, offset, type Offset, ZERO_UUID } from '@samsa/base'
+import { writeLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
 import { type LostRange, writeLostRanges } from '../checkpoint/lost-records-file.ts'
 import { defaultLogConfig } from '../config.ts'
 import {
@@ -94,6 +95,10 @@ export async function repairPartition(
     await rewriteSegments(disk, survey, plan)
     await record('repairing', [])
     await removeLostMarkers(disk, survey.path)
+    // The epochs of remote records cannot be rebuilt, and only the manifest's copy has a checksum.
+    if (survey.manifest?.isTiered === true && !survey.isBehind) {
+      await writeLeaderEpochs(disk, survey.path, survey.manifest.epochs)
+    }
     await removeManifest(disk, survey.path)
     endOffset = await recover(dependencies, directory, survey)
   }
@@ -105,7 +110,7 @@ export async function repairPartition(
 
 async function rewriteSegments(
   disk: Disk,
-  { gaps: [firstGap], path }: PartitionSurvey,
+  { gaps: [firstGap], path, sizes }: PartitionSurvey,
   { segments }: RepairPlan,
 ): Promise<void> {
   const fileOf = (base: number, suffix: string): string => `${path}/${offsetFileName(base, suffix)}`
@@ -114,6 +119,7 @@ async function rewriteSegments(
     await writeNewFile(disk, fileOf(firstGap.from, LOG_SUFFIX), [])
   }
   for (const { baseOffset, lostBytes, pieces: all } of segments) {
+    if (!sizes.has(baseOffset)) await writeNewFile(disk, fileOf(baseOffset, LOG_SUFFIX), [])
     const pieces = all.filter((piece) => 'end' in piece || piece.markers.length > 0)
     if (lostBytes === 0 && pieces.every((piece) => 'end' in piece)) continue
     // Delete the indexes that refer to positions first, so that they are never used with the rewritten segment. The
@@ -177,7 +183,12 @@ async function recover(
     ...partitionOfDirectoryName(name)!,
     directory,
     topicId: ZERO_UUID,
-    config: { ...defaultLogConfig, isCompacted: manifest?.isCompacted ?? true },
+    config: {
+      ...defaultLogConfig,
+      isCompacted: manifest?.isCompacted ?? true,
+      // This keeps the log start offset and the earlier epochs. If the topic is not tiered, the next start drops them.
+      isTiered: manifest === undefined || manifest.isTiered === true,
+    },
     recoveryPoint: offset(0),
     logStartOffset: offset(logStartOffset),
   })

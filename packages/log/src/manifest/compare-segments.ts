@@ -71,7 +71,9 @@ export async function compareSegments(
     lost.push({ from: isAsListed ? manifest.logEndOffset : nextOffset, to })
   }
   const isActiveGone = active !== undefined && activeBytes === undefined && later.length === 0
-  const gaps = mergeRanges(lost, found.logStartOffset)
+  // Nor can it account for the first segments that local retention has deleted since.
+  const [firstBase = 0] = isBehind && manifest.isTiered === true ? sizes.keys() : []
+  const gaps = mergeRanges(lost, Math.max(found.logStartOffset, firstBase))
   return { gaps, isEndUnknown: isActiveGone && !isCleanStop, isBehind, hasChanged }
 }
 

@@ -24,6 +24,8 @@ export interface SegmentManifest {
   readonly logStartOffset: number
   readonly logEndOffset: number
   readonly isCompacted: boolean
+  /** Set if the offsets below the first segment may be in remote storage. */
+  readonly isTiered?: true
   readonly segments: readonly ListedSegment[]
   readonly epochs: readonly EpochEntry[]
   readonly snapshots: readonly (readonly [offset: number, checksum: number])[]
@@ -70,6 +72,15 @@ export async function readManifest(
     onMalformed(error)
     return undefined
   }
+}
+
+/** Returns the base offset of a tiered log's first listed segment, if earlier records are only in remote storage. */
+export function listedLocalStart(
+  manifest: SegmentManifest | undefined,
+  logStartOffset: number,
+): number | undefined {
+  const baseOffset = manifest?.isTiered === true ? (manifest.segments[0]?.baseOffset ?? 0) : 0
+  return baseOffset > logStartOffset ? baseOffset : undefined
 }
 
 /** Durably deletes a partition's manifest. Rejects with `DiskError`. */

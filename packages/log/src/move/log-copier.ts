@@ -37,14 +37,18 @@ export class LogCopier {
     return this.#completeEnd === logEndOffset && this.#truncations === core.truncations
   }
 
+  get #isAligned(): boolean {
+    const { core, localLogStartOffset } = this.#source
+    return this.#copy.logEndOffset >= localLogStartOffset && core.truncations === this.#truncations
+  }
+
   /**
    * Copies the next batches to the future log and returns their size. Rejects with `LogCopyError`,
    * `LogOfflineError` or `DiskError`; the data copied so far stays valid.
    */
   async step(): Promise<number> {
     const source = this.#source
-    const isBehindStart = this.#copy.logEndOffset < source.logStartOffset
-    if (isBehindStart || source.core.truncations !== this.#truncations) await this.#align()
+    if (!this.#isAligned) await this.#align()
     const { logEndOffset } = source
     const read = await this.#read()
     try {
@@ -78,6 +82,8 @@ export class LogCopier {
    */
   get canStepWithoutLookup(): boolean {
     const { core, logEndOffset } = this.#source
+    // Reading a tiered log's producer snapshot needs that lock too.
+    if (core.hasRemoteOnlyRecords && !this.#isAligned) return false
     const from = this.#copy.logEndOffset
     if (from === logEndOffset || core.tailChunks.indexOf(from) >= 0) return true
     const hint = core.hints.find(from)
@@ -92,21 +98,36 @@ export class LogCopier {
     }
   }
 
-  /** Truncates the future log to match the source log, or restarts it at the source's log start offset. */
+  /** Truncates the future log to match the source log, or restarts it at the source's local log start offset. */
   async #align(): Promise<void> {
     const [source, copy] = [this.#source, this.#copy]
     // If a compacted log was truncated while being copied to another directory, restart the copy. Otherwise the
     // copy could keep deleted values whose tombstones compaction has already removed.
     const mayBeStale = source.config.isCompacted && this.#truncations >= 0
     this.#truncations = source.core.truncations
-    if (copy.sizeBytes === 0 && copy.logEndOffset === source.logStartOffset) return
+    const { hasRemoteOnlyRecords } = source.core
+    if (
+      !hasRemoteOnlyRecords &&
+      copy.sizeBytes === 0 &&
+      copy.logEndOffset === source.logStartOffset
+    )
+      return
     const end = commonEnd(source, copy)
     // The future log can start later than the source log, if a power failure undid a DeleteRecords in the source
     // log only.
-    const lacksFirst = copy.logStartOffset > source.logStartOffset
-    if (mayBeStale || lacksFirst || end < source.logStartOffset) {
-      await copy.truncateFullyAndStartAt(source.logStartOffset)
-    } else if (end < copy.logEndOffset) await copy.truncateTo(end)
+    const lacksFirst =
+      copy.logStartOffset > source.logStartOffset ||
+      copy.localLogStartOffset > source.localLogStartOffset
+    if (!mayBeStale && !lacksFirst && end >= source.localLogStartOffset) {
+      if (end < copy.logEndOffset) await copy.truncateTo(end)
+    } else if (hasRemoteOnlyRecords) {
+      // If the restart fails, the next step must compare the logs again.
+      const truncations = this.#truncations
+      this.#truncations = -1
+      copy.setConfig(source.config)
+      await copy.tier.restart(await source.tier.describeLocalStart())
+      this.#truncations = truncations
+    } else await copy.truncateFullyAndStartAt(source.logStartOffset)
   }
 
   #read(): Promise<LogRead> {

@@ -18,6 +18,7 @@ export function adoptFiles(core: LogCore, copy: LogCore): readonly Segment[] {
   const retired = core.segments.remove(0, core.segments.length)
   for (const segment of retired) segment.isDeleted = true
   for (const segment of copy.segments.all) core.segments.add(segment)
+  core.noteFirstSegment()
   core.identity.path = copy.identity.path
   core.identity.directory = copy.identity.directory
   core.snapshots = copy.snapshots

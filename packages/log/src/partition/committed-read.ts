@@ -23,7 +23,7 @@ export function withAbortedTransactions(
       return done(read)
     }
     read.release()
-    const isGone = startOffset < core.logStartOffset
+    const isGone = startOffset < core.localLogStartOffset
     const errorCode = isGone ? ErrorCode.OFFSET_OUT_OF_RANGE : ErrorCode.NONE
     done(failedRead(core, errorCode, startOffset))
   }

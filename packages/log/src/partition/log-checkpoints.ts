@@ -59,6 +59,7 @@ export async function runTruncation<Log extends CheckpointedLog>(
     throw core.fail('truncation', error)
   } finally {
     core.truncatingTo = Infinity
+    core.highestRemoteOffset = undefined
   }
 }
 

@@ -89,6 +89,10 @@ export class LogCore implements AppendState {
   readonly producerState: ProducerState
   snapshots: ProducerSnapshots
   logStartOffset: Offset
+  /** The first segment's base offset if the log is tiered, otherwise 0. See `noteFirstSegment`. */
+  tieredBaseOffset: Offset
+  /** See `LogTier.highestRemoteOffset`. */
+  highestRemoteOffset: Offset | undefined
   logEndOffset: Offset
   recoveryPoint: Offset
   /** The high watermark from the checkpoint at startup; −1 if there was none. */
@@ -159,6 +163,8 @@ export class LogCore implements AppendState {
     this.producerState = loaded.producers
     this.snapshots = loaded.snapshots
     this.logStartOffset = loaded.logStartOffset
+    this.tieredBaseOffset = offset(0)
+    this.highestRemoteOffset = undefined
     this.logEndOffset = loaded.logEndOffset
     this.recoveryPoint = loaded.recoveryPoint
     this.loadedHighWatermark = NO_OFFSET
@@ -186,6 +192,24 @@ export class LogCore implements AppendState {
       loaded.damage.undecided?.filter(({ from }) => from <= loaded.logEndOffset) ?? []
     const { active } = loaded.segments
     active.writtenFrom = Math.min(active.writtenFrom, active.sizeBytes)
+    this.noteFirstSegment()
+  }
+
+  get localLogStartOffset(): Offset {
+    return this.hasRemoteOnlyRecords ? this.tieredBaseOffset : this.logStartOffset
+  }
+
+  get hasRemoteOnlyRecords(): boolean {
+    return this.logStartOffset < this.tieredBaseOffset
+  }
+
+  /**
+   * Call after the first segment or the config has changed. The offset is kept in a field, because reads need it even
+   * while a full truncation has left the log without a segment.
+   */
+  noteFirstSegment(): void {
+    const baseOffset = this.segments.at(0)?.baseOffset ?? this.tieredBaseOffset
+    this.tieredBaseOffset = this.config.isTiered ? baseOffset : offset(0)
   }
 
   get segment(): Segment {
@@ -242,8 +266,13 @@ export class LogCore implements AppendState {
   }
 
   setConfig(config: LogConfig): void {
+    if (config.isTiered !== this.config.isTiered) {
+      this.highestRemoteOffset = undefined
+      this.isManifestStale = true
+    }
     this.config = config
     this.bounds = boundsOf(config, this.environment)
+    this.noteFirstSegment()
   }
 
   /** Records a corrupt batch and logs it once. The log directory stays online, because the disk still serves I/O. */

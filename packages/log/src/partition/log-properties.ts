@@ -45,6 +45,10 @@ export class LogProperties {
     return this.core.logStartOffset
   }
 
+  get localLogStartOffset(): Offset {
+    return this.core.localLogStartOffset
+  }
+
   get logEndOffset(): Offset {
     return this.core.logEndOffset
   }

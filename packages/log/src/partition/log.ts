@@ -20,6 +20,7 @@ import type {
   AppendDone,
   AppendEntry,
   LogListener,
+  LostRecordList,
   PartitionLog,
   ReadDone,
   ReadOptions,
@@ -43,6 +44,8 @@ import { deleteDueSegments, STEP_SEGMENTS } from './retention.ts'
 import { rollSegment } from './roll.ts'
 import { verifyTimeIndex } from './segment-readiness.ts'
 import type { Segment } from '../segment/segment.ts'
+import { deleteDueTieredSegments } from '../tier/tiered-retention.ts'
+import { TieredLog } from '../tier/tiered-log.ts'
 import { restartLog, truncateLog } from './truncate.ts'
 import { listStartOffset } from './update-manifest.ts'
 
@@ -51,6 +54,7 @@ const FLUSH_NEVER_MS = 31_536_000_000
 
 /** The callbacks that a log needs from the component that opened it. */
 export interface LogOwner extends LogCheckpoints<Log> {
+  readonly lostRecords?: LostRecordList
   /**
    * Whether the log is being copied to another log directory. Its segments must not be rewritten until the copy is
    * done.
@@ -73,6 +77,7 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   readonly #flusher: Flusher
   #listener: LogListener | undefined
   readonly #cleaning: ExclusiveCleaning
+  #tier: TieredLog | undefined = undefined
 
   constructor(
     environment: LogEnvironment,
@@ -91,6 +96,18 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
     this.core.verifier = (segment) => this.#runExclusively(segment, verifyTimeIndex)
     this.core.rebuilder = (segment) => this.#runExclusively(segment, rebuildIndexes)
     identity.directory.join(this)
+  }
+
+  /** Created on first use, because most logs are not tiered. */
+  get tier(): TieredLog {
+    this.#tier ??= new TieredLog({
+      core: this.core,
+      flusher: this.#flusher,
+      runSerially: (work) => this.#serial.run(work),
+      truncateFully: (work) => this.#truncate(0, work),
+      lostRanges: () => this.#owner.lostRecords?.unrepaired(this.name) ?? [],
+    })
+    return this.#tier
   }
 
   get appendQueueBytes(): number {
@@ -277,6 +294,7 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
       throw this.core.failOrPostpone('roll', error)
     }
     this.#flusher.flushInBackground()
+    this.#tier?.onRoll?.()
   }
 
   flush(syncClass: SyncClass): Promise<Offset> {
@@ -308,7 +326,12 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   }
 
   setConfig(config: LogConfig): void {
-    this.core.setConfig(config)
+    const { core } = this
+    // Disabling tiered storage deletes the remote records. If this is not made durable, the next load repeats it.
+    if (!config.isTiered && core.hasRemoteOnlyRecords) {
+      this.deleteRecordsBefore(core.localLogStartOffset).catch(() => undefined)
+    }
+    core.setConfig(config)
   }
 
   async applyRetention(highWatermark: Offset, nowMs: number): Promise<void> {
@@ -323,11 +346,12 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   async retentionStep(highWatermark: Offset, nowMs: number): Promise<boolean> {
     const { core } = this
     if (core.isOffline || this.isBeingCleaned) return false
-    const { count, isAll } = await this.#serial.run(() =>
-      deleteDueSegments(core, this.#flusher, highWatermark, nowMs, () =>
+    const { count, isAll } = await this.#serial.run(() => {
+      const deleteDue = core.config.isTiered ? deleteDueTieredSegments : deleteDueSegments
+      return deleteDue(core, this.#flusher, highWatermark, nowMs, () =>
         this.#listener?.onStartOffset?.(this),
-      ),
-    )
+      )
+    })
     if (!isAll || highWatermark < core.logEndOffset) return count >= STEP_SEGMENTS
     await this.roll()
     return true

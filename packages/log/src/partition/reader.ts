@@ -33,7 +33,7 @@ export class LogReader {
     if (core.isOffline) {
       return done(failedRead(core, ErrorCode.KAFKA_STORAGE_ERROR, startOffset))
     }
-    if (startOffset < core.logStartOffset || startOffset > core.logEndOffset) {
+    if (startOffset < core.localLogStartOffset || startOffset > core.logEndOffset) {
       return done(failedRead(core, ErrorCode.OFFSET_OUT_OF_RANGE, startOffset))
     }
     if (startOffset === core.logEndOffset) this.#noteTailRead()

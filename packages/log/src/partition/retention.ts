@@ -80,7 +80,7 @@ async function countDeletable(
       if (!config.isDeleted) break
       if (segment.sizeBytes === 0) continue
       const isBeyondSize = config.retentionBytes >= 0 && excessBytes - segment.sizeBytes >= 0
-      if (!isBeyondSize && !(await isTooOld(core, segment, nowMs))) break
+      if (!isBeyondSize && !(await isTooOld(core, segment, config.retentionMs, nowMs))) break
     }
     excessBytes -= segment.sizeBytes
     count = index + 1
@@ -89,10 +89,14 @@ async function countDeletable(
   return count
 }
 
-async function isTooOld(core: LogCore, segment: Segment, nowMs: number): Promise<boolean> {
-  const { retentionMs } = core.config
+export async function isTooOld(
+  core: LogCore,
+  segment: Segment,
+  retentionMs: number,
+  nowMs: number,
+): Promise<boolean> {
   if (retentionMs < 0) return false
-  // If the segment is already known to have a timestamp within `retention.ms`, it has not expired and no file needs
+  // If the segment is already known to have a timestamp within the limit, it has not expired and no file needs
   // to be read.
   if (segment.maxTimestamp >= 0 && nowMs - segment.maxTimestamp <= retentionMs) return false
   return nowMs - (await largestTimestampOf(core, segment)) > retentionMs
@@ -113,12 +117,23 @@ export async function largestTimestampOf(core: LogCore, segment: Segment): Promi
  */
 async function dropFirstSegments(core: LogCore, count: number): Promise<void> {
   if (count === 0) return
+  const startOffset = core.segments.at(count)!.baseOffset
+  await unlistSegments(core, 0, startOffset)
+  await removeFirstSegments(core, count, startOffset)
+}
+
+/** Deletes first segments that the manifest no longer lists, and raises the log start offset to the given one. */
+export async function removeFirstSegments(
+  core: LogCore,
+  count: number,
+  logStartOffset: Offset,
+): Promise<void> {
   const { segments, epochs } = core
   const startOffset = segments.at(count)!.baseOffset
-  await unlistSegments(core, 0, startOffset)
   const dropped = segments.remove(0, count)
   core.hints.clear()
-  core.logStartOffset = offset(Math.max(core.logStartOffset, startOffset))
+  core.noteFirstSegment()
+  core.logStartOffset = offset(Math.max(core.logStartOffset, logStartOffset))
   core.recoveryPoint = offset(Math.max(core.recoveryPoint, startOffset))
   core.sizeBytes = segments.sizeBytes
   core.pendingSnapshots = core.pendingSnapshots.filter((pending) => pending.at >= startOffset)

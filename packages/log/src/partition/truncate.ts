@@ -1,5 +1,9 @@
 import { offset, type Offset } from '@samsa/base'
+import { writeLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
+import type { EpochEntry } from '../epoch/leader-epoch-cache.ts'
+import { isFullDisk } from '../files/disk-faults.ts'
 import { writeLostMarkers } from '../manifest/lost-markers-file.ts'
+import type { ProducerEntry } from '../producer/producer-entry.ts'
 import { rebuildIndexes } from '../recovery/recover-segment.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
 import { cursorFrom, positionOf } from '../segment/locate.ts'
@@ -9,7 +13,7 @@ import type { LogCore } from './log-core.ts'
 import { createSegmentFiles } from './roll.ts'
 import { makeAppendable, makeSearchable } from './segment-readiness.ts'
 import { syncIndexes, syncLogFile } from './sync-files.ts'
-import { discardManifest, unlistFrom } from './update-manifest.ts'
+import { discardManifest, unlistFrom, writeManifest } from './update-manifest.ts'
 
 /**
  * Truncates the log at the given offset and syncs the truncated segment. The sync cannot be left to a later flush,
@@ -21,7 +25,8 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   // other replica has it.
   if (to >= core.logEndOffset) return core.epochs.truncateFromEnd(to)
   const index = core.segments.floorIndex(to)
-  if (index < 0) return restartLog(core, to)
+  // The producer state below the first segment is unknown, and a start at `to` would give up the remote records.
+  if (index < 0) return restartLog(core, offset(Math.min(to, core.logStartOffset)))
   const { environment, segments, config } = core
   await unlistFrom(core, to)
   core.forgetPositions()
@@ -105,23 +110,84 @@ async function rewindProducers(core: LogCore, to: Offset): Promise<void> {
  * `truncateLog`.
  */
 export async function restartLog(core: LogCore, at: Offset): Promise<void> {
-  const { environment, segments, identity, config } = core
+  if (core.config.isTiered) return restartTieredLog(core, emptyLogAt(at))
+  await deleteAllSegments(core)
+  await startAt(core, emptyLogAt(at))
+  await core.snapshots.remove(() => true)
+  await dropUndecidedFrom(core, 0)
+}
+
+/** The state of a log that has no local records. */
+export interface LogRestart {
+  readonly logStartOffset: Offset
+  readonly nextOffset: Offset
+  readonly epochs: readonly EpochEntry[]
+  readonly snapshot?: { readonly bytes: Uint8Array; readonly producers: readonly ProducerEntry[] }
+}
+
+const emptyLogAt = (at: Offset): LogRestart => ({ logStartOffset: at, nextOffset: at, epochs: [] })
+
+/**
+ * Like `restartLog`, but records below the new segment may be in remote storage. What describes them is durable before
+ * that segment is created, because nothing local could rebuild it. Without the segment, a load ignores those files.
+ */
+export async function restartTieredLog(core: LogCore, restart: LogRestart): Promise<void> {
+  await deleteAllSegments(core)
+  await core.snapshots.remove(() => true)
+  await dropUndecidedFrom(core, 0)
+  try {
+    await writeRestartFiles(core, restart)
+  } catch (error) {
+    if (!isFullDisk(error)) throw error
+    await core.snapshots.remove(() => true)
+    await startAt(core, emptyLogAt(restart.logStartOffset))
+    if (restart.snapshot !== undefined) throw core.failOrPostpone('restart', error)
+    return
+  }
+  await startAt(core, restart)
+  core.epochs.noteWritten(restart.epochs)
+}
+
+async function writeRestartFiles(core: LogCore, restart: LogRestart): Promise<void> {
+  const { environment, identity } = core
+  const { epochs, logStartOffset, nextOffset, snapshot } = restart
+  if (snapshot !== undefined) await core.snapshots.write(nextOffset, snapshot.bytes)
+  await writeLeaderEpochs(environment.disk, identity.path, epochs)
+  const nothing = { logEndOffset: 0, segments: [], snapshots: [], undecided: [] }
+  await writeManifest(core, {
+    ...nothing,
+    logStartOffset,
+    isCompacted: false,
+    isTiered: true,
+    epochs,
+  })
+  await environment.disk.syncDirectory(identity.path)
+}
+
+async function deleteAllSegments(core: LogCore): Promise<void> {
+  const { environment, segments, identity } = core
   if (core.manifest !== undefined) await discardManifest(core)
   core.forgetPositions()
   await deleteSegments(core, segments.remove(0, segments.length).toReversed())
   await environment.disk.syncDirectory(identity.path)
-  const segment = new Segment(environment, identity.path, at, config, 0)
+}
+
+async function startAt(core: LogCore, restart: LogRestart): Promise<void> {
+  const { nextOffset } = restart
+  const segment = new Segment(core.environment, core.identity.path, nextOffset, core.config, 0)
   await createSegmentFiles(core, segment)
   segment.initialise()
-  segments.add(segment)
+  core.segments.add(segment)
+  core.noteFirstSegment()
   core.isDirectoryDirty = true
   core.sizeBytes = 0
-  core.logStartOffset = at
-  core.logEndOffset = at
-  core.recoveryPoint = at
-  core.epochs.clear()
+  // Tiering may have been disabled during the restart.
+  core.logStartOffset = core.config.isTiered ? restart.logStartOffset : nextOffset
+  core.logEndOffset = nextOffset
+  core.recoveryPoint = nextOffset
+  core.epochs.replace(restart.epochs)
+  core.epochs.truncateFromStart(core.logStartOffset)
   core.pendingSnapshots = []
-  await core.snapshots.remove(() => true)
-  core.producerState.reset(at)
-  await dropUndecidedFrom(core, 0)
+  core.producerState.reset(nextOffset)
+  core.producerState.load(restart.snapshot?.producers ?? [])
 }

@@ -32,6 +32,7 @@ export function describeLog(core: LogCore): SegmentManifest {
     logStartOffset,
     logEndOffset,
     isCompacted: config.isCompacted,
+    ...(config.isTiered ? { isTiered: true } : {}),
     segments: segments.all.map(({ baseOffset, sizeBytes, transactionIndex }, index) => ({
       baseOffset,
       endOffset: segments.at(index + 1)?.baseOffset ?? null,
@@ -74,6 +75,22 @@ export async function unlistSegments(core: LogCore, from: number, to: number): P
   if (manifest === undefined) return
   const segments = manifest.segments.filter((it) => it.baseOffset < from || it.baseOffset >= to)
   await shrink(core, { ...manifest, segments })
+}
+
+/**
+ * Removes a tiered log's segments below `baseOffset` from the manifest. It also records the log start offset, which
+ * the first segment does not show in such a log.
+ */
+export async function unlistTieredSegments(
+  core: LogCore,
+  baseOffset: number,
+  logStartOffset: number,
+): Promise<void> {
+  const { manifest } = core
+  if (manifest === undefined) return
+  const segments = manifest.segments.filter((it) => it.baseOffset >= baseOffset)
+  const start = Math.max(manifest.logStartOffset, Math.min(logStartOffset, baseOffset))
+  await shrink(core, { ...manifest, logStartOffset: start, isTiered: true, segments })
 }
 
 /** Removes everything from `endOffset` on from the manifest, before the log is truncated to that offset. */

@@ -1,7 +1,7 @@
 import { offset } from '@samsa/base'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
-import { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
+import { type EpochEntry, LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import {
   INDEX_SUFFIX,
   LEADER_EPOCH_FILE,
@@ -13,7 +13,12 @@ import {
 } from '../files/names.ts'
 import { compareSegments, type SegmentComparison } from '../manifest/compare-segments.ts'
 import { readUndecidedGaps } from '../manifest/lost-markers-file.ts'
-import { readManifest, removeManifest, type SegmentManifest } from '../manifest/manifest-file.ts'
+import {
+  listedLocalStart,
+  readManifest,
+  removeManifest,
+  type SegmentManifest,
+} from '../manifest/manifest-file.ts'
 import type { LoadedLog, LogDamage } from '../partition/log-core.ts'
 import { ProducerState } from '../producer/producer-state.ts'
 import { ProducerSnapshots } from '../producer/snapshots.ts'
@@ -81,9 +86,13 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
   const snapshots = new ProducerSnapshots(disk, checksum, log.path, names, log.manifest?.snapshots)
   const hadSnapshots = snapshots.offsets.length > 0
   expectTransactionIndexes(log, names, comparison)
-  await snapshots.removeStray(log.segments.baseOffsets)
-  const hasSegments = log.segments.length > 0
-  if (!hasSegments) await createSegment(log, log.hints.logStartOffset)
+  // If the first local segment is lost, its snapshot is still the only record of the producers in remote segments.
+  const localStart = listedLocalStart(log.manifest, log.hints.logStartOffset)
+  const { baseOffsets } = log.segments
+  await snapshots.removeStray(
+    localStart === undefined ? baseOffsets : [offset(localStart), ...baseOffsets],
+  )
+  if (log.segments.length === 0) await createSegment(log, localStart ?? log.hints.logStartOffset)
 
   const producers = new ProducerState(log.segments.first.baseOffset)
   let logEndOffset = log.hints.isCleanStop ? await readTail(log) : -1
@@ -125,7 +134,11 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
     // start offset, which is capped at the recovery point when written.
     recoveryPoint: offset(
       isRecovered
-        ? Math.max(logStartOffset, Math.min(log.hints.recoveryPoint, logEndOffset))
+        ? Math.max(
+            logStartOffset,
+            log.segments.first.baseOffset,
+            Math.min(log.hints.recoveryPoint, logEndOffset),
+          )
         : logEndOffset,
     ),
   }
@@ -215,13 +228,17 @@ function expectTransactionIndexes(
  * Returns the log start offset, normally from the checkpoint. The log should never end below the checkpointed
  * offset, because that offset is written only once the log is durable up to it. If it does, synced batches were
  * lost or the checkpoint is from an earlier topic of the same name. A log with records then keeps them, and an
- * empty log restarts at the checkpointed offset.
+ * empty log restarts at the checkpointed offset. Only a tiered log can start below its first segment.
  */
 function chooseStartOffset(log: LoadingLog, logEndOffset: number): number {
   const { logStartOffset } = log.hints
   const { baseOffset } = log.segments.first
-  if (logEndOffset >= logStartOffset) return Math.max(logStartOffset, baseOffset)
-  const isEmpty = log.segments.sizeBytes === 0
+  const { isTiered } = log.config
+  if (logEndOffset >= logStartOffset)
+    return isTiered ? logStartOffset : Math.max(logStartOffset, baseOffset)
+  const listedStart = log.manifest?.logStartOffset ?? 0
+  const mayHaveRemote = isTiered && listedStart < baseOffset
+  const isEmpty = log.segments.sizeBytes === 0 && !mayHaveRemote
   log.environment.logger.log(
     'warn',
     isEmpty
@@ -229,6 +246,7 @@ function chooseStartOffset(log: LoadingLog, logEndOffset: number): number {
       : 'log ends before its checkpointed start offset; ignoring the checkpoint',
     { path: log.path, logEndOffset, logStartOffset },
   )
+  if (mayHaveRemote) return listedStart
   return isEmpty ? logStartOffset : baseOffset
 }
 
@@ -286,11 +304,28 @@ async function loadEpochs(
     // After a crash, skip the segments from the recovery point on, because recovery rebuilds their leader epochs
     // anyway.
     const count = log.hints.isCleanStop ? Infinity : firstToRecover(log)
-    return rebuildEpochs(log.environment, log.segments.all.slice(0, count), log.config)
+    const rebuilt = await rebuildEpochs(
+      log.environment,
+      log.segments.all.slice(0, count),
+      log.config,
+    )
+    if (log.config.isTiered) rebuilt.replace([...findRemoteEpochs(log, stored), ...rebuilt.entries])
+    return rebuilt
   }
   const epochs = new LeaderEpochCache(entries)
   epochs.noteWritten(stored ?? [])
   return epochs
+}
+
+/** Returns the leader epochs below the first segment, which no local batch shows. */
+function findRemoteEpochs(
+  { manifest, segments }: LoadingLog,
+  stored: readonly EpochEntry[] | undefined,
+): readonly EpochEntry[] {
+  const baseOffset = segments.at(0)?.baseOffset ?? 0
+  const listed =
+    manifest !== undefined && manifest.logEndOffset >= baseOffset ? manifest.epochs : stored
+  return listed?.filter(({ startOffset }) => startOffset < baseOffset) ?? []
 }
 
 async function restart(

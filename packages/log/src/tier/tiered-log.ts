@@ -1,0 +1,189 @@
+import { assert, type LeaderEpoch, offset, type Offset } from '@samsa/base'
+import { formatLeaderEpochs, parseLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
+import { formatOffsetRange, type LostRange } from '../checkpoint/lost-records-file.ts'
+import { type EpochEntry, LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
+import { LogSegmentChangedError, LogSegmentDamagedError } from '../errors.ts'
+import type { Flusher } from '../partition/flusher.ts'
+import type { LogCore } from '../partition/log-core.ts'
+import { largestTimestampOf } from '../partition/retention.ts'
+import { type LogRestart, restartTieredLog } from '../partition/truncate.ts'
+import { decodeProducerSnapshot } from '../producer/snapshot-format.ts'
+import type { ClosedSegment, LogTier, SegmentView, TierRestart } from '../tier-types.ts'
+import { flushBoundary, producerSnapshotAt } from './segment-boundary.ts'
+import { SegmentReader } from './segment-reader.ts'
+
+/** What the tiered part of a log needs from the rest. */
+export interface TierHost {
+  readonly core: LogCore
+  readonly flusher: Flusher
+  runSerially<Value>(work: () => Promise<Value>): Promise<Value>
+  /** Runs work that empties the log, with the locks and checkpoints of a truncation. */
+  truncateFully(work: () => Promise<void>): Promise<void>
+  /** Returns the losses that are neither restored nor accepted. */
+  lostRanges(): readonly LostRange[]
+}
+
+export class TieredLog implements LogTier {
+  onRoll: (() => void) | undefined = undefined
+  readonly #host: TierHost
+  readonly #core: LogCore
+
+  constructor(host: TierHost) {
+    this.#host = host
+    this.#core = host.core
+  }
+
+  get leaderEpochs(): readonly EpochEntry[] {
+    return this.#core.epochs.entries
+  }
+
+  get highestRemoteOffset(): Offset | undefined {
+    return this.#core.highestRemoteOffset
+  }
+
+  setHighestRemoteOffset(at: Offset, epoch: LeaderEpoch): boolean {
+    const core = this.#core
+    if (!core.config.isTiered || core.truncatingTo !== Infinity) return false
+    const last = offset(Math.min(at, core.logEndOffset - 1))
+    if (last >= core.logStartOffset && core.epochs.epochFor(last) !== epoch) return false
+    core.highestRemoteOffset = last
+    return true
+  }
+
+  forgetHighestRemoteOffset(): void {
+    this.#core.highestRemoteOffset = undefined
+  }
+
+  setRollListener(listener: (() => void) | undefined): void {
+    this.onRoll = listener
+  }
+
+  closedSegments(from: Offset): readonly ClosedSegment[] {
+    const { logStartOffset, segments } = this.#core
+    const first = Math.max(0, segments.floorIndex(Math.max(from, logStartOffset)))
+    return segments.all
+      .slice(first, -1)
+      .map(({ baseOffset, sizeBytes }, index) => {
+        const nextOffset = segments.at(first + index + 1)!.baseOffset
+        return { baseOffset, nextOffset, sizeBytes }
+      })
+      .filter(({ sizeBytes }) => sizeBytes > 0)
+  }
+
+  maxTimestampOf(baseOffset: Offset): Promise<number> {
+    return this.#host.runSerially(async () => {
+      const reader = new SegmentReader(this.#core, baseOffset)
+      return reader.whileUnchanged(() => largestTimestampOf(this.#core, reader.segment))
+    })
+  }
+
+  async viewSegment(baseOffset: Offset): Promise<SegmentView> {
+    const reader = await this.#host.runSerially(
+      async () => new SegmentReader(this.#core, baseOffset),
+    )
+    await reader.whileUnchanged(async () => this.#ensureComplete(reader))
+    await reader.checkBatches()
+    return this.#host.runSerially(() => reader.whileUnchanged(() => this.#describe(reader)))
+  }
+
+  /** A segment also answers for the empty segments before it, which stand for lost records and are never copied. */
+  #ensureComplete({ segment, nextOffset }: SegmentReader): void {
+    const { logStartOffset, segments, highestRemoteOffset = -1 } = this.#core
+    let first = segments.indexOf(segment)
+    while (segments.at(first - 1)?.sizeBytes === 0) first -= 1
+    const uncopied = Math.max(segments.at(first)!.baseOffset, highestRemoteOffset + 1)
+    const start = Math.max(logStartOffset, Math.min(segment.baseOffset, uncopied))
+    const lost = this.#host
+      .lostRanges()
+      .find(({ isGap, from, to }) => isGap && from < nextOffset && to > start)
+    if (lost === undefined) return
+    throw new LogSegmentDamagedError(segment.log.path, `${formatOffsetRange(lost)} are lost`)
+  }
+
+  async #describe(reader: SegmentReader): Promise<SegmentView> {
+    const core = this.#core
+    const { segment, nextOffset } = reader
+    const { baseOffset, sizeBytes, transactionIndex } = segment
+    const maxTimestampMs = await largestTimestampOf(core, segment)
+    const producerSnapshot = await producerSnapshotAt(core, nextOffset)
+    await flushBoundary(core, this.#host.flusher, nextOffset)
+    const earlier = this.#epochsBelow(nextOffset)
+    const own = new LeaderEpochCache(earlier)
+    own.truncateFromStart(baseOffset)
+    return {
+      baseOffset,
+      nextOffset,
+      sizeBytes,
+      maxTimestampMs,
+      leaderEpochs: own.entries,
+      offsetIndex: await reader.readIndex(segment.offsetIndex.entries),
+      timeIndex: await reader.readIndex(segment.timeIndex.entries),
+      transactionIndex: transactionIndex.isEmpty
+        ? undefined
+        : await reader.readIndex(transactionIndex.entries),
+      producerSnapshot,
+      leaderEpochCheckpoint: formatLeaderEpochs(earlier),
+      read: async (position, into) => {
+        assert(position + into.length <= sizeBytes, 'a read must lie within its segment')
+        await reader.read(segment.log, position, into)
+      },
+    }
+  }
+
+  #epochsBelow(at: Offset): readonly EpochEntry[] {
+    return this.leaderEpochs.filter(({ startOffset }) => startOffset < at)
+  }
+
+  /** Returns the state with which a copy of this log can begin at the first local segment. */
+  describeLocalStart(): Promise<TierRestart> {
+    const core = this.#core
+    return this.#host.runSerially(async () => {
+      core.ensureOnline()
+      const nextOffset = core.segments.first.baseOffset
+      const producerSnapshot = await producerSnapshotAt(core, nextOffset)
+      return {
+        logStartOffset: offset(Math.min(core.logStartOffset, nextOffset)),
+        nextOffset,
+        leaderEpochCheckpoint: formatLeaderEpochs(this.#epochsBelow(nextOffset)),
+        producerSnapshot,
+      }
+    })
+  }
+
+  async restart(state: TierRestart): Promise<void> {
+    const core = this.#core
+    const { logStartOffset, nextOffset, producerSnapshot: bytes } = state
+    const { name } = core.identity
+    assert(logStartOffset <= nextOffset, 'a log cannot restart below its start offset')
+    if (!core.config.isTiered) throw new LogSegmentChangedError(name, 'it is not tiered')
+    const epochs = new LeaderEpochCache(this.#parseEpochs(state.leaderEpochCheckpoint))
+    epochs.truncateFromEnd(nextOffset)
+    epochs.truncateFromStart(logStartOffset)
+    const source = `the remote producer snapshot of ${name} at offset ${nextOffset}`
+    const producers = decodeProducerSnapshot(bytes, core.environment.checksum, source)
+    const restart: LogRestart = {
+      logStartOffset,
+      nextOffset,
+      epochs: epochs.entries,
+      snapshot: { bytes, producers },
+    }
+    await this.#host.truncateFully(() => restartTieredLog(core, restart))
+    this.#host.flusher.flushInBackground()
+  }
+
+  restoreEarlierEpochs(leaderEpochCheckpoint: Uint8Array): void {
+    const { epochs, logEndOffset, logStartOffset } = this.#core
+    const [first = { epoch: Infinity, startOffset: logEndOffset }] = epochs.entries
+    const earlier = this.#parseEpochs(leaderEpochCheckpoint).filter(
+      ({ epoch, startOffset }) => epoch <= first.epoch && startOffset < first.startOffset,
+    )
+    epochs.replace([...earlier, ...epochs.entries])
+    epochs.truncateFromStart(logStartOffset)
+    this.#host.flusher.flushInBackground()
+  }
+
+  #parseEpochs(bytes: Uint8Array): readonly EpochEntry[] {
+    const source = `a remote leader epoch checkpoint of ${this.#core.identity.name}`
+    return parseLeaderEpochs(Buffer.from(bytes).toString(), source)
+  }
+}
