@@ -705,6 +705,34 @@ importers:
         specifier: ^5.7.9
         version: 5.7.9
 
+  packages/remote:
+    dependencies:
+      '@samsa/base':
+        specifier: workspace:*
+        version: link:../base
+      '@samsa/client':
+        specifier: workspace:*
+        version: link:../client
+      '@samsa/log':
+        specifier: workspace:*
+        version: link:../log
+      '@samsa/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@samsa/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@samsa/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
+    devDependencies:
+      '@samsa/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/replica:
     dependencies:
       '@samsa/base':
@@ -984,6 +1012,9 @@ importers:
       '@samsa/registry':
         specifier: workspace:*
         version: link:../packages/registry
+      '@samsa/remote':
+        specifier: workspace:*
+        version: link:../packages/remote
       '@samsa/security':
         specifier: workspace:*
         version: link:../packages/security

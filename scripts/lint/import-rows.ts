@@ -122,6 +122,18 @@ export const importRows: readonly ImportRow[] = [
     may: only('base protocol config metadata'),
     mayTypes: only('log'),
   },
+  // Tiered storage has its own script, with its own copies of the packages that it imports as values.
+  {
+    files: /^packages\/remote\/src\/node\//,
+    may: only('base protocol security client object-store', `node:.+ ${realDoors}`),
+    mayTypes: only('log replica'),
+  },
+  {
+    files: /^packages\/remote\/src\//,
+    may: only('base protocol client', '@samsa/object-store/core node:zlib'),
+    mayTypes: only('log replica security'),
+    within: /^packages\/remote\/src\/(?!node\/)/,
+  },
   {
     files: /^packages\/broker\/src\/node\//,
     may: only(layers, `node:.+ ${realDoors} ${connection} @samsa/client/node`),

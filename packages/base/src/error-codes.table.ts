@@ -473,6 +473,43 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
       'Write the `directory.id` from the error message into `meta.properties`, or correct the voter list.',
   },
 
+  REMOTE_OBJECT_CORRUPT: {
+    meaning: 'An object of a remote segment is truncated or does not have the expected format.',
+    remedy:
+      'Restore the object from an earlier version or a backup of the bucket. Other segments remain readable.',
+  },
+  REMOTE_OBJECT_UNSUPPORTED: {
+    meaning:
+      "Aiven's plug-in wrote a remote segment in a form that Samsa cannot read, such as with encryption.",
+    remedy:
+      'Read these records with Apache Kafka and the plug-in, or wait until they expire before you migrate.',
+  },
+  REMOTE_STORE_CONFIG: {
+    meaning: 'The config or URL of the remote store is invalid or not supported.',
+    remedy: 'The error message names the key and says what to set.',
+  },
+  STORE_CANCELLED: {
+    meaning: 'A request to an object store was cancelled, for example by a shutdown.',
+    remedy: 'No action is needed.',
+  },
+  STORE_NOT_FOUND: {
+    meaning: 'The bucket has no such object or upload.',
+    remedy: 'Check that no lifecycle rule or other program deletes objects under the prefix.',
+  },
+  STORE_REFUSED: {
+    meaning: 'The object store rejected a request, or the bucket or folder does not exist.',
+    remedy:
+      'Check the bucket, the region, the endpoint, and the credentials and their permissions.',
+  },
+  STORE_THROTTLED: {
+    meaning: 'The object store asked for fewer requests.',
+    remedy: 'Requests are retried. If this persists, reduce the load on the bucket.',
+  },
+  STORE_UNAVAILABLE: {
+    meaning: 'The object store failed, or did not respond in time.',
+    remedy: "Requests are retried. If this persists, check the network and the store's status.",
+  },
+
   STORAGE_ALREADY_FORMATTED: {
     meaning: 'The log directory is already formatted.',
     remedy: 'Use `--ignore-formatted` to skip the directory, or remove the directory first.',

@@ -39,7 +39,10 @@ export async function sendAwsRequest(
   } catch (error) {
     const { message, code = '' } = error as NodeJS.ErrnoException
     const isFatal = /CERT|SIGNATURE|NET_PERMISSION|ERR_INVALID|EPROTO/.test(code)
-    throw new ObjectStoreError(`${subject} failed: ${message || code}.`, !isFatal)
+    throw new ObjectStoreError(
+      isFatal ? 'STORE_REFUSED' : 'STORE_UNAVAILABLE',
+      `${subject} failed: ${message || code}.`,
+    )
   }
   const { status, text } = response
   // The body is checked for an error too, because S3 sends HTTP 200 for CompleteMultipartUpload before it has finished.
@@ -49,7 +52,7 @@ export async function sendAwsRequest(
   const reason = [`HTTP ${status}`, code, readXmlElement(text, 'Message')?.slice(0, 300)]
   const isBusy = status === 408 || status === 429 || (status >= 500 && status !== 501)
   throw new ObjectStoreError(
+    isBusy || RETRIABLE_CODES.has(code) ? 'STORE_UNAVAILABLE' : 'STORE_REFUSED',
     `${subject} failed: ${reason.filter(Boolean).join(', ').replace(/\.$/, '')}.${ADVICE[status] ?? ''}`,
-    isBusy || RETRIABLE_CODES.has(code),
   )
 }

@@ -44,7 +44,10 @@ export function findWebIdentity(env: Environment, region: string): CredentialsSo
   return cacheSession(async () => {
     // Kubernetes rotates the web identity token before it expires, so its file is read for each STS request.
     const token = await readFile(path, 'utf8').catch((error: Error) => {
-      throw new ObjectStoreError(`Cannot read AWS_WEB_IDENTITY_TOKEN_FILE: ${error.message}`, false)
+      throw new ObjectStoreError(
+        'STORE_REFUSED',
+        `Cannot read AWS_WEB_IDENTITY_TOKEN_FILE: ${error.message}`,
+      )
     })
     return requestSession(env, region, undefined, {
       Action: 'AssumeRoleWithWebIdentity',
@@ -113,7 +116,10 @@ async function requestSession(
   const read = (name: string): string => {
     const value = readXmlElement(text, name)
     if (value) return value
-    throw new ObjectStoreError(`The response of STS has no ${name}. Check its endpoint.`, false)
+    throw new ObjectStoreError(
+      'STORE_REFUSED',
+      `The response of STS has no ${name}. Check its endpoint.`,
+    )
   }
   const keys = {
     accessKeyId: read('AccessKeyId'),

@@ -6,6 +6,6 @@ export {
   findCredentials,
   findWebIdentity,
 } from './credentials.ts'
-export * from './object-store.ts'
+export * from './core.ts'
 export { type S3Options, S3Store } from './s3-store.ts'
 export { signPost } from './signature.ts'

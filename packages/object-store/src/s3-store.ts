@@ -4,7 +4,7 @@ import { Agent as HttpsAgent } from 'node:https'
 import { type AWSHeaders, S3mini, type UploadPart } from 's3mini'
 import { sendAwsRequest } from './aws-request.ts'
 import { type CredentialsSource, hostOfService } from './credentials.ts'
-import { findKeyProblem, type ObjectStore, ObjectStoreError, type Upload } from './object-store.ts'
+import { findKeyProblem, type ObjectWriter, ObjectStoreError, type Upload } from './object-store.ts'
 import type { AccessKeys } from './signature.ts'
 
 export interface S3Options {
@@ -27,7 +27,7 @@ const digestHeaderOf = (bytes: Uint8Array): object => ({
   'content-md5': hash('md5', bytes, 'base64'),
 })
 
-export class S3Store implements ObjectStore {
+export class S3Store implements ObjectWriter {
   readonly #options: S3Options
   readonly #url: URL
   readonly #agent: HttpAgent
@@ -46,7 +46,7 @@ export class S3Store implements ObjectStore {
   async check(): Promise<void> {
     if (await (await this.#client()).bucketExists()) return
     const message = `Bucket ${this.#options.bucket} does not exist at ${this.#url.origin}. Create it first.`
-    throw new ObjectStoreError(message, false)
+    throw new ObjectStoreError('STORE_REFUSED', message)
   }
 
   async put(key: string, bytes: Uint8Array): Promise<void> {
@@ -118,7 +118,8 @@ export class S3Store implements ObjectStore {
 
 function requireKey(key: string): void {
   const problem = findKeyProblem(key)
-  if (problem !== undefined) throw new ObjectStoreError(`The object key ${problem}.`, false)
+  if (problem !== undefined)
+    throw new ObjectStoreError('STORE_REFUSED', `The object key ${problem}.`)
 }
 
 type Sign = (method: string, path: string, query: object, headers: object) => Promise<unknown>

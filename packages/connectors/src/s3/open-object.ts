@@ -1,5 +1,5 @@
 import type { Schema } from '@samsa/connect/api'
-import type { ObjectStore, Upload } from '@samsa/object-store'
+import type { ObjectWriter, Upload } from '@samsa/object-store'
 import type { Container, Format } from './format.ts'
 
 /** An estimate of the heap that an unfinished S3 object takes besides its buffered bytes. */
@@ -61,14 +61,14 @@ export class OpenObject {
     this.#addReady(this.#container.trailer())
   }
 
-  async uploadPart(store: ObjectStore): Promise<void> {
+  async uploadPart(store: ObjectWriter): Promise<void> {
     this.#upload ??= await store.startUpload(this.key)
     await this.#upload.addPart(this.#joinReady())
     this.#ready = []
     this.readyBytes = 0
   }
 
-  async complete(store: ObjectStore): Promise<void> {
+  async complete(store: ObjectWriter): Promise<void> {
     if (this.#upload === undefined) return store.put(this.key, this.#joinReady())
     if (this.readyBytes > 0) await this.uploadPart(store)
     await this.#upload.complete()

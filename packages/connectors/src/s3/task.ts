@@ -8,7 +8,7 @@ import {
   type SinkTask,
   type TopicPartition,
 } from '@samsa/connect/api'
-import { type ObjectStore, ObjectStoreError, PART_BYTES_MIN } from '@samsa/object-store'
+import { type ObjectWriter, ObjectStoreError, PART_BYTES_MIN } from '@samsa/object-store'
 import { isTolerant } from '../sinks/records.ts'
 import type { Format } from './format.ts'
 import type { S3Config } from './keys.table.ts'
@@ -49,7 +49,7 @@ export function translateStoreError(error: unknown): never {
 
 export class S3Task implements SinkTask {
   readonly #context: SinkContext<S3Config>
-  readonly #store: ObjectStore
+  readonly #store: ObjectWriter
   readonly #format: Format
   readonly #layout: Layout
   readonly #fits: ReturnType<typeof compileSchemaCheck>
@@ -58,7 +58,7 @@ export class S3Task implements SinkTask {
   /** Set after a failed upload, when the worker redelivers a batch whose records are already buffered. */
   #isRepeating = false
 
-  constructor(context: SinkContext<S3Config>, store: ObjectStore, format: Format) {
+  constructor(context: SinkContext<S3Config>, store: ObjectWriter, format: Format) {
     this.#context = context
     this.#store = store
     this.#format = format

@@ -1,20 +1,20 @@
 import { defineSink, type Properties, type Value } from '@samsa/connect/api'
 import { createAvroMapping } from '@samsa/connect/avro'
-import { type ObjectStore, ObjectStoreError, type Upload } from '@samsa/object-store'
+import { type ObjectWriter, ObjectStoreError, type Upload } from '@samsa/object-store'
 import { AvroSchema } from '@samsa/serde/avro'
 import { loadFormat } from '../../src/s3/formats.ts'
 import { s3Keys } from '../../src/s3/keys.table.ts'
 import { S3Task } from '../../src/s3/task.ts'
 import { runSink, type SinkRun } from './sink-run.ts'
 
-export class MemoryStore implements ObjectStore {
+export class MemoryStore implements ObjectWriter {
   readonly objects: Map<string, Buffer> = new Map()
   /** Decides whether a request fails with a retriable error. */
   isDown: () => boolean = () => false
 
   check(): Promise<void> {
     return this.isDown()
-      ? Promise.reject(new ObjectStoreError('the store is down', true))
+      ? Promise.reject(new ObjectStoreError('STORE_UNAVAILABLE', 'the store is down'))
       : Promise.resolve()
   }
 
