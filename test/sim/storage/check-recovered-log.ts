@@ -1,21 +1,22 @@
-import { ZERO_UUID } from '@samsa/base'
+import { offset, producerId as asProducerId, ZERO_UUID } from '@samsa/base'
 import { type BatchRecord, BatchView, records } from '@samsa/protocol'
 import type { LogView } from './log-view.ts'
 import { guaranteedBatches, type TopicGuarantees, type WrittenBatch } from './guarantees.ts'
 import { tools } from './storage-node.ts'
-import { checkTransactions, isCommittedIn } from './transaction-rules.ts'
+import { checkTransactions, isCommittedIn, transactionsOf } from './transaction-rules.ts'
 
 /** Checks a topic's log after a crash against what was acknowledged and flushed before it. Throws on any violation. */
 export function checkRecoveredLog(
   topic: TopicGuarantees,
-  view: LogView | undefined,
+  local: LogView | undefined,
   hasLostPower: boolean,
 ): void {
   const promised = guaranteedBatches(topic, hasLostPower)
-  if (view === undefined) {
+  if (local === undefined) {
     if (promised.length === 0 || topic.isBeingRemoved) return
     throw new Error(`${topic.name} is missing`)
   }
+  const view = withRemoteBatches(topic, local)
   if (view.topicId !== ZERO_UUID && view.topicId !== topic.topicId) {
     throw new Error(`${topic.name} has the ID of a topic that was removed`)
   }
@@ -33,6 +34,34 @@ export function checkRecoveredLog(
   }
   checkProducers(view, left)
   checkTransactions(view)
+}
+
+/**
+ * Adds the batches that a tiered log claims to be in remote storage, so that the other checks cover its whole range.
+ * Throws if they were never copied, or if the log has lost their leader epochs.
+ */
+function withRemoteBatches({ remote }: TopicGuarantees, view: LogView): LogView {
+  const { name, startOffset, localStartOffset } = view
+  if (startOffset === localStartOffset) return view
+  const batches = remote.filter(
+    (it) => it.nextOffset > startOffset && it.baseOffset < localStartOffset,
+  )
+  const tier = { ...view, batches, endOffset: localStartOffset }
+  checkNoGaps({ ...tier, name: `the remote storage of ${name}` })
+  for (const { bytes, nextOffset } of batches) {
+    const known = view.epochs.findLast((entry) => entry.startOffset < nextOffset)?.epoch
+    if (known === new BatchView(bytes).leaderEpoch) continue
+    throw new Error(
+      `${name} has the wrong leader epoch, ${known}, for remote offset ${nextOffset - 1}`,
+    )
+  }
+  const aborted = transactionsOf(tier).aborted.map(({ producerId, firstOffset, lastOffset }) => ({
+    producerId: asProducerId(producerId),
+    firstOffset: offset(firstOffset),
+    lastOffset: offset(lastOffset),
+    lastStableOffset: offset(lastOffset),
+  }))
+  return { ...view, batches: [...batches, ...view.batches], aborted: [...aborted, ...view.aborted] }
 }
 
 function checkBatches(

@@ -14,9 +14,9 @@ beforeAll(keepGuardsInstalled)
 const STRIDE = isThorough ? 83 : 249
 const OPERATIONS_MIN = 100
 
-/** Two of the three long scripts of random operations run only in a thorough run. */
+/** Two of the three long scripts of random operations, and the move of a tiered log, run only in a thorough run. */
 const scripts = crashScripts.filter(
-  ({ name }) => isThorough || !/^anything(-compacted)?$/.test(name),
+  ({ name }) => isThorough || !/^(anything(-compacted)?|move-of-a-tiered-log)$/.test(name),
 )
 
 const reportsByScript = new Map<CrashScript, ScriptReport>()

@@ -21,6 +21,8 @@ export interface TopicGuarantees {
   readonly attempted: readonly WrittenBatch[]
   /** The batches that were acknowledged and not truncated, in order. */
   readonly acknowledged: readonly WrittenBatch[]
+  /** The batches that were copied to remote storage, in order. */
+  readonly remote: readonly WrittenBatch[]
   /** Records below this offset must survive a power loss. */
   readonly durableEnd: number
   /** Target offset of a truncation in progress. */
@@ -47,6 +49,7 @@ export function newTopic(name: string, generation: number, topicId: Uuid): Topic
     generation,
     attempted: [],
     acknowledged: [],
+    remote: [],
     durableEnd: 0,
     truncatingTo: Number.POSITIVE_INFINITY,
     deletedTo: 0,

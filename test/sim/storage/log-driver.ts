@@ -1,5 +1,5 @@
 import { offset, uuid } from '@samsa/base'
-import type { LogConfig, LogLimits, LogRead, PartitionLog } from '@samsa/log'
+import type { LogConfig, LogLimits, LogRead, PartitionLog, SegmentView } from '@samsa/log'
 import type { Prng, SimHost } from '@samsa/testkit'
 import {
   newTopic,
@@ -8,6 +8,7 @@ import {
   truncated,
   type WrittenBatch,
 } from './guarantees.ts'
+import { batchesIn } from './log-view.ts'
 import { configOf, openNode, type StorageNode } from './storage-node.ts'
 import { appendTo, batchAt, type BatchOptions, markerAt, nextPosition } from './writer.ts'
 
@@ -22,6 +23,8 @@ export class LogDriver {
   readonly #topics: Map<string, TopicGuarantees>
   /** Topics whose high watermark the test currently keeps from advancing. */
   readonly #held: Set<string>
+  /** The last segment of each topic that was copied to remote storage. */
+  readonly #lastCopied = new Map<string, SegmentView>()
   #node: StorageNode | undefined
 
   constructor(host: SimHost, random: Prng, limits: Partial<LogLimits>) {
@@ -145,7 +148,9 @@ export class LogDriver {
     const log = await this.#log(name)
     const at = this.#topic(name).acknowledged.at(-batches)?.baseOffset
     if (at === undefined || at < log.logStartOffset) return
-    this.#replace(truncated(this.#topic(name), at))
+    this.#replace(
+      truncated(this.#topic(name), at < log.localLogStartOffset ? log.logStartOffset : at),
+    )
     await log.truncateTo(offset(at))
     this.#change(name, { truncatingTo: Number.POSITIVE_INFINITY })
   }
@@ -170,6 +175,34 @@ export class LogDriver {
     const reached = await log.deleteRecordsBefore(offset(at))
     const { deletedTo } = this.#topic(name)
     this.#change(name, { deletedTo: Math.max(deletedTo, reached) })
+  }
+
+  /** Copies a tiered topic's stable closed segments to remote storage, and tells the log. */
+  async copyToTier(name: string): Promise<void> {
+    const log = await this.#log(name)
+    const stableOffset = log.lastStableOffset(offset(this.#topic(name).highWatermark))
+    const copiedEnd = (): number => this.#lastCopied.get(name)?.nextOffset ?? 0
+    for (const { baseOffset, nextOffset } of log.tier.closedSegments(offset(copiedEnd()))) {
+      if (nextOffset > stableOffset) break
+      const view = await log.tier.viewSegment(baseOffset)
+      const bytes = new Uint8Array(view.sizeBytes)
+      await view.read(0, bytes)
+      const added = batchesIn(bytes).filter((batch) => batch.baseOffset >= copiedEnd())
+      this.#change(name, { remote: [...this.#topic(name).remote, ...added] })
+      this.#lastCopied.set(name, view)
+    }
+    const epoch = this.#lastCopied.get(name)?.leaderEpochs.at(-1)?.epoch
+    if (epoch !== undefined) log.tier.setHighestRemoteOffset(offset(copiedEnd() - 1), epoch)
+  }
+
+  /** Replaces the local log with one that continues after the last remote segment, as a lagging follower does. */
+  async restartFromTier(name: string): Promise<void> {
+    const log = await this.#log(name)
+    const view = this.#lastCopied.get(name)!
+    this.#replace({ ...truncated(this.#topic(name), 0), highWatermark: view.nextOffset })
+    await log.tier.restart({ ...view, logStartOffset: log.logStartOffset })
+    await this.flush(name)
+    this.#change(name, { acknowledged: this.#topic(name).remote, truncatingTo: Infinity })
   }
 
   /** Runs one retention pass over all topics with these configs. */
@@ -217,9 +250,11 @@ export class LogDriver {
   /** Reads from the start of the log, like a consumer whose batches are sent with sendfile. */
   async read(name: string): Promise<void> {
     const log = await this.#log(name)
-    const { logStartOffset, logEndOffset } = log
+    const { localLogStartOffset, logEndOffset } = log
     const options = { maxBytes: 400, upTo: logEndOffset, minOneBatch: true, isToBeSent: true }
-    const got = await new Promise<LogRead>((resolve) => log.read(logStartOffset, options, resolve))
+    const got = await new Promise<LogRead>((resolve) =>
+      log.read(localLogStartOffset, options, resolve),
+    )
     const { span } = got
     if (span !== undefined) {
       const bytes = new Uint8Array(span.byteLength)

@@ -1,5 +1,11 @@
 import { offset, type Uuid } from '@samsa/base'
-import type { AbortedTransaction, ActiveProducer, LogRead, PartitionLog } from '@samsa/log'
+import type {
+  AbortedTransaction,
+  ActiveProducer,
+  EpochEntry,
+  LogRead,
+  PartitionLog,
+} from '@samsa/log'
 import { BatchView, records } from '@samsa/protocol'
 import type { WrittenBatch } from './guarantees.ts'
 import { tools } from './storage-node.ts'
@@ -9,6 +15,9 @@ export interface LogView {
   readonly name: string
   readonly topicId: Uuid
   readonly startOffset: number
+  readonly localStartOffset: number
+  /** The leader epochs of the records that are only in remote storage. */
+  readonly epochs: readonly EpochEntry[]
   readonly endOffset: number
   readonly batches: readonly WrittenBatch[]
   readonly producers: readonly ActiveProducer[]
@@ -22,7 +31,7 @@ const READ_BYTES = 2000
 export async function viewOf(log: PartitionLog): Promise<LogView> {
   const { logStartOffset, logEndOffset } = log
   const batches: WrittenBatch[] = []
-  let at: number = logStartOffset
+  let at: number = log.localLogStartOffset
   while (at < logEndOffset) {
     const got = await readAt(log, at, READ_BYTES)
     if (got.length === 0) break
@@ -35,6 +44,10 @@ export async function viewOf(log: PartitionLog): Promise<LogView> {
     name: log.name,
     topicId: log.topicId,
     startOffset: logStartOffset,
+    localStartOffset: log.localLogStartOffset,
+    epochs: log.tier.leaderEpochs.filter(
+      ({ startOffset }) => startOffset < log.localLogStartOffset,
+    ),
     endOffset: logEndOffset,
     batches,
     producers: log.activeProducers().toSorted((one, other) => one.producerId - other.producerId),

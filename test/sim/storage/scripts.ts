@@ -66,6 +66,21 @@ async function randomCompactedOperations(driver: LogDriver, steps: number): Prom
   })
 }
 
+/** Fills a few segments of the tiered topic, with leader changes and with transactions that span segments. */
+async function fillTiered(driver: LogDriver, batches: number): Promise<void> {
+  await times(batches, async (index) => {
+    if (index % 5 === 4) driver.elect('tiered')
+    await driver.append('tiered', { producer: 5, isTransactional: true, valueBytes: 150 })
+    if (index % 4 === 3) await driver.end('tiered', 5, index % 8 === 3 ? 'abort' : 'commit')
+    if (index % 6 === 0) await driver.append('tiered', { producer: 10 + index })
+  })
+}
+
+async function offload(driver: LogDriver, localRetentionBytes: number): Promise<void> {
+  await driver.copyToTier('tiered')
+  await driver.retain({ localRetentionBytes })
+}
+
 /**
  * The sequences of log operations that the crash tests run. Each must cause at least a hundred disk operations.
  * packages/log/README.md explains how to write one.
@@ -391,6 +406,46 @@ export const crashScripts: readonly CrashScript[] = [
       })
       await driver.restart('cleanly')
       await driver.clean()
+    },
+  },
+  {
+    name: 'local-retention',
+    run: async (driver) => {
+      await fillTiered(driver, 13)
+      await offload(driver, 1000)
+      await driver.deleteRecords('tiered', 17)
+      await driver.restart('as after a crash')
+      await fillTiered(driver, 4)
+      await offload(driver, 0)
+      await offload(driver, 0)
+      await driver.restart('cleanly')
+      await fillTiered(driver, 9)
+      await driver.retain({ retentionBytes: 900 })
+    },
+  },
+  {
+    name: 'restart-from-tier',
+    run: async (driver) => {
+      await fillTiered(driver, 12)
+      await driver.copyToTier('tiered')
+      await driver.deleteRecords('tiered', 15)
+      await driver.truncate('tiered', 9)
+      await driver.restartFromTier('tiered')
+      await fillTiered(driver, 8)
+      await offload(driver, 1000)
+      await driver.restartFromTier('tiered')
+      await driver.truncate('tiered', 4)
+    },
+  },
+  {
+    name: 'move-of-a-tiered-log',
+    run: async (driver) => {
+      await fillTiered(driver, 13)
+      await offload(driver, 1000)
+      await driver.move('tiered')
+      await fillTiered(driver, 4)
+      await offload(driver, 1000)
+      await driver.pause(200)
     },
   },
   { name: 'anything', run: (driver) => randomOperations(driver, 40) },

@@ -38,6 +38,7 @@ const config: LogConfig = {
 }
 
 export function configOf(topic: string): LogConfig {
+  if (topic.startsWith('tiered')) return { ...config, isTiered: true, localRetentionMs: -1 }
   if (!topic.startsWith('compacted')) return config
   return { ...config, isCompacted: true, isDeleted: false, minCleanableDirtyRatio: 0 }
 }

@@ -1,4 +1,4 @@
-import { NO_OFFSET, type Offset } from '@samsa/base'
+import { NO_OFFSET, offset, type Offset } from '@samsa/base'
 import { LogPostponedError } from '../errors.ts'
 import type { Flusher } from '../partition/flusher.ts'
 import type { LogCore } from '../partition/log-core.ts'
@@ -29,6 +29,8 @@ export async function deleteDueTieredSegments(
   if (plan.count === 0) return plan
   const before = core.logStartOffset
   const { baseOffset } = core.segments.at(plan.count)!
+  // Raise the log start offset before the manifest records it, so that a crash cannot raise it unannounced.
+  core.logStartOffset = offset(Math.max(before, plan.logStartOffset))
   try {
     await unlistTieredSegments(core, baseOffset, plan.logStartOffset)
     // Tiering may have been disabled meanwhile, and then no log start offset can lie below the first segment.
