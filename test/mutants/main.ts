@@ -62,6 +62,18 @@ const storageSuites: readonly Suite[] = [
     name: 'more storage crashes',
     args: ['test/sim/storage/crash-log.ts', '--stride', '7', '--seed', '2', '--bail'],
   },
+  { name: 'tiered log tests', args: vitest('packages/log/test/tier') },
+  {
+    name: 'crashes in a restart from the tier',
+    args: [
+      'test/sim/storage/crash-log.ts',
+      '--script',
+      'restart-from-tier',
+      '--stride',
+      '7',
+      '--bail',
+    ],
+  },
   { name: 'log model', args: vitest('packages/log/test/model.test.ts') },
   { name: 'transaction model', args: vitest('packages/log/test/transactions.test.ts') },
 ]

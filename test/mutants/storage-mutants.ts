@@ -174,4 +174,32 @@ export const storageMutants: readonly Mutant[] = [
     replace: 'await disk.rename(path, place)',
     likeliestSuite: 'files after a crash',
   },
+  {
+    name: 'local-retention-ignores-copies',
+    file: `${log}/tier/tiered-retention.ts`,
+    find: 'else if (nextOffset > findCopiedEnd(core)) break',
+    replace: '',
+    likeliestSuite: 'tiered log tests',
+  },
+  {
+    name: 'local-expiry-passes-remote-records',
+    file: `${log}/tier/tiered-retention.ts`,
+    find: 'let isAtStart = !core.hasRemoteOnlyRecords',
+    replace: 'let isAtStart = true',
+    likeliestSuite: 'tiered log tests',
+  },
+  {
+    name: 'local-retention-without-snapshot',
+    file: `${log}/tier/tiered-retention.ts`,
+    find: 'if (keepsRecords) await producerSnapshotAt(core, baseOffset)',
+    replace: '',
+    likeliestSuite: 'tiered log tests',
+  },
+  {
+    name: 'tier-restart-without-snapshot',
+    file: `${log}/partition/truncate.ts`,
+    find: 'if (snapshot !== undefined) await core.snapshots.write(nextOffset, snapshot.bytes)',
+    replace: '',
+    likeliestSuite: 'crashes in a restart from the tier',
+  },
 ]
