@@ -54,9 +54,6 @@ importers:
       re2js:
         specifier: ^2.10.0
         version: 2.10.0
-      s3mini:
-        specifier: ^1.0.2
-        version: 1.0.2
       yaml:
         specifier: ^2.9.1
         version: 2.9.1
@@ -566,9 +563,6 @@ importers:
       '@samsa/base':
         specifier: workspace:*
         version: link:../base
-      s3mini:
-        specifier: ^1.0.2
-        version: 1.0.2
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -1042,6 +1036,9 @@ importers:
       playwright-core:
         specifier: ^1.66.1
         version: 1.66.1
+      s3mini:
+        specifier: ^1.0.2
+        version: 1.0.2
       samsa:
         specifier: workspace:../packages/samsa
         version: link:../packages/samsa

@@ -78,6 +78,8 @@ function writeOutputs(results: readonly BuiltScripts[]): void {
 }
 
 function withLoadedScripts(script: string): readonly string[] {
+  // Any node's config can enable tiered storage.
+  if (script === 'node') return [script, 'remote', 'remote-worker']
   return [script, ...(services[script]?.loads ?? [])]
 }
 

@@ -19,6 +19,8 @@ export const scriptNames: readonly string[] = [
   'schema-worker',
   'search-worker',
   'fault-test',
+  'remote',
+  'remote-worker',
   LAUNCHER,
 ]
 
@@ -30,6 +32,8 @@ const specialEntries: Readonly<Record<string, string>> = {
   'schema-worker': 'packages/registry/src/node/schema-worker.ts',
   'search-worker': 'packages/console/src/node/search-worker.ts',
   'fault-test': 'packages/samsa/src/fault-test/index.ts',
+  remote: 'packages/remote/src/node/index.ts',
+  'remote-worker': 'packages/remote/src/node/remote-worker.ts',
 }
 
 const launcherEntries: Readonly<Record<string, string>> = {
@@ -182,6 +186,11 @@ const siblingScriptsPlugin: Plugin = {
     // The schema libraries are large, and most runs of a command or of the bridge do not use them.
     build.onResolve({ filter: /^@samsa\/serde\/text$/ }, () => ({
       path: './schemas.cjs',
+      external: true,
+    }))
+    // Only a node with tiered storage, and the commands that read a bucket, load this script.
+    build.onResolve({ filter: /^@samsa\/remote\/node$/ }, () => ({
+      path: './remote.cjs',
       external: true,
     }))
     // Only `faultTest` and its command load the code of fault tests.

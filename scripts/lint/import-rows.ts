@@ -93,7 +93,7 @@ export const importRows: readonly ImportRow[] = [
     files: /^packages\/serde\/src\//,
     may: only('base security', `node:.+ ${realDoors} (avsc|ajv|protobufjs)(/.+)?`),
   },
-  { files: /^packages\/object-store\/src\//, may: only('base', `node:.+ ${realDoors} s3mini`) },
+  { files: /^packages\/object-store\/src\//, may: only('base', `node:.+ ${realDoors}`) },
 
   { files: /^packages\/monitor\/src\/node\//, may: only('base', `node:.+ ${realDoors}`) },
   { files: /^packages\/monitor\/src\//, may: only('base') },

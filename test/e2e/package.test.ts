@@ -84,6 +84,8 @@ const scripts = {
   console: { kibMax: 2250, marks: ['ignoreDuplicateSlashes', 'samsa_session'] },
   'schema-worker': { kibMax: 450, marks: [] },
   'search-worker': { kibMax: 480, marks: [] },
+  remote: { kibMax: 1200, marks: [] },
+  'remote-worker': { kibMax: 100, marks: [] },
   connectors: { kibMax: 3800, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 930, marks: [] },
   'fault-test': { kibMax: 1120, marks: ['skipped to the end of the log'] },

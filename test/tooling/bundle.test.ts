@@ -72,6 +72,8 @@ beforeEach(() => {
     'packages/cli/src/scripts/node.ts': '',
     'packages/cli/src/scripts/service.ts': '',
     'packages/cli/src/scripts/connectors.ts': '',
+    'packages/remote/src/node/index.ts': '',
+    'packages/remote/src/node/remote-worker.ts': '',
     'packages/serde/package.json': '{"type": "module"}',
     'packages/serde/src/text.ts': '',
     'pnpm-lock.yaml': '',

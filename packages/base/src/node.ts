@@ -4,7 +4,13 @@ export { NodeCompute, type NodeComputeOptions } from './doors/node-compute.ts'
 export { errorOfReply, isComputeWorker, serveComputeTasks } from './doors/node-compute-worker.ts'
 export { NodeDisk } from './doors/node-disk.ts'
 export { createNodeDoors, type NodeDoors, type NodeDoorsOptions } from './doors/node-doors.ts'
-export { fetchHttp, fetchHttps, type HttpResponse, sendHttp } from './doors/node-https.ts'
+export {
+  fetchHttp,
+  fetchHttps,
+  type HttpResponse,
+  isLinkLocal,
+  sendHttp,
+} from './doors/node-https.ts'
 export { NodeNet, type NodeNetOptions } from './doors/node-net.ts'
 export { runNetThread } from './doors/node-net-threads.ts'
 export { NodeRandom } from './doors/node-random.ts'

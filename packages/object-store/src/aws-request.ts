@@ -1,26 +1,57 @@
 import { type HttpResponse, sendHttp } from '@samsa/base/node'
-import { ObjectStoreError } from './object-store.ts'
+import { cancelledError, ObjectStoreError, type StoreFailure } from './object-store.ts'
+import { readXmlElement } from './xml.ts'
 
-const RESPONSE_BYTES_MAX = 1024 * 1024
-const RETRIABLE_CODES = new Set([
-  'BadDigest',
-  'ExpiredTokenException',
-  'IDPCommunicationError',
-  'IncompleteBody',
-  'InternalError',
-  'OperationAborted',
-  'RequestTimeout',
-  'ServiceUnavailable',
-  'SlowDown',
-  'Throttling',
+export type AwsRequest = Omit<Parameters<typeof sendHttp>[0], 'responseBytesMax'>
+
+/** A page of 1,000 keys of 1,024 bytes fits, even if every character is escaped. */
+const RESPONSE_BYTES_MAX = 8 * 1024 * 1024
+/** https://docs.aws.amazon.com/AmazonS3/latest/API/ErrorResponses.html */
+const FAILURES: ReadonlyMap<string, StoreFailure> = new Map([
+  ['BadDigest', 'STORE_UNAVAILABLE'],
+  ['ConditionalRequestConflict', 'STORE_UNAVAILABLE'],
+  ['ExpiredTokenException', 'STORE_UNAVAILABLE'],
+  ['IDPCommunicationError', 'STORE_UNAVAILABLE'],
+  ['IncompleteBody', 'STORE_UNAVAILABLE'],
+  ['InternalError', 'STORE_UNAVAILABLE'],
+  ['NoSuchKey', 'STORE_NOT_FOUND'],
+  ['NoSuchUpload', 'STORE_NOT_FOUND'],
+  ['OperationAborted', 'STORE_UNAVAILABLE'],
+  ['RequestTimeout', 'STORE_UNAVAILABLE'],
+  ['ServiceUnavailable', 'STORE_UNAVAILABLE'],
+  ['SlowDown', 'STORE_THROTTLED'],
+  ['Throttling', 'STORE_THROTTLED'],
 ])
 const ADVICE: Readonly<Record<number, string>> = {
   301: ' Check the region.',
   403: ' Check the credentials and their permissions.',
 }
 
-export function readXmlElement(xml: string, name: string): string | undefined {
-  return new RegExp(`<${name}>([^<]*)</${name}>`).exec(xml)?.[1]
+export function subjectOf({ method, url }: AwsRequest): string {
+  const { origin, pathname } = new URL(url)
+  return `${method} ${origin}${pathname}`
+}
+
+export function errorOfNetwork(request: AwsRequest, error: unknown): ObjectStoreError {
+  if (request.signal?.aborted) return cancelledError(new URL(request.url).origin)
+  const { message, code = '' } = error as NodeJS.ErrnoException
+  const isFatal = /CERT|SIGNATURE|NET_PERMISSION|ERR_INVALID|EPROTO/.test(code)
+  return new ObjectStoreError(
+    isFatal ? 'STORE_REFUSED' : 'STORE_UNAVAILABLE',
+    `${subjectOf(request)} failed: ${message || code}.`,
+  )
+}
+
+/** Only S3's own code says that an object is missing, because a proxy or a wrong endpoint also responds with 404. */
+export function errorOfResponse(subject: string, status: number, xml: string): ObjectStoreError {
+  const code = readXmlElement(xml, 'Code') ?? ''
+  const reason = [`HTTP ${status}`, code, readXmlElement(xml, 'Message')?.slice(0, 300)]
+  const isBusy = status === 408 || (status >= 500 && status !== 501)
+  const usual = status === 429 ? 'STORE_THROTTLED' : isBusy ? 'STORE_UNAVAILABLE' : 'STORE_REFUSED'
+  return new ObjectStoreError(
+    FAILURES.get(code) ?? usual,
+    `${subject} failed: ${reason.filter(Boolean).join(', ').replace(/\.$/, '')}.${ADVICE[status] ?? ''}`,
+  )
 }
 
 /**
@@ -28,31 +59,19 @@ export function readXmlElement(xml: string, name: string): string | undefined {
  * status is not listed in `acceptedStatuses`.
  */
 export async function sendAwsRequest(
-  request: Omit<Parameters<typeof sendHttp>[0], 'responseBytesMax'>,
+  request: AwsRequest,
   acceptedStatuses: readonly number[] = [],
 ): Promise<HttpResponse> {
-  const { origin, pathname } = new URL(request.url)
-  const subject = `${request.method} ${origin}${pathname}`
   let response
   try {
     response = await sendHttp({ ...request, responseBytesMax: RESPONSE_BYTES_MAX })
   } catch (error) {
-    const { message, code = '' } = error as NodeJS.ErrnoException
-    const isFatal = /CERT|SIGNATURE|NET_PERMISSION|ERR_INVALID|EPROTO/.test(code)
-    throw new ObjectStoreError(
-      isFatal ? 'STORE_REFUSED' : 'STORE_UNAVAILABLE',
-      `${subject} failed: ${message || code}.`,
-    )
+    throw errorOfNetwork(request, error)
   }
   const { status, text } = response
   // The body is checked for an error too, because S3 sends HTTP 200 for CompleteMultipartUpload before it has finished.
-  if (acceptedStatuses.includes(status) || (status < 300 && !text.includes('<Error>')))
-    return response
-  const code = readXmlElement(text, 'Code') ?? ''
-  const reason = [`HTTP ${status}`, code, readXmlElement(text, 'Message')?.slice(0, 300)]
-  const isBusy = status === 408 || status === 429 || (status >= 500 && status !== 501)
-  throw new ObjectStoreError(
-    isBusy || RETRIABLE_CODES.has(code) ? 'STORE_UNAVAILABLE' : 'STORE_REFUSED',
-    `${subject} failed: ${reason.filter(Boolean).join(', ').replace(/\.$/, '')}.${ADVICE[status] ?? ''}`,
-  )
+  // Only in the result of DeleteObjects is an error about a single key.
+  const hasError = /<Error[ >]/.test(text) && !text.includes('<DeleteResult')
+  if (acceptedStatuses.includes(status) || (status < 300 && !hasError)) return response
+  throw errorOfResponse(subjectOf(request), status, text)
 }

@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises'
-import { readXmlElement, sendAwsRequest } from './aws-request.ts'
+import { sendAwsRequest } from './aws-request.ts'
 import { ObjectStoreError } from './object-store.ts'
 import { type AccessKeys, signPost } from './signature.ts'
+import { readXmlElement } from './xml.ts'
 
 /** Supplies AWS access keys. It returns the same object until they are renewed, so callers can cache by identity. */
 export type CredentialsSource = () => Promise<AccessKeys>

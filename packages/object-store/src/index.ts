@@ -8,4 +8,4 @@ export {
 } from './credentials.ts'
 export * from './core.ts'
 export { type S3Options, S3Store } from './s3-store.ts'
-export { signPost } from './signature.ts'
+export { type AccessKeys, signPost } from './signature.ts'

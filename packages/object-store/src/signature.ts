@@ -14,16 +14,43 @@ interface Post {
   readonly body: string
 }
 
+interface Request {
+  readonly method: string
+  /** The path and the query must be encoded with `encodeForAws`, and the parameters sorted by name. */
+  readonly url: string
+  /** Headers with lower-case names. */
+  readonly headers: Readonly<Record<string, string>>
+  readonly bodyHash: string
+}
+
+interface Scope {
+  readonly region: string
+  readonly service: string
+  readonly timeMs: number
+}
+
+/** Percent-encodes all but the unreserved characters of RFC 3986, as the signature requires. */
+export function encodeForAws(text: string): string {
+  return encodeURIComponent(text.toWellFormed()).replaceAll(
+    /[!'()*]/g,
+    (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`,
+  )
+}
+
+export function signPost(post: Post, keys: AccessKeys, scope: Scope): Record<string, string> {
+  return signRequest({ ...post, method: 'POST', bodyHash: hash('sha256', post.body) }, keys, scope)
+}
+
 /**
- * Returns a POST request's headers with AWS Signature Version 4. s3mini signs only requests to S3.
+ * Returns a request's headers with AWS Signature Version 4.
  * https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-create-signed-request.html
  */
-export function signPost(
-  { url, headers, body }: Post,
+export function signRequest(
+  { method, url, headers, bodyHash }: Request,
   keys: AccessKeys,
-  { region, service, timeMs }: { region: string; service: string; timeMs: number },
+  { region, service, timeMs }: Scope,
 ): Record<string, string> {
-  const { host, pathname } = new URL(url)
+  const { host, pathname, search } = new URL(url)
   const time = new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '')
   const signed: Record<string, string> = {
     ...headers,
@@ -32,8 +59,8 @@ export function signPost(
     ...(keys.sessionToken ? { 'x-amz-security-token': keys.sessionToken } : {}),
   }
   const names = Object.keys(signed).toSorted()
-  const lines = names.map((name) => `${name}:${signed[name]}`)
-  const canonical = ['POST', pathname, '', ...lines, '', names.join(';'), hash('sha256', body)]
+  const lines = names.map((name) => `${name}:${signed[name]!.trim().replaceAll(/ +/g, ' ')}`)
+  const canonical = [method, pathname, search.slice(1), ...lines, '', names.join(';'), bodyHash]
   const scope = [time.slice(0, 8), region, service, 'aws4_request']
   const text = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash('sha256', canonical.join('\n'))]
   let signature = Buffer.from(`AWS4${keys.secretAccessKey}`)

@@ -8,6 +8,7 @@ import {
   PART_BYTES_MIN,
   PARTS_MAX,
   type PageQuery,
+  type Part,
   requireKey,
   requireKeysToDelete,
   type UploadId,
@@ -80,7 +81,7 @@ export class SimulatedBucket {
       const fault = this.onRequest(request) ?? this.#drawFault()
       const slowMs = Math.ceil(this.#random.fraction() * this.slowMsMax)
       if (fault === 'late') {
-        const copy = structuredClone(call)
+        const copy = { ...call, input: call.input.map(copyOf) }
         const timer = clock.setTimer(slowMs, () => {
           lateRequests.delete(timer)
           performCall(server, copy).catch(() => undefined)
@@ -231,6 +232,13 @@ export class SimulatedBucket {
 }
 
 type ObjectOperation = 'check' | 'put' | 'putIfAbsent' | 'read' | 'list' | 'delete'
+
+/** The caller may reuse its buffer once a request has failed. `structuredClone` would not copy shared memory. */
+function copyOf(input: unknown): unknown {
+  if (input instanceof Uint8Array) return new Uint8Array(input)
+  const { bytes } = input as Partial<Part>
+  return bytes === undefined ? input : { ...(input as Part), bytes: new Uint8Array(bytes) }
+}
 
 function keyOf({ input: [first = ''] }: StoreCall): string {
   if (typeof first === 'string') return first

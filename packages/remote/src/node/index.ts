@@ -1,1 +1,2 @@
-export {}
+export { readStoreConfig, storePropertiesOf } from '../segments/index.ts'
+export { openSegmentStore } from './open-store.ts'

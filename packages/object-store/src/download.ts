@@ -1,0 +1,94 @@
+import { lookup } from 'node:dns'
+import { request as requestHttp, type IncomingMessage } from 'node:http'
+import { request as requestHttps } from 'node:https'
+import type { LookupFunction } from 'node:net'
+import { NetError } from '@samsa/base'
+import { isLinkLocal } from '@samsa/base/node'
+import { type AwsRequest, errorOfNetwork, errorOfResponse, subjectOf } from './aws-request.ts'
+import { type ByteRange, ObjectStoreError } from './object-store.ts'
+
+const ERROR_BYTES_MAX = 64 * 1024
+
+const linkLocalError = (host: string): NetError =>
+  new NetError('NET_PERMISSION', `${host} is a link-local address`)
+
+const checkedLookup: LookupFunction = (host, options, done) => {
+  lookup(host, options, (error, found, family) => {
+    if (error !== null) return done(error, found, family)
+    const addresses = typeof found === 'string' ? [found] : found.map(({ address }) => address)
+    done(addresses.some(isLinkLocal) ? linkLocalError(host) : null, found, family)
+  })
+}
+
+/**
+ * Sends a GET with a Range header, and copies the body into one buffer. Like `sendHttp`, which returns only text, it
+ * follows no redirect and does not connect to link-local addresses.
+ */
+export async function download(request: AwsRequest, range: ByteRange): Promise<Uint8Array> {
+  const { headers, agent, signal, timeMsMax } = request
+  const url = new URL(request.url)
+  let timer
+  let isTimedOut = false
+  let outgoing: ReturnType<typeof requestHttp> | undefined
+  try {
+    if (isLinkLocal(url.hostname.replaceAll(/[[\]]/g, ''))) throw linkLocalError(url.hostname)
+    const send = url.protocol === 'https:' ? requestHttps : requestHttp
+    const sent = (outgoing = send(url, { headers, agent, signal, lookup: checkedLookup }))
+    timer = setTimeout(() => {
+      isTimedOut = true
+      sent.destroy()
+    }, timeMsMax)
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      sent.on('close', () => reject(new Error('closed without a response')))
+      sent.on('response', resolve).on('error', reject).end()
+    })
+    return await readResponse(response, range, subjectOf(request))
+  } catch (error) {
+    outgoing?.destroy()
+    if (error instanceof ObjectStoreError) throw error
+    throw errorOfNetwork(
+      request,
+      isTimedOut ? new Error(`no response within ${timeMsMax} ms`) : error,
+    )
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+async function readResponse(
+  response: IncomingMessage,
+  { position, sizeBytes }: ByteRange,
+  subject: string,
+): Promise<Uint8Array> {
+  const { statusCode: status = 0, headers } = response
+  if (status !== 200 && status !== 206) {
+    const xml = Buffer.from(await readBody(response, ERROR_BYTES_MAX)).toString()
+    // InvalidRange: the range starts at or after the end of the object (RFC 9110, 15.5.17).
+    if (status === 416) return new Uint8Array(0)
+    throw errorOfResponse(subject, status, xml)
+  }
+  // A server may ignore the Range header and send the whole object with HTTP 200. That is of use only from its start.
+  const [, first = '0', total = headers['content-length']] =
+    /^bytes (\d+)-\d+\/(\d+)$/.exec(headers['content-range'] ?? '') ?? []
+  const isDescribed = status === 200 || headers['content-range'] !== undefined
+  if (!isDescribed || Number(first) !== position || !(Number(total) >= position)) {
+    const message = `${subject} did not return the requested range. The store must support the Range header.`
+    throw new ObjectStoreError('STORE_REFUSED', message)
+  }
+  const expectedBytes = Math.min(sizeBytes, Number(total) - position)
+  const bytes = await readBody(response, expectedBytes)
+  if (bytes.length === expectedBytes) return bytes
+  throw new Error(`the response has ${bytes.length} of ${expectedBytes} bytes`)
+}
+
+/** The result has a buffer of its own, so that it can be moved to another thread. */
+async function readBody(body: AsyncIterable<Buffer>, bytesMax: number): Promise<Uint8Array> {
+  const bytes = Buffer.allocUnsafeSlow(bytesMax)
+  let sizeBytes = 0
+  for await (const chunk of body) {
+    const copiedBytes = chunk.copy(bytes, sizeBytes)
+    sizeBytes += copiedBytes
+    if (copiedBytes < chunk.length) break
+  }
+  return new Uint8Array(bytes.buffer, 0, sizeBytes)
+}

@@ -1,0 +1,33 @@
+/** Enough XML for the responses of S3 and STS, whose elements of interest have no attributes. */
+
+const ENTITIES: Readonly<Record<string, string>> = {
+  amp: '&',
+  lt: '<',
+  gt: '>',
+  quot: '"',
+  apos: "'",
+}
+
+/** Returns the text of the first element with this name. */
+export function readXmlElement(xml: string, name: string): string | undefined {
+  return new RegExp(`<${name}>([^<]*)</${name}>`)
+    .exec(xml)?.[1]
+    ?.replaceAll(
+      /&(?:#(\d{1,6}|x[\dA-Fa-f]{1,5})|(amp|lt|gt|quot|apos));/g,
+      (_, code, entity: string) =>
+        code === undefined ? ENTITIES[entity]! : String.fromCodePoint(Number(`0${code}`)),
+    )
+}
+
+/** Returns the content of each element with this name. */
+export function readXmlElements(xml: string, name: string): string[] {
+  return xml
+    .split(`<${name}>`)
+    .slice(1)
+    .map((rest) => rest.split(`</${name}>`, 1)[0]!)
+}
+
+export function xmlElement(name: string, text: string | number): string {
+  const escaped = String(text).replaceAll(/[&<>\r\n]/g, (one) => `&#${one.charCodeAt(0)};`)
+  return `<${name}>${escaped}</${name}>`
+}
