@@ -65,6 +65,8 @@ export interface LogTier {
 
   /** Lists the closed segments that have records at or above both `from` and the log start offset. */
   closedSegments(from: Offset): readonly ClosedSegment[]
+  /** Returns the size of the segments that start at or above `from`, including the active one. */
+  bytesFrom(from: Offset): number
   /** Returns a closed segment's `maxTimestampMs` without reading its batches. Rejects with LOG_SEGMENT_CHANGED. */
   maxTimestampOf(baseOffset: Offset): Promise<number>
   /**

@@ -70,6 +70,12 @@ export class TieredLog implements LogTier {
       .filter(({ sizeBytes }) => sizeBytes > 0)
   }
 
+  bytesFrom(from: Offset): number {
+    return this.#core.segments.all
+      .filter(({ baseOffset }) => baseOffset >= from)
+      .reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+  }
+
   maxTimestampOf(baseOffset: Offset): Promise<number> {
     return this.#host.runSerially(async () => {
       const reader = new SegmentReader(this.#core, baseOffset)
