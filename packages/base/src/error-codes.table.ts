@@ -473,6 +473,12 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
       'Write the `directory.id` from the error message into `meta.properties`, or correct the voter list.',
   },
 
+  REMOTE_FOREIGN_OBJECTS: {
+    meaning:
+      'The objects in remote storage belong to another cluster, or to another copy of this one. Nothing is copied or deleted there.',
+    remedy:
+      'Give each cluster its own rsm.config.key.prefix. If the other cluster is gone for good, delete the object that the message names.',
+  },
   REMOTE_OBJECT_CORRUPT: {
     meaning: 'An object of a remote segment is truncated or does not have the expected format.',
     remedy:
@@ -487,6 +493,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   REMOTE_STORE_CONFIG: {
     meaning: 'The config or URL of the remote store is invalid or not supported.',
     remedy: 'The error message names the key and says what to set.',
+  },
+  REMOTE_TASK_FAILED: {
+    meaning: 'A copy, a deletion or a read of the metadata of remote segments could not finish.',
+    remedy: 'It is retried. If `samsa status` keeps showing it, follow the message.',
   },
   STORE_CANCELLED: {
     meaning: 'A request to an object store was cancelled, for example by a shutdown.',

@@ -1,4 +1,15 @@
+export { decodeEvent, type MetadataEvent, metadataPartitionOf } from './metadata/events.ts'
+export { Shard } from './metadata/shard.ts'
+export { chainOf, gapsIn, type LogShape, spansOf } from './metadata/spans.ts'
 export * from './metadata/types.ts'
 export * from './segments/index.ts'
 export * from './tasks/manager.ts'
+export {
+  CLUSTER_OBJECT,
+  type GroupOffset,
+  PARTITION_OBJECT,
+  type PartitionObject,
+  readClusterId,
+  readPartitionObject,
+} from './tasks/own-objects.ts'
 export type * from './tasks/types.ts'

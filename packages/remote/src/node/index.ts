@@ -1,2 +1,3 @@
 export { readStoreConfig, storePropertiesOf } from '../segments/index.ts'
 export { openSegmentStore } from './open-store.ts'
+export { startRemoteLogManager } from '../tasks/manager.ts'

@@ -3,6 +3,9 @@ import type { ProducerOptions } from '@samsa/client'
 import type { PartitionLog } from '@samsa/log'
 import type { RemoteSegment, SegmentSpan } from '../metadata/types.ts'
 import type { RemotePartition, SegmentStore } from '../segments/types.ts'
+import type { TierProblem } from '../work/problems.ts'
+
+export type { TierProblem }
 
 export type TieredLog = Pick<
   PartitionLog,
@@ -117,6 +120,8 @@ export interface RemoteSegmentIndex {
     epoch: LeaderEpoch,
     at: Offset,
   ): readonly RemoteSegment[] | undefined
+  /** The segment with the highest last epoch, then the highest end, of any history. Undefined while loading. */
+  newestSegment(partition: RemotePartition): RemoteSegment | null | undefined
   /** Calls the listener whenever an answer may have changed. Returns a function that removes it. */
   onChange(listener: () => void): () => void
 }
@@ -152,22 +157,6 @@ export interface TierCounters {
   deleteErrors: number
 }
 
-export interface TierProblem {
-  readonly kind:
-    | 'metadata-unavailable'
-    | 'metadata-lost'
-    | 'store'
-    | 'copy'
-    | 'delete'
-    | 'segments-missing'
-    | 'unknown-topic'
-  /** The partition's name, unless the problem concerns the node. */
-  readonly partition: string | undefined
-  /** Says what is wrong and what to do. */
-  readonly message: string
-  readonly sinceMs: number
-}
-
 export interface TierStatus {
   readonly partitions: readonly TieredPartitionStatus[]
   /** By topic name. The key '' has the totals since the node started. */
@@ -185,6 +174,11 @@ export interface DeletedTopic {
   readonly wasTiered: boolean
 }
 
+export interface SavedOffsets {
+  readonly logStartOffset: Offset
+  readonly highWatermark: Offset
+}
+
 export interface RemoteLogManager {
   readonly index: RemoteSegmentIndex
   /** Reads the image and the replicas again. Call it in the same turn as a change of a role, a log or a config. */
@@ -194,6 +188,8 @@ export interface RemoteLogManager {
    * merely lacks. Only this lets a topic's objects be deleted.
    */
   noteDeletedTopic(topic: DeletedTopic): void
+  /** Reads what the last leader saved in the bucket. Undefined if nothing intact is there; rejects if the store fails. */
+  readSavedOffsets(partition: RemotePartition): Promise<SavedOffsets | undefined>
   /** Cheap enough for each scrape. */
   status(): TierStatus
   /** Cancels the tasks, and saves the snapshots. It waits for neither the bucket nor other brokers. */

@@ -1,0 +1,89 @@
+import { sleep } from '@samsa/base'
+import type { Admin } from '@samsa/client'
+import type { MetadataEvent } from '../metadata/events.ts'
+import type { MetadataTopic } from '../metadata/metadata-topic.ts'
+import { METADATA_TOPIC, type RemoteSegment, type SegmentState } from '../metadata/types.ts'
+import type { RemotePartition } from '../segments/types.ts'
+import type { JobSettings } from '../work/job.ts'
+import type { ByteQuota, Slots } from '../work/limits.ts'
+import { type Problems, TierError } from '../work/problems.ts'
+import type { GroupOffsets } from './group-offsets.ts'
+import {
+  claimPrefix,
+  type PartitionObject,
+  partitionObjectKey,
+  readIntactPartitionObject,
+} from './own-objects.ts'
+import type { RemoteLogHost, TierCounters } from './types.ts'
+
+const IMAGE_POLL_MS = 100
+const IMAGE_WAIT_MS_MAX = 10_000
+
+/** What the tasks of a node share. */
+export interface TaskContext {
+  readonly host: RemoteLogHost
+  readonly admin: Admin
+  readonly metadata: MetadataTopic
+  readonly problems: Problems
+  readonly groupOffsets: GroupOffsets
+  readonly copySlots: Slots
+  readonly deleteSlots: Slots
+  readonly quota: ByteQuota
+  readonly intervalMs: number
+  /** The period of work that is not urgent, such as snapshots and group offsets. */
+  readonly slowIntervalMs: number
+  /** How long a request to the store may still take effect after it has failed or was cancelled. */
+  readonly settleMs: number
+  readonly jobSettings: Omit<JobSettings, 'signal'>
+  count(topic: string, counter: keyof TierCounters, amount?: number): void
+}
+
+export function updateOf(
+  { host }: TaskContext,
+  segment: RemoteSegment,
+  state: SegmentState,
+): MetadataEvent {
+  const authored = { brokerId: host.nodeId, eventTimestampMs: host.clock.wallMs() }
+  return { type: 'update', value: { ...segment, state, ...authored } }
+}
+
+/**
+ * Waits until the node has applied what the controller had committed at the call. A broker that is cut off from the
+ * controller therefore deletes nothing because of an old config or an old leadership.
+ */
+export async function confirmImage(
+  { host, admin }: TaskContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const { highWatermark } = await admin.describeQuorum()
+  if (highWatermark <= 0) throw new TierError('the active controller is not ready.')
+  for (let waitedMs = 0; host.image().offset < highWatermark - 1; waitedMs += IMAGE_POLL_MS) {
+    if (waitedMs >= IMAGE_WAIT_MS_MAX)
+      throw new TierError("this broker's metadata is behind the controller's.")
+    await sleep(host.clock, IMAGE_POLL_MS, signal)
+    signal.throwIfAborted()
+  }
+  signal.throwIfAborted()
+}
+
+/** Rejects with REMOTE_FOREIGN_OBJECTS unless this cluster may write and delete in the partition's directory. */
+export async function checkOwnership(
+  { host: { store, clusterId }, metadata }: TaskContext,
+  partition: RemotePartition,
+  signal: AbortSignal,
+  previous?: PartitionObject,
+): Promise<PartitionObject | undefined> {
+  await claimPrefix(store, clusterId, signal)
+  const stored = await readIntactPartitionObject(store, partition, signal)
+  const bookmark = stored?.bookmark ?? undefined
+  if (bookmark === undefined) return stored
+  const isChecked =
+    bookmark.offset === previous?.bookmark?.offset && bookmark.crc32 === previous.bookmark.crc32
+  if (isChecked || !(await metadata.isForeign(partition, bookmark))) return stored
+  throw new TierError(
+    `${partitionObjectKey(store, partition)} in ${store.objects.location} was written by a broker that had records ` +
+      `of ${METADATA_TOPIC} which this cluster lacks. Either another copy of this cluster uses the prefix, or this ` +
+      'one was restored from a backup. If no other copy is in use, delete that object.',
+    'REMOTE_FOREIGN_OBJECTS',
+  )
+}

@@ -1,0 +1,113 @@
+import { messageOf, offset, type Uuid } from '@samsa/base'
+import type { ClosedSegment, SegmentView } from '@samsa/log'
+import type { MetadataEvent } from '../metadata/events.ts'
+import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
+import { TierError } from '../work/problems.ts'
+import { updateOf } from './context.ts'
+import type { Term } from './term.ts'
+
+/** Makes one attempt to copy a segment. Its ID is in `running` until the attempt has ended. */
+export async function copySegment(
+  term: Term,
+  { baseOffset }: ClosedSegment,
+  running: Set<Uuid>,
+): Promise<void> {
+  const { context, partition } = term
+  const view = await term.log.tier.viewSegment(baseOffset)
+  const segment = describeCopy(term, view)
+  running.add(segment.segmentId)
+  try {
+    await context.metadata.write(partition, [{ type: 'segment', value: segment }])
+    context.count(partition.topic, 'copyRequests')
+    const customMetadata = await upload(term, segment, view).catch((error: unknown) => {
+      void abandon(term, segment)
+      throw error
+    })
+    // If this write fails, it may still take effect and let a replica delete its segment. The objects must then stay.
+    const finish = updateOf(context, { ...segment, customMetadata }, SegmentState.COPY_FINISHED)
+    const segments = await context.metadata.write(partition, [finish])
+    if (segments.get(segment.segmentId)?.state !== SegmentState.COPY_FINISHED) {
+      void abandon(term, segment)
+      throw new TierError(
+        `the record of segment ${segment.segmentId} was removed during its upload.`,
+      )
+    }
+    context.count(partition.topic, 'copyBytes', segment.sizeBytes)
+  } finally {
+    running.delete(segment.segmentId)
+  }
+}
+
+function describeCopy(term: Term, view: SegmentView): RemoteSegment {
+  const { host } = term.context
+  const { baseOffset, nextOffset, leaderEpochs } = view
+  term.ensureCurrent()
+  if (nextOffset > term.replica.lastStableOffset) throw new TierError('the segment has changed.')
+  if (leaderEpochs.length === 0) {
+    throw new TierError(
+      `offset ${baseOffset} has no leader epoch, as in the message formats before Kafka 0.11. Wait until these ` +
+        'records expire, or delete them.',
+    )
+  }
+  return {
+    ...term.partition,
+    segmentId: host.random.uuid(),
+    startOffset: baseOffset,
+    endOffset: offset(nextOffset - 1),
+    maxTimestampMs: Math.trunc(view.maxTimestampMs),
+    brokerId: host.nodeId,
+    eventTimestampMs: host.clock.wallMs(),
+    leaderEpochs: leaderEpochs.map(({ epoch, startOffset }) => ({ epoch, startOffset })),
+    sizeBytes: view.sizeBytes,
+    customMetadata: null,
+    isTransactionIndexEmpty: view.transactionIndex === undefined,
+    state: SegmentState.COPY_STARTED,
+  }
+}
+
+async function upload(
+  term: Term,
+  segment: RemoteSegment,
+  view: SegmentView,
+): Promise<Uint8Array | null> {
+  const { host, quota } = term.context
+  const ensureWanted = (): void => {
+    term.ensureCurrent()
+    if (term.log.config.isRemoteCopyDisabled) throw new TierError('copying was disabled.')
+  }
+  const read = async (position: number, into: Uint8Array): Promise<void> => {
+    await quota.take(into.length, term.signal)
+    ensureWanted()
+    await view.read(position, into)
+  }
+  ensureWanted()
+  const { customMetadata } = await host.store.upload(segment, { ...view, read }, term.signal)
+  term.ensureCurrent()
+  const key = 'remote.log.metadata.custom.metadata.max.bytes'
+  if (customMetadata === null || customMetadata.length <= host.number(key)) return customMetadata
+  throw new TierError(
+    `a segment's custom metadata has ${customMetadata.length} bytes. Raise ${key}.`,
+  )
+}
+
+/** Marks a copy that can never be finished, so that whoever leads the partition deletes its objects. */
+async function abandon({ context, partition }: Term, segment: RemoteSegment): Promise<void> {
+  const { metadata, host } = context
+  try {
+    const state = (await metadata.catchUp(partition)).get(segment.segmentId)?.state
+    if (state !== undefined && state !== SegmentState.COPY_STARTED) return
+    // Another leader may have deleted the segment before our last objects arrived.
+    const start: MetadataEvent[] = state === undefined ? [{ type: 'segment', value: segment }] : []
+    await metadata.write(partition, [
+      ...start,
+      updateOf(context, segment, SegmentState.DELETE_STARTED),
+    ])
+  } catch (error) {
+    const fields = { segment: segment.segmentId, error: messageOf(error) }
+    host.logger.log(
+      'debug',
+      'cannot mark a failed copy; it is deleted once another copy exists',
+      fields,
+    )
+  }
+}

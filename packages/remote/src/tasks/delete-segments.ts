@@ -1,0 +1,44 @@
+import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
+import type { RemotePartition } from '../segments/types.ts'
+import { TierError } from '../work/problems.ts'
+import { type TaskContext, updateOf } from './context.ts'
+
+/** The segments of one step, after which the caller decides anew. */
+export const STEP_SEGMENTS = 300
+
+/**
+ * Deletes recorded segments: marks them, deletes their objects, and records that. The caller has checked that this
+ * cluster owns the directory. `ensureStillDue` throws if the reason for the deletion no longer holds.
+ */
+export async function deleteSegments(
+  context: TaskContext,
+  partition: RemotePartition,
+  segments: readonly RemoteSegment[],
+  signal: AbortSignal,
+  ensureStillDue: () => void,
+): Promise<void> {
+  const { metadata, host } = context
+  ensureStillDue()
+  const marks = segments
+    .filter(({ state }) => state !== SegmentState.DELETE_STARTED)
+    .map((segment) => updateOf(context, segment, SegmentState.DELETE_STARTED))
+  const recorded = await (marks.length > 0
+    ? metadata.write(partition, marks)
+    : metadata.catchUp(partition))
+  ensureStillDue()
+  const marked = segments
+    .flatMap(({ segmentId }) => recorded.get(segmentId) ?? [])
+    .filter(({ state }) => state === SegmentState.DELETE_STARTED)
+  context.count(partition.topic, 'deleteRequests', marked.length)
+  const failures = await host.store.delete(marked, signal).catch((error: unknown) => {
+    context.count(partition.topic, 'deleteErrors', marked.length)
+    throw error
+  })
+  context.count(partition.topic, 'deleteErrors', failures.length)
+  const remaining = new Set(failures.map(({ segment }) => segment))
+  const ends = marked
+    .filter((segment) => !remaining.has(segment))
+    .map((segment) => updateOf(context, segment, SegmentState.DELETE_FINISHED))
+  if (ends.length > 0) await metadata.write(partition, ends)
+  if (failures.length > 0) throw new TierError(failures[0]!.message)
+}

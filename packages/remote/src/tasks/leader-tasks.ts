@@ -1,0 +1,301 @@
+import { offset, type Offset, partitionNameOf, type Uuid } from '@samsa/base'
+import type { ClosedSegment } from '@samsa/log'
+import type { PartitionSegments } from '../metadata/partition-segments.ts'
+import { chainOf, gapsIn, type OffsetRange, spansOf } from '../metadata/spans.ts'
+import { type RemoteSegment, type SegmentSpan, SegmentState } from '../metadata/types.ts'
+import { Job } from '../work/job.ts'
+import type { Report, TierProblem } from '../work/problems.ts'
+import { type CheckedGap, closeGaps, findGaps } from './close-gaps.ts'
+import { confirmImage } from './context.ts'
+import { copySegment } from './copy-segment.ts'
+import { deleteSegments, STEP_SEGMENTS } from './delete-segments.ts'
+import {
+  bytesOf,
+  findCopiedEnd,
+  isCopyDue,
+  planDeletion,
+  planLogStart,
+  resolveCopyLag,
+} from './plans.ts'
+import { shapeOf, type Term } from './term.ts'
+import type { TieredPartitionStatus } from './types.ts'
+
+const sizeOf = (segments: readonly { readonly sizeBytes: number }[]): number =>
+  segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+
+const percentOf = (bytes: number, limit: number): number =>
+  limit > 0 ? Math.floor((bytes * 100) / limit) : 0
+
+interface Sizes {
+  readonly remoteBytes: number
+  readonly remoteSegments: number
+  readonly chainBytes: number
+  readonly chainEnd: Offset
+  readonly computationMs: number
+}
+
+/**
+ * What a leader does for its partition. Copying, raising the log start offset and deleting are separate jobs, so
+ * that retention works while the bucket does not.
+ */
+export class LeaderTasks {
+  readonly #term: Term
+  readonly #onPrepared: () => void
+  readonly #onUncommitted: () => void
+  readonly #jobs: Readonly<Record<'prepare' | 'copy' | 'expire' | 'delete', Job>>
+  readonly #reportGaps: Report
+  readonly #copying = new Set<Uuid>()
+  /** When each segment that is not finished was first seen in its state. */
+  #unfinishedSinceMs = new Map<string, number>()
+  /** Undefined until the records of the previous leaders have been read. */
+  #checkedGaps: readonly CheckedGap[] | undefined = undefined
+  #hasFailedCopy = false
+  #isCopyUnpublished = false
+  #sizes: Sizes | undefined = undefined
+  #deleteLag = { deleteLagBytes: 0, deleteLagSegments: 0 }
+
+  constructor(term: Term, listener: { onPrepared: () => void; onUncommitted: () => void }) {
+    const { problems, jobSettings } = term.context
+    const name = partitionNameOf(term.partition)
+    const job = (kind: TierProblem['kind'], failureText: string, run: () => Promise<void>): Job =>
+      new Job(
+        { ...jobSettings, signal: term.signal },
+        { run, failureText, report: problems.reporter(kind, name) },
+      )
+    this.#term = term
+    this.#onPrepared = listener.onPrepared
+    this.#onUncommitted = listener.onUncommitted
+    this.#reportGaps = problems.reporter('segments-missing', name)
+    term.signal.addEventListener('abort', () => this.#reportGaps(undefined))
+    const unknownText = `${name} is not copied or expired, because its remote segments are not known`
+    this.#jobs = {
+      prepare: job('metadata-unavailable', unknownText, () => this.#prepare()),
+      copy: job('copy', `${name} cannot be copied to remote storage, so its local log grows`, () =>
+        this.#copy(),
+      ),
+      expire: job('delete', `The log start offset of ${name} cannot be raised`, () =>
+        this.#expire(),
+      ),
+      delete: job('delete', `The remote objects of ${name} cannot be deleted or updated`, () =>
+        this.#delete(),
+      ),
+    }
+  }
+
+  gapAt(at: Offset): CheckedGap | undefined {
+    return this.#checkedGaps?.find(({ from, to }) => from <= at && at < to)
+  }
+
+  /** Whether every offset below the local log start is in a segment, or has been looked for in the bucket. */
+  areChecked(gaps: readonly OffsetRange[]): boolean {
+    return (
+      this.#checkedGaps !== undefined &&
+      gaps.every(({ from, to }) => to <= (this.gapAt(from)?.to ?? -1))
+    )
+  }
+
+  /** The metadata is being loaded again. */
+  suspend(): void {
+    this.#checkedGaps = undefined
+    this.#sizes = undefined
+  }
+
+  /** Starts the jobs that are due. Returns false if the segments are not known well enough for any. */
+  run(segments: PartitionSegments, spans: readonly SegmentSpan[]): boolean {
+    const { log } = this.#term
+    const chain = chainOf(spans, log.logStartOffset)
+    const gaps = gapsIn(chain, { from: log.logStartOffset, to: log.localLogStartOffset })
+    this.#measure(segments, chain)
+    if (!this.areChecked(gaps)) {
+      this.#jobs.prepare.request()
+      return false
+    }
+    const damaged = gaps.find(({ from }) => !this.gapAt(from)!.isEmpty)
+    this.#reportGaps(
+      damaged &&
+        `Offsets ${damaged.from} to ${damaged.to - 1} of ${partitionNameOf(log)} cannot be read: their remote ` +
+          'segments are damaged or do not fit the leader epochs. Restore the objects and restart the broker, or ' +
+          `delete the records below offset ${damaged.to}.`,
+    )
+    for (const name of ['expire', 'copy', 'delete'] as const) this.#jobs[name].request()
+    return true
+  }
+
+  status(): TieredPartitionStatus {
+    const { log, partition } = this.#term
+    const { config, tier } = log
+    const sizes = this.#sizes
+    const uncopied = config.isRemoteCopyDisabled
+      ? []
+      : tier.closedSegments(offset((tier.highestRemoteOffset ?? -1) + 1))
+    const totalBytes = sizes && sizes.chainBytes + tier.bytesFrom(sizes.chainEnd)
+    return {
+      ...partition,
+      ...this.#deleteLag,
+      remoteBytes: sizes?.remoteBytes,
+      remoteSegments: sizes?.remoteSegments,
+      totalBytes,
+      localBytes: log.sizeBytes,
+      copyLagBytes: sizeOf(uncopied),
+      copyLagSegments: uncopied.length,
+      retentionPercent: percentOf(totalBytes ?? log.sizeBytes, config.retentionBytes),
+      localRetentionPercent: percentOf(log.sizeBytes, config.localRetentionBytes),
+      sizeComputationMs: sizes?.computationMs ?? 0,
+    }
+  }
+
+  #measure(segments: PartitionSegments, chain: readonly SegmentSpan[]): void {
+    const { clock } = this.#term.context.host
+    const startMs = clock.monotonicMs()
+    const all = segments.all()
+    const before = this.#unfinishedSinceMs
+    const unfinished = all
+      .filter(({ state }) => state !== SegmentState.COPY_FINISHED)
+      .map(stateKeyOf)
+    this.#unfinishedSinceMs = new Map(unfinished.map((key) => [key, before.get(key) ?? startMs]))
+    this.#sizes = {
+      remoteBytes: sizeOf(all.filter(({ state }) => state !== SegmentState.COPY_STARTED)),
+      remoteSegments: all.length,
+      chainBytes: chain.reduce((sum, span) => sum + bytesOf(span), 0),
+      chainEnd: this.#endOf(chain),
+      computationMs: clock.monotonicMs() - startMs,
+    }
+  }
+
+  #endOf(chain: readonly SegmentSpan[]): Offset {
+    return offset(Math.max(this.#term.log.logStartOffset, (chain.at(-1)?.endOffset ?? -1) + 1))
+  }
+
+  /** Returns the segments, if the term is current and they account for the whole log. Every decision starts here. */
+  #known(): PartitionSegments | undefined {
+    const { context, partition, log, isCurrent } = this.#term
+    const segments = isCurrent ? context.metadata.segmentsOf(partition) : undefined
+    return segments && this.areChecked(findGaps(segments, shapeOf(log))) ? segments : undefined
+  }
+
+  async #prepare(): Promise<void> {
+    if (!this.#term.isCurrent || this.#known() !== undefined) return
+    this.#checkedGaps = await closeGaps(this.#term)
+    this.#onPrepared()
+  }
+
+  async #expire(): Promise<void> {
+    const segments = this.#known()
+    if (segments === undefined) return
+    const { log, replica, context } = this.#term
+    const shape = shapeOf(log)
+    const chain = chainOf(spansOf(segments.finished(), shape), log.logStartOffset)
+    const start = planLogStart({
+      chain,
+      laterLocalBytes: log.tier.bytesFrom(this.#endOf(chain)),
+      log: shape,
+      highWatermark: replica.highWatermark,
+      config: log.config,
+      nowMs: context.host.clock.wallMs(),
+    })
+    if (start > log.logStartOffset) {
+      await log.deleteRecordsBefore(start)
+      this.#jobs.delete.request()
+    }
+    // The metrics stay current while the other job waits for the bucket.
+    this.#planDeletion()
+  }
+
+  async #copy(): Promise<void> {
+    const term = this.#term
+    const { context, signal, partition } = term
+    if ((await this.#chooseCopy()) === undefined) return
+    await context.copySlots.run(signal, async () => {
+      try {
+        // After a failure, this write shows whether the bucket works before another attempt is recorded.
+        await term.publish({ isForced: this.#hasFailedCopy })
+        const segment = await this.#chooseCopy()
+        if (segment === undefined) return
+        await copySegment(term, segment, this.#copying)
+        this.#hasFailedCopy = false
+        this.#isCopyUnpublished = true
+      } catch (error) {
+        if (!term.isCurrent) return
+        this.#hasFailedCopy = true
+        context.count(partition.topic, 'copyErrors')
+        throw error
+      }
+    })
+    this.#jobs.copy.request()
+    this.#jobs.delete.request()
+  }
+
+  async #chooseCopy(): Promise<ClosedSegment | undefined> {
+    const { log, replica, context } = this.#term
+    const segments = this.#known()
+    if (segments === undefined || log.config.isRemoteCopyDisabled) return undefined
+    const shape = shapeOf(log)
+    const local = log.tier.closedSegments(log.logStartOffset)
+    const copied = findCopiedEnd(spansOf(segments.finished(), shape), shape, local).offset
+    const next = local.find(({ nextOffset }) => nextOffset > copied + 1)
+    if (next === undefined) return undefined
+    if (next.nextOffset > replica.lastStableOffset) return void this.#onUncommitted()
+    const lag = resolveCopyLag(context.host.tieringOf(log.topic), log.config)
+    if (lag === undefined) return next
+    const ageMs = context.host.clock.wallMs() - (await log.tier.maxTimestampOf(next.baseOffset))
+    return isCopyDue(lag, ageMs, log.tier.bytesFrom(next.nextOffset)) ? next : undefined
+  }
+
+  #planDeletion(): readonly RemoteSegment[] {
+    const { log, leaderEpoch, context } = this.#term
+    const { clock } = context.host
+    const segments = this.#known()?.all() ?? []
+    const settledMs = clock.monotonicMs() - context.settleMs
+    const due = planDeletion({
+      segments,
+      log: shapeOf(log),
+      leaderEpoch,
+      config: log.config,
+      nowMs: clock.wallMs(),
+      isSettled: (segment) =>
+        !this.#copying.has(segment.segmentId) &&
+        (this.#unfinishedSinceMs.get(stateKeyOf(segment)) ?? Infinity) <= settledMs,
+    })
+    const lagging = [
+      ...new Set([
+        ...due,
+        ...segments.filter(({ state }) => state === SegmentState.DELETE_STARTED),
+      ]),
+    ]
+    this.#deleteLag = { deleteLagBytes: sizeOf(lagging), deleteLagSegments: lagging.length }
+    return due
+  }
+
+  async #delete(): Promise<void> {
+    const term = this.#term
+    const { context, partition, signal } = term
+    if (this.#planDeletion().length === 0) return this.#refreshObject()
+    await context.deleteSlots.run(signal, async () => {
+      await confirmImage(context, signal)
+      await context.metadata.catchUp(partition)
+      const due = this.#planDeletion().slice(0, STEP_SEGMENTS)
+      if (due.length === 0) return
+      // The bucket learns the log start offset first, so that neither a restore nor a new leader goes below it.
+      await term.publish()
+      await deleteSegments(context, partition, due, signal, () => term.ensureCurrent())
+    })
+    this.#jobs.delete.request()
+  }
+
+  async #refreshObject(): Promise<void> {
+    const term = this.#term
+    const { context, partition, signal } = term
+    if (this.#known() === undefined || !context.metadata.knows(partition)) return
+    const isForced = this.#isCopyUnpublished
+    if (!isForced && !term.isObjectStale) return
+    this.#isCopyUnpublished = false
+    await context.deleteSlots
+      .run(signal, () => term.publish({ isForced }))
+      .catch((error: unknown) => {
+        this.#isCopyUnpublished ||= isForced
+        throw error
+      })
+  }
+}
+
+const stateKeyOf = ({ segmentId, state }: RemoteSegment): string => `${segmentId} ${state}`

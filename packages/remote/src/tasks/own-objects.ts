@@ -1,0 +1,116 @@
+import { type LeaderEpoch, type NodeId, type Offset, tryParseObject } from '@samsa/base'
+import { createOnce, readObject } from '@samsa/object-store/core'
+import type { Bookmark } from '../metadata/shard.ts'
+import type { EpochStart } from '../metadata/types.ts'
+import { type RemotePartition, type SegmentStore, SegmentStoreError } from '../segments/types.ts'
+import { decodeCheckedJson, encodeCheckedJson } from '../work/checked-json.ts'
+import { codeOf, TierError } from '../work/problems.ts'
+
+// The formats are in docs/formats/remote-objects.md.
+export const CLUSTER_OBJECT = 'samsa-cluster.json'
+export const PARTITION_OBJECT = 'samsa-partition.json'
+const OBJECT_BYTES_MAX = 16 * 1024 * 1024
+
+export interface GroupOffset {
+  readonly groupId: string
+  readonly offset: number
+  readonly metadata: string
+}
+
+/** What a restore needs besides the segments, as the partition's leader last saw it. */
+export interface PartitionObject extends RemotePartition {
+  readonly clusterId: string
+  readonly partitionCount: number
+  readonly configs: Readonly<Record<string, string>>
+  readonly brokerId: NodeId
+  readonly leaderEpoch: LeaderEpoch
+  readonly leaderEpochs: readonly EpochStart[]
+  readonly logStartOffset: Offset
+  readonly highWatermark: Offset
+  readonly groupOffsets: readonly GroupOffset[]
+  readonly writtenMs: number
+  /** The last record of the metadata topic that the writer had read. A clone of the cluster does not have it. */
+  readonly bookmark: Bookmark | null
+}
+
+const clusterIdIn = (bytes: Uint8Array): string | undefined => {
+  const clusterId = tryParseObject(Buffer.from(bytes).toString())?.['clusterId']
+  return typeof clusterId === 'string' ? clusterId : undefined
+}
+
+/** Returns the ID of the cluster that owns the prefix; undefined if the object is missing or corrupt. */
+export async function readClusterId(
+  store: SegmentStore,
+  signal?: AbortSignal,
+): Promise<string | undefined> {
+  const bytes = await readObject(
+    store.objects,
+    store.prefix + CLUSTER_OBJECT,
+    OBJECT_BYTES_MAX,
+    signal,
+  )
+  return bytes && clusterIdIn(bytes)
+}
+
+/** Claims the prefix if it is free. Rejects with REMOTE_FOREIGN_OBJECTS unless it belongs to this cluster. */
+export async function claimPrefix(
+  store: SegmentStore,
+  clusterId: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const key = store.prefix + CLUSTER_OBJECT
+  const bytes = Buffer.from(`${JSON.stringify({ version: 1, clusterId })}\n`)
+  const owner = clusterIdIn(await createOnce(store.objects, key, bytes, signal))
+  if (owner === clusterId) return
+  const problem = owner === undefined ? 'names no cluster' : `names the cluster ${owner}`
+  throw new TierError(
+    `${key} in ${store.objects.location} ${problem}, and this is ${clusterId}. Give this cluster its own ` +
+      'rsm.config.key.prefix, or delete that object if no other cluster uses the prefix.',
+    'REMOTE_FOREIGN_OBJECTS',
+  )
+}
+
+export const partitionObjectKey = (store: SegmentStore, partition: RemotePartition): string =>
+  store.directoryOf(partition) + PARTITION_OBJECT
+
+/** Returns undefined if there is none. Rejects with REMOTE_OBJECT_CORRUPT or REMOTE_OBJECT_UNSUPPORTED. */
+export async function readPartitionObject(
+  store: SegmentStore,
+  partition: RemotePartition,
+  signal?: AbortSignal,
+): Promise<PartitionObject | undefined> {
+  const key = partitionObjectKey(store, partition)
+  const bytes = await readObject(store.objects, key, OBJECT_BYTES_MAX, signal)
+  if (bytes === undefined) return undefined
+  const decoded = decodeCheckedJson(bytes)
+  if (typeof decoded === 'object') return decoded.content as PartitionObject
+  const where = `${key} in ${store.objects.location}`
+  if (decoded === 'corrupt')
+    throw new SegmentStoreError('REMOTE_OBJECT_CORRUPT', `${where} is corrupt.`)
+  const message = `${where} was written by a newer release. Upgrade, or delete that object.`
+  throw new SegmentStoreError('REMOTE_OBJECT_UNSUPPORTED', message)
+}
+
+/** Like `readPartitionObject`, but an object that is corrupt in two reads counts as missing, so that it is replaced. */
+export async function readIntactPartitionObject(
+  store: SegmentStore,
+  partition: RemotePartition,
+  signal: AbortSignal,
+): Promise<PartitionObject | undefined> {
+  for (let attempt = 0; attempt < 2; attempt++) {
+    try {
+      return await readPartitionObject(store, partition, signal)
+    } catch (error) {
+      if (codeOf(error) !== 'REMOTE_OBJECT_CORRUPT') throw error
+    }
+  }
+  return undefined
+}
+
+export function writePartitionObject(
+  store: SegmentStore,
+  object: PartitionObject,
+  signal?: AbortSignal,
+): Promise<void> {
+  return store.objects.put(partitionObjectKey(store, object), encodeCheckedJson(object), signal)
+}

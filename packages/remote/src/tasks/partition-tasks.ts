@@ -1,0 +1,86 @@
+import { backoffMs, type Timer } from '@samsa/base'
+import { spansOf } from '../metadata/spans.ts'
+import type { TaskContext } from './context.ts'
+import { LeaderTasks } from './leader-tasks.ts'
+import { findCopiedEnd } from './plans.ts'
+import { shapeOf, Term } from './term.ts'
+import type { TieredReplica } from './types.ts'
+
+/** The first wait for a closed segment to be committed. */
+const COMMIT_WAIT_MS = 50
+
+/** Runs the rounds of one term: on a timer, after a roll, and when the partition's remote segments change. */
+export class PartitionTasks {
+  readonly term: Term
+  readonly leader: LeaderTasks | undefined
+  #timer: Timer | undefined = undefined
+  #dueMs = Infinity
+  #commitWaits = 0
+
+  constructor(context: TaskContext, replica: TieredReplica, onPrepared: () => void) {
+    this.term = new Term(context, replica)
+    const { tier } = replica.log
+    tier.forgetHighestRemoteOffset()
+    this.runSoon()
+    if (!replica.isLeader) return
+    this.leader = new LeaderTasks(this.term, {
+      onPrepared: () => {
+        this.runSoon()
+        onPrepared()
+      },
+      onUncommitted: () =>
+        this.runSoon(backoffMs(++this.#commitWaits, COMMIT_WAIT_MS, context.intervalMs)),
+    })
+    tier.setRollListener(() => {
+      this.#commitWaits = 0
+      this.runSoon()
+    })
+  }
+
+  runSoon(delayMs = 0): void {
+    const { clock } = this.term.context.host
+    const dueMs = clock.monotonicMs() + delayMs
+    if (dueMs >= this.#dueMs || this.term.signal.aborted) return
+    this.#timer?.cancel()
+    this.#dueMs = dueMs
+    this.#timer = clock.setTimer(Math.ceil(delayMs), () => this.#runRound())
+  }
+
+  /** Stops local deletion at once if the metadata is no longer loaded. */
+  noteChange(): void {
+    const { context, partition } = this.term
+    if (context.metadata.segmentsOf(partition) === undefined) this.#suspend()
+    this.runSoon()
+  }
+
+  end(): void {
+    const { tier } = this.term.log
+    this.term.end()
+    this.#timer?.cancel()
+    tier.setRollListener(undefined)
+    tier.forgetHighestRemoteOffset()
+  }
+
+  #suspend(): void {
+    this.term.log.tier.forgetHighestRemoteOffset()
+    this.leader?.suspend()
+  }
+
+  #runRound(): void {
+    const { context, partition, log, isCurrent } = this.term
+    this.#dueMs = Infinity
+    // The jitter spreads the partitions of a node over the interval.
+    this.runSoon(context.intervalMs * (1 - 0.2 * context.host.random.fraction()))
+    const segments = isCurrent ? context.metadata.segmentsOf(partition) : undefined
+    if (segments === undefined) return this.#suspend()
+    const shape = shapeOf(log)
+    const spans = spansOf(segments.finished(), shape)
+    if (this.leader?.run(segments, spans) === false) return log.tier.forgetHighestRemoteOffset()
+    const { offset, epoch } = findCopiedEnd(
+      spans,
+      shape,
+      log.tier.closedSegments(log.logStartOffset),
+    )
+    if (!log.tier.setHighestRemoteOffset(offset, epoch)) log.tier.forgetHighestRemoteOffset()
+  }
+}

@@ -1,0 +1,135 @@
+import { type LeaderEpoch, SerialQueue } from '@samsa/base'
+import type { LogShape } from '../metadata/spans.ts'
+import type { RemotePartition } from '../segments/types.ts'
+import { TierError } from '../work/problems.ts'
+import { checkOwnership, type TaskContext } from './context.ts'
+import { type PartitionObject, partitionObjectKey, writePartitionObject } from './own-objects.ts'
+import type { TieredLog, TieredReplica } from './types.ts'
+
+export function shapeOf(log: TieredLog): LogShape {
+  const { logStartOffset, localLogStartOffset, logEndOffset } = log
+  return { leaderEpochs: log.tier.leaderEpochs, logStartOffset, localLogStartOffset, logEndOffset }
+}
+
+/** The time in which a replica has one log, role and leader epoch. Its tasks end with it. */
+export class Term {
+  readonly context: TaskContext
+  readonly replica: TieredReplica
+  readonly log: TieredLog
+  readonly partition: RemotePartition
+  readonly isLeader: boolean
+  readonly leaderEpoch: LeaderEpoch
+  readonly #stop = new AbortController()
+  readonly #publications = new SerialQueue()
+  #published: PartitionObject | undefined = undefined
+  #publishedMs = -Infinity
+  #isVerified = false
+
+  constructor(context: TaskContext, replica: TieredReplica) {
+    const { topic, topicId, partition } = replica.log
+    this.context = context
+    this.replica = replica
+    this.log = replica.log
+    this.partition = { topic, topicId, partition }
+    this.isLeader = replica.isLeader
+    this.leaderEpoch = replica.leaderEpoch
+  }
+
+  get signal(): AbortSignal {
+    return this.#stop.signal
+  }
+
+  get isCurrent(): boolean {
+    const { log, isLeader, leaderEpoch } = this.replica
+    const isSame =
+      log === this.log && isLeader === this.isLeader && leaderEpoch === this.leaderEpoch
+    return isSame && log.config.isTiered && !log.isOffline && !this.signal.aborted
+  }
+
+  /** Call it after each wait, before anything is changed. */
+  ensureCurrent(): void {
+    if (!this.isCurrent) throw new TierError('this broker no longer leads the partition.')
+  }
+
+  end(): void {
+    this.#stop.abort()
+  }
+
+  /** Whether `publish` has work. A write is checked once later, because an earlier request may still replace it. */
+  get isObjectStale(): boolean {
+    return this.#hasChanged || (!this.#isVerified && this.#objectAgeMs >= this.context.settleMs)
+  }
+
+  /** Checks that this cluster owns the partition's directory, and brings the partition object up to date. */
+  publish({ isForced = false }: { readonly isForced?: boolean } = {}): Promise<void> {
+    const { context, partition, signal } = this
+    const { store, clock } = context.host
+    return this.#publications.run(async () => {
+      const stored = await checkOwnership(context, partition, signal, this.#published)
+      this.ensureCurrent()
+      if (stored !== undefined && stored.leaderEpoch > this.leaderEpoch) {
+        throw new TierError(
+          `${partitionObjectKey(store, partition)} has leader epoch ${stored.leaderEpoch}, and this broker has ` +
+            `${this.leaderEpoch}. If this lasts and no other copy of the cluster is in use, delete that object.`,
+        )
+      }
+      const isOurs = JSON.stringify(stored) === JSON.stringify(this.#published)
+      this.#isVerified = isOurs && this.#objectAgeMs >= context.settleMs
+      if (isOurs && !isForced && !this.#hasChanged) return
+      const object = this.#describe(stored)
+      this.#isVerified = false
+      await writePartitionObject(store, object, signal)
+      this.#published = object
+      this.#publishedMs = clock.monotonicMs()
+    })
+  }
+
+  get #objectAgeMs(): number {
+    return this.context.host.clock.monotonicMs() - this.#publishedMs
+  }
+
+  /** Offsets that change all the time count less often. */
+  get #hasChanged(): boolean {
+    const published = this.#published
+    if (published === undefined) return true
+    const current = this.#describe(published)
+    if (layoutOf(current) !== layoutOf(published)) return true
+    return (
+      this.#objectAgeMs >= this.context.slowIntervalMs &&
+      progressOf(current) !== progressOf(published)
+    )
+  }
+
+  #describe(before: PartitionObject | undefined): PartitionObject {
+    const { host, metadata, groupOffsets } = this.context
+    const { log, partition } = this
+    const bookmark = metadata.bookmarkOf(partition) ?? before?.bookmark ?? null
+    return {
+      ...partition,
+      clusterId: host.clusterId,
+      partitionCount:
+        host.image().topics.byId(partition.topicId)?.partitions.length ?? partition.partition + 1,
+      configs: Object.fromEntries(host.tieringOf(partition.topic).overrides),
+      brokerId: host.nodeId,
+      leaderEpoch: this.leaderEpoch,
+      leaderEpochs: log.tier.leaderEpochs.map(({ epoch, startOffset }) => ({ epoch, startOffset })),
+      logStartOffset: log.logStartOffset,
+      highWatermark: this.replica.highWatermark,
+      groupOffsets: groupOffsets.of(partition) ?? before?.groupOffsets ?? [],
+      writtenMs: host.clock.wallMs(),
+      bookmark,
+    }
+  }
+}
+
+const layoutOf = (one: PartitionObject): string =>
+  JSON.stringify([
+    one.partitionCount,
+    one.configs,
+    one.leaderEpoch,
+    one.leaderEpochs,
+    one.logStartOffset,
+  ])
+
+const progressOf = (one: PartitionObject): string =>
+  JSON.stringify([one.highWatermark, one.groupOffsets])
