@@ -50,7 +50,7 @@ export interface ByteRange {
 }
 
 export interface PageQuery {
-  /** The start of the keys to list. It need not end at a slash. */
+  /** The start of the keys to list. Unless it ends at a slash, SeaweedFS 4.18 may omit keys on later pages. */
   readonly prefix: string
   /** The `next` of the previous page. */
   readonly token?: string | undefined

@@ -1,28 +1,28 @@
 /** The entry point of the thread that talks to S3. */
-import { parentPort, workerData } from 'node:worker_threads'
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { messageOf } from '@samsa/base'
-import { isStoreError, performCall } from '@samsa/object-store/core'
+import { isStoreError, type ObjectStore, performCall } from '@samsa/object-store/core'
 import { openS3, type S3Settings } from './open-s3.ts'
 import type { ThreadReply, ThreadRequest } from './store-thread.ts'
 
-const port = parentPort!
-const store = openS3(workerData as S3Settings)
-const running = new Map<number, AbortController>()
-
-async function serve({ id, call }: ThreadRequest): Promise<void> {
-  if (call === undefined) return running.get(id)?.abort()
-  const controller = new AbortController()
-  running.set(id, controller)
-  try {
-    const result = await performCall(store, call, controller.signal)
-    const moved = result instanceof Uint8Array ? [result.buffer as ArrayBuffer] : []
-    port.postMessage({ id, result } satisfies ThreadReply, moved)
-  } catch (error) {
-    const code = isStoreError(error) ? error.code : 'STORE_UNAVAILABLE'
-    port.postMessage({ id, error: { code, message: messageOf(error) } } satisfies ThreadReply)
-  } finally {
-    running.delete(id)
+function serveCalls(port: MessagePort, store: ObjectStore): void {
+  const running = new Map<number, AbortController>()
+  const serve = async ({ id, call }: ThreadRequest): Promise<void> => {
+    if (call === undefined) return running.get(id)?.abort()
+    const controller = new AbortController()
+    running.set(id, controller)
+    try {
+      const result = await performCall(store, call, controller.signal)
+      const moved = result instanceof Uint8Array ? [result.buffer as ArrayBuffer] : []
+      port.postMessage({ id, result } satisfies ThreadReply, moved)
+    } catch (error) {
+      const code = isStoreError(error) ? error.code : 'STORE_UNAVAILABLE'
+      port.postMessage({ id, error: { code, message: messageOf(error) } } satisfies ThreadReply)
+    } finally {
+      running.delete(id)
+    }
   }
+  port.on('message', (request: ThreadRequest) => void serve(request))
 }
 
-port.on('message', (request: ThreadRequest) => void serve(request))
+serveCalls(parentPort!, openS3(workerData as S3Settings))

@@ -47,7 +47,10 @@ export interface SegmentStoreOptions extends UploadOptions {
   readonly customFields: readonly CustomField[]
   /** The time limit of a request with its retries. */
   readonly callMsMax: number
-  /** Whether unfinished uploads are looked up for each segment, as MinIO requires, instead of for each partition. */
+  /**
+   * Whether unfinished uploads are looked up for each segment instead of for each partition. MinIO finds them only by
+   * their exact key: https://min.io/docs/minio/linux/reference/s3-api-compatibility.html
+   */
   readonly findsUploadsByKey: boolean
 }
 

@@ -1,0 +1,94 @@
+import { inspect } from 'node:util'
+import { expect, test } from 'vitest'
+import { NodeClock, NodeRandom } from '@samsa/base/node'
+import { openSegmentStore } from '../src/node/open-store.ts'
+import { readStoreConfig, storePropertiesOf } from '../src/segments/index.ts'
+
+const AIVEN = 'io.aiven.kafka.tieredstorage.storage'
+const MANAGER = 'remote.log.storage.manager.class.name'
+const KEYS = {
+  'storage.aws.access.key.id': 'hidden-id',
+  'storage.aws.secret.access.key': 'hidden-key',
+}
+
+function read(keys: Record<string, string>, place = 's3://bucket') {
+  const more = Object.entries(keys).map(([key, value]): [string, string] => [
+    key === MANAGER ? key : `rsm.config.${key}`,
+    value,
+  ])
+  return readStoreConfig(new Map([...storePropertiesOf(place), ...more]))
+}
+
+test.for([
+  ['./tier', '', { kind: 'folder', root: './tier' }],
+  ['C:\\tier', '', { kind: 'folder', root: 'C:\\tier' }],
+  ['s3://b', '', { kind: 's3', bucket: 'b', isPathStyle: false }],
+  ['s3://a.b/x/y?region=eu-west-1', 'x/y/', { region: 'eu-west-1', isPathStyle: true }],
+  [
+    's3://b/x/?endpoint=http://store:9000',
+    'x/',
+    { endpoint: 'http://store:9000', isPathStyle: true },
+  ],
+  ['s3://b?prefix=x-&endpoint=https://store&path-style=false', 'x-', { isPathStyle: false }],
+] as const)('%s names a store with the prefix "%s"', ([place, prefix, backend]) => {
+  expect(read({}, place)).toMatchObject({ prefix, backend, warnings: [] })
+})
+
+test.for([
+  ['', 'Name the store'],
+  ['gs://b', 'Other services are not supported'],
+  ['s3://id:hidden@b', 'Put credentials into'],
+  ['s3://id:hid/den@b', 'Put credentials into'],
+  ['s3://b?secret=hidden', 'unknown or repeated parameter'],
+  ['s3://b/x?prefix=y', 'unknown or repeated parameter'],
+  ['s3://b/../x', 'has . or ..'],
+  ['s3://b?endpoint=https://id:hidden@store', 'without a login'],
+] as const)('the store "%s" is rejected', ([place, words]) => {
+  expect(() => storePropertiesOf(place)).toThrow(words)
+  expect(() => storePropertiesOf(place)).not.toThrow('hid')
+})
+
+test.for([
+  [{ [MANAGER]: '' }, 'needs a store'],
+  [
+    { [MANAGER]: 'org.apache.kafka.server.log.remote.storage.LocalTieredStorage' },
+    'rsm.config.storage.root',
+  ],
+  [{ 'storage.backend.class': `${AIVEN}.gcs.GcsStorage` }, 'Google Cloud Storage'],
+  [{ 'storage.backend.class': `${AIVEN}.azure.AzureBlobStorage` }, 'Azure Blob Storage'],
+  [{ 'encryption.enabled': 'TRUE' }, 'rsm.config.encryption.enabled is not supported'],
+  [{ 'encryption.enabled': 'yes' }, 'true or false'],
+  [{ 'segment.format': 'iceberg' }, 'Iceberg'],
+  [{ 'storage.proxy.host': 'proxy' }, 'proxy.host is not supported'],
+  [{ 'storage.s3.storage.class': 'GLACIER' }, 'read at once'],
+  [{ 'storage.s3.multipart.upload.part.size': '1000' }, 'from 5242880'],
+  [{ 'storage.aws.access.key.id': 'id' }, 'secret.access.key must be set'],
+  [{ ...KEYS, 'storage.aws.credentials.file': 'f' }, 'Set only one'],
+  [{ 'storage.aws.credentials.provider.class': 'InstanceProfile' }, 'cannot be InstanceProfile'],
+] as const)('%j is REMOTE_STORE_CONFIG', ([keys, words]) => {
+  const error = { code: 'REMOTE_STORE_CONFIG', message: expect.stringContaining(words) }
+  expect(() => read(keys)).toThrow(expect.objectContaining(error))
+})
+
+test('keys without effect are named, and a printed config has no secret', () => {
+  const more = {
+    'compression.enabled': 'true',
+    'fetch.chunk.cache.size': '1',
+    'key.prefx': 'hidden',
+  }
+  const config = read({ ...KEYS, ...more })
+  expect(config.warnings).toEqual([
+    expect.stringContaining('compression.enabled has no effect'),
+    'rsm.config.fetch.chunk.cache.size has no effect in Samsa.',
+    'rsm.config.key.prefx is unknown. Did you mean rsm.config.key.prefix?',
+  ])
+  expect(inspect(config, { depth: null }) + JSON.stringify(config)).not.toContain('hidden')
+})
+
+test('S3 cannot be opened without a region or credentials', () => {
+  const doors = { clock: new NodeClock(), random: new NodeRandom() }
+  expect(() => openSegmentStore(read(KEYS), doors, { env: {} })).toThrow('AWS_REGION')
+  expect(() => openSegmentStore(read({}), doors, { env: { AWS_REGION: 'r' } })).toThrow(
+    'No credentials',
+  )
+})
