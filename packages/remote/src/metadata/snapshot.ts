@@ -4,7 +4,7 @@ import { decodeEvent, encodeEvent, type MetadataEvent } from './events.ts'
 import { type Bookmark, Shard } from './shard.ts'
 import type { DeletionState } from './types.ts'
 
-// The format is in docs/formats/remote-log-snapshot.md.
+// The format is in docs/formats/remote-log-state.md.
 const VERSION = 1
 const HEADER_BYTES = 38
 const CHECKSUM_BYTES = 4

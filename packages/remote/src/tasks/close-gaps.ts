@@ -16,7 +16,7 @@ import type { ListedSegment } from '../segments/types.ts'
 import { codeOf } from '../work/problems.ts'
 import { updateOf } from './context.ts'
 import { STEP_SEGMENTS } from './delete-segments.ts'
-import { claimPrefix, readIntactPartitionObject } from './own-objects.ts'
+import { readIntactPartitionObject } from './own-objects.ts'
 import { shapeOf, type Term } from './term.ts'
 
 const READS_AT_ONCE = 8
@@ -38,14 +38,14 @@ export function findGaps(segments: PartitionSegments, log: LogShape): OffsetRang
  */
 export async function closeGaps(term: Term): Promise<readonly CheckedGap[]> {
   const { context, partition, log, signal } = term
-  const { store, clusterId } = context.host
+  const { store } = context.host
   const currentGaps = async (): Promise<OffsetRange[]> => {
     const segments = await context.metadata.catchUp(partition)
     term.ensureCurrent()
     return findGaps(segments, shapeOf(log))
   }
   if ((await currentGaps()).length === 0) return []
-  await claimPrefix(store, clusterId, signal)
+  await context.claim.check(signal)
   const stored = await readIntactPartitionObject(store, partition, signal)
   if (stored !== undefined) await raiseStart(term, stored.logStartOffset)
   await restoreEpochs(term)

@@ -9,11 +9,11 @@ import type { ByteQuota, Slots } from '../work/limits.ts'
 import { type Problems, TierError } from '../work/problems.ts'
 import type { GroupOffsets } from './group-offsets.ts'
 import {
-  claimPrefix,
   type PartitionObject,
   partitionObjectKey,
   readIntactPartitionObject,
 } from './own-objects.ts'
+import type { PrefixClaim } from './prefix-claim.ts'
 import type { RemoteLogHost, TierCounters } from './types.ts'
 
 const IMAGE_POLL_MS = 100
@@ -25,6 +25,7 @@ export interface TaskContext {
   readonly admin: Admin
   readonly metadata: MetadataTopic
   readonly problems: Problems
+  readonly claim: PrefixClaim
   readonly groupOffsets: GroupOffsets
   readonly copySlots: Slots
   readonly deleteSlots: Slots
@@ -68,12 +69,12 @@ export async function confirmImage(
 
 /** Rejects with REMOTE_FOREIGN_OBJECTS unless this cluster may write and delete in the partition's directory. */
 export async function checkOwnership(
-  { host: { store, clusterId }, metadata }: TaskContext,
+  { host: { store }, metadata, claim }: TaskContext,
   partition: RemotePartition,
   signal: AbortSignal,
   previous?: PartitionObject,
 ): Promise<PartitionObject | undefined> {
-  await claimPrefix(store, clusterId, signal)
+  await claim.check(signal)
   const stored = await readIntactPartitionObject(store, partition, signal)
   const bookmark = stored?.bookmark ?? undefined
   if (bookmark === undefined) return stored

@@ -18,6 +18,7 @@ export async function deleteSegments(
   ensureStillDue: () => void,
 ): Promise<void> {
   const { metadata, host } = context
+  const startMs = host.clock.wallMs()
   ensureStillDue()
   const marks = segments
     .filter(({ state }) => state !== SegmentState.DELETE_STARTED)
@@ -35,9 +36,13 @@ export async function deleteSegments(
     throw error
   })
   context.count(partition.topic, 'deleteErrors', failures.length)
-  const remaining = new Set(failures.map(({ segment }) => segment))
+  // A retried request of a recent upload may still create an object, so such a segment is deleted once more later.
+  const isRecent = ({ state, eventTimestampMs }: RemoteSegment): boolean =>
+    state === SegmentState.COPY_FINISHED && Math.abs(startMs - eventTimestampMs) < context.settleMs
+  const remaining = [...failures.map(({ segment }) => segment), ...segments.filter(isRecent)]
+  const remainingIds = new Set(remaining.map(({ segmentId }) => segmentId))
   const ends = marked
-    .filter((segment) => !remaining.has(segment))
+    .filter(({ segmentId }) => !remainingIds.has(segmentId))
     .map((segment) => updateOf(context, segment, SegmentState.DELETE_FINISHED))
   if (ends.length > 0) await metadata.write(partition, ends)
   if (failures.length > 0) throw new TierError(failures[0]!.message)

@@ -234,7 +234,10 @@ export class LeaderTasks {
     const copied = findCopiedEnd(spansOf(segments.finished(), shape), shape, local).offset
     const next = local.find(({ nextOffset }) => nextOffset > copied + 1)
     if (next === undefined) return undefined
-    if (next.nextOffset > replica.lastStableOffset) return void this.#onUncommitted()
+    if (next.nextOffset > replica.lastStableOffset) {
+      this.#onUncommitted()
+      return undefined
+    }
     const lag = resolveCopyLag(context.host.tieringOf(log.topic), log.config)
     if (lag === undefined) return next
     const ageMs = context.host.clock.wallMs() - (await log.tier.maxTimestampOf(next.baseOffset))

@@ -13,8 +13,9 @@ import { Cleaner } from './cleaner.ts'
 import type { TaskContext } from './context.ts'
 import { DeletedTopics } from './deleted-topics.ts'
 import { GroupOffsets } from './group-offsets.ts'
-import { claimPrefix, readIntactPartitionObject } from './own-objects.ts'
+import { readIntactPartitionObject } from './own-objects.ts'
 import { PartitionTasks } from './partition-tasks.ts'
+import { PrefixClaim } from './prefix-claim.ts'
 import { SegmentIndex } from './segment-index.ts'
 import type {
   DeletedTopic,
@@ -68,7 +69,7 @@ class Manager implements RemoteLogManager {
     this.#storeCheck = new Job(
       { ...context.jobSettings, signal },
       {
-        run: () => claimPrefix(host.store, host.clusterId, signal),
+        run: () => context.claim.check(signal),
         report: context.problems.reporter('store'),
         failureText: 'Nothing is copied to remote storage or deleted there',
       },
@@ -124,6 +125,7 @@ class Manager implements RemoteLogManager {
     admin.close()
     await metadata.close()
     await this.#deletedTopics.idle()
+    await this.#context.claim.idle()
   }
 
   #createContext(host: RemoteLogHost): TaskContext {
@@ -155,6 +157,7 @@ class Manager implements RemoteLogManager {
         layout: () => host.image().topics.byName(METADATA_TOPIC),
         onChange: (entries) => this.#noteChange(entries),
       }),
+      claim: new PrefixClaim(host),
       groupOffsets: new GroupOffsets(admin, logger),
       copySlots: new Slots(() => host.number('remote.log.manager.copier.thread.pool.size')),
       deleteSlots: new Slots(() => host.number('remote.log.manager.expiration.thread.pool.size')),

@@ -1,10 +1,10 @@
 import { type LeaderEpoch, type NodeId, type Offset, tryParseObject } from '@samsa/base'
-import { createOnce, readObject } from '@samsa/object-store/core'
+import { readObject } from '@samsa/object-store/core'
 import type { Bookmark } from '../metadata/shard.ts'
 import type { EpochStart } from '../metadata/types.ts'
 import { type RemotePartition, type SegmentStore, SegmentStoreError } from '../segments/types.ts'
 import { decodeCheckedJson, encodeCheckedJson } from '../work/checked-json.ts'
-import { codeOf, TierError } from '../work/problems.ts'
+import { codeOf } from '../work/problems.ts'
 
 // The formats are in docs/formats/remote-objects.md.
 export const CLUSTER_OBJECT = 'samsa-cluster.json'
@@ -33,9 +33,16 @@ export interface PartitionObject extends RemotePartition {
   readonly bookmark: Bookmark | null
 }
 
-const clusterIdIn = (bytes: Uint8Array): string | undefined => {
+export function clusterIdIn(bytes: Uint8Array): string | undefined {
   const clusterId = tryParseObject(Buffer.from(bytes).toString())?.['clusterId']
   return typeof clusterId === 'string' ? clusterId : undefined
+}
+
+export function readClusterObject(
+  store: SegmentStore,
+  signal?: AbortSignal,
+): Promise<Uint8Array | undefined> {
+  return readObject(store.objects, store.prefix + CLUSTER_OBJECT, OBJECT_BYTES_MAX, signal)
 }
 
 /** Returns the ID of the cluster that owns the prefix; undefined if the object is missing or corrupt. */
@@ -43,31 +50,8 @@ export async function readClusterId(
   store: SegmentStore,
   signal?: AbortSignal,
 ): Promise<string | undefined> {
-  const bytes = await readObject(
-    store.objects,
-    store.prefix + CLUSTER_OBJECT,
-    OBJECT_BYTES_MAX,
-    signal,
-  )
+  const bytes = await readClusterObject(store, signal)
   return bytes && clusterIdIn(bytes)
-}
-
-/** Claims the prefix if it is free. Rejects with REMOTE_FOREIGN_OBJECTS unless it belongs to this cluster. */
-export async function claimPrefix(
-  store: SegmentStore,
-  clusterId: string,
-  signal: AbortSignal,
-): Promise<void> {
-  const key = store.prefix + CLUSTER_OBJECT
-  const bytes = Buffer.from(`${JSON.stringify({ version: 1, clusterId })}\n`)
-  const owner = clusterIdIn(await createOnce(store.objects, key, bytes, signal))
-  if (owner === clusterId) return
-  const problem = owner === undefined ? 'names no cluster' : `names the cluster ${owner}`
-  throw new TierError(
-    `${key} in ${store.objects.location} ${problem}, and this is ${clusterId}. Give this cluster its own ` +
-      'rsm.config.key.prefix, or delete that object if no other cluster uses the prefix.',
-    'REMOTE_FOREIGN_OBJECTS',
-  )
 }
 
 export const partitionObjectKey = (store: SegmentStore, partition: RemotePartition): string =>
