@@ -1,4 +1,5 @@
 import {
+  type LeaderEpoch,
   leaderEpoch,
   nodeId,
   offset,
@@ -42,12 +43,12 @@ export class FakeReplica implements TieredReplica, TieredLog {
   readonly isOffline = false
   config: LogConfig = { ...defaultLogConfig, isTiered: true, retentionMs: -1, localRetentionMs: -1 }
   isLeader = true
-  leaderEpoch = leaderEpoch(0)
+  leaderEpoch: LeaderEpoch = leaderEpoch(0)
   epochs: EpochEntry[] = [{ epoch: leaderEpoch(0), startOffset: offset(0) }]
   segments: ClosedSegment[] = []
-  logStartOffset = offset(0)
-  logEndOffset = offset(0)
-  openTransaction = Infinity
+  logStartOffset: Offset = offset(0)
+  logEndOffset: Offset = offset(0)
+  openTransaction: number = Infinity
   timestampMs = 0
   highest: Offset | undefined = undefined
   onRoll: (() => void) | undefined = undefined
@@ -154,7 +155,7 @@ export class TierBroker {
   ])
   manager!: RemoteLogManager
   hasReplica = true
-  imageOffset = Infinity
+  imageOffset: number = Infinity
   readonly #world: TierWorld
   readonly #id: number
 
