@@ -198,6 +198,9 @@ importers:
       '@samsa/raft':
         specifier: workspace:*
         version: link:../raft
+      '@samsa/remote':
+        specifier: workspace:*
+        version: link:../remote
       '@samsa/replica':
         specifier: workspace:*
         version: link:../replica
@@ -260,6 +263,9 @@ importers:
       '@samsa/registry':
         specifier: workspace:*
         version: link:../registry
+      '@samsa/remote':
+        specifier: workspace:*
+        version: link:../remote
       '@samsa/security':
         specifier: workspace:*
         version: link:../security

@@ -136,13 +136,14 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/broker\/src\/node\//,
-    may: only(layers, `node:.+ ${realDoors} ${connection} @samsa/client/node`),
+    may: only(layers, `node:.+ ${realDoors} ${connection} @samsa/client/node @samsa/remote/node`),
+    mayTypes: only('remote'),
   },
   {
     files: /^packages\/broker\/src\/security\//,
     may: only(layers, `${connection} node:crypto`),
   },
-  { files: /^packages\/broker\/src\//, may: only(layers, connection) },
+  { files: /^packages\/broker\/src\//, may: only(layers, connection), mayTypes: only('remote') },
 
   // Services reach a cluster only through the client, and never import each other.
   {
@@ -235,7 +236,7 @@ export const importRows: readonly ImportRow[] = [
     files: /^packages\/cli\/src\//,
     may: only(
       'base security client service serde registry console bridge exporter connect connectors mirror reassignment balancer',
-      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators|inspect))? @samsa/operator/(install|node|start-node)`,
+      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators|inspect))? @samsa/operator/(install|node|start-node) @samsa/remote/(node|tools)`,
     ),
   },
 

@@ -76,6 +76,12 @@ export { securityProtocolCode } from './static/security-protocol.ts'
 export { advertisedAddress, type Endpoint, type StaticConfig } from './static/static-config.ts'
 export { type InitialController, parseInitialControllers } from './values/initial-controllers.ts'
 export { type ElectionConfigs, electionConfigsOf } from './topics/election-configs.ts'
+export {
+  checkCopyLag,
+  checkLocalRetention,
+  checkTieringDefaults,
+  TIERING_KEY,
+} from './topics/tiering.ts'
 export { LayeredTopicConfigs } from './topics/layered-topic-configs.ts'
 export { isThrottled } from './topics/throttled-replicas.ts'
 export type { CompressionSetting, TopicConfig, TopicConfigs } from './topics/topic-config.ts'

@@ -282,8 +282,12 @@ test.each<[Changes, string]>([
     'CONFIG_CONFLICT early.start.listeners contains OTHER, which is not a listener of this node: choose from PLAINTEXT,CONTROLLER.',
   ],
   [
-    { 'remote.log.storage.system.enable': 'true' },
-    'CONFIG_UNSUPPORTED remote.log.storage.system.enable=true: Samsa does not support tiered storage, so old segments would not be kept remotely: remove the key to start without it.',
+    { 'remote.log.storage.system.enable': 'true', 'remote.log.metadata.manager.class.name': 'a.B' },
+    'CONFIG_UNSUPPORTED remote.log.metadata.manager.class.name=a.B: Samsa keeps the metadata of tiered segments only in __remote_log_metadata: remove the key to use that topic.',
+  ],
+  [
+    { 'remote.log.storage.system.enable': 'true', 'log.local.retention.ms': '-1' },
+    'CONFIG_CONFLICT Invalid value -1 for configuration log.local.retention.ms: Value must not be -1 as log.retention.ms value is set as 604800000.',
   ],
   [
     { 'create.topic.policy.class.name': 'org.example.Names' },

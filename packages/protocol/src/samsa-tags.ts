@@ -79,6 +79,21 @@ export interface SharePartitionReport {
   readonly isTruncated: boolean
 }
 
+/** A replica of a tiered partition. Only the leader knows the fields that can be −1, once its metadata is loaded. */
+export interface TieredReplicaReport {
+  readonly localLogStartOffset: Offset
+  /** The size of the segments in remote storage. Those that are also local count here too. */
+  readonly remoteBytes: number
+  readonly remoteSegments: number
+  /** The size of the partition's records, each counted once. */
+  readonly totalBytes: number
+  /** The closed segments that are not uploaded yet. */
+  readonly backlogBytes: number
+  readonly backlogSegments: number
+  /** One sentence each. Problems of the whole broker are in `logProblemsTag`. */
+  readonly problems: readonly string[]
+}
+
 /** A leader epoch and where it ends in a partition's log. OffsetForLeaderEpoch uses −1 for both if it is unknown. */
 export interface EpochEndOffset {
   readonly leaderEpoch: LeaderEpoch
@@ -172,6 +187,29 @@ export const logProblemsTag: SamsaTag<readonly string[]> = samsaListTag<string>(
   SAMSA_TAG + 1,
 )
 
+/** Tagged field in each partition of a DescribeLogDirs response whose log is tiered. */
+export const tieredReplicaTag: SamsaTag<TieredReplicaReport> = samsaTag<TieredReplicaReport>(
+  (writer, report) => {
+    writer.int64(report.localLogStartOffset)
+    writer.int64(report.remoteBytes)
+    writer.int32(report.remoteSegments)
+    writer.int64(report.totalBytes)
+    writer.int64(report.backlogBytes)
+    writer.int32(report.backlogSegments)
+    writer.compactArray(report.problems.length)
+    for (const problem of report.problems) writer.compactString(problem)
+  },
+  (reader) => ({
+    localLogStartOffset: offset(reader.int64()),
+    remoteBytes: reader.int64(),
+    remoteSegments: reader.int32(),
+    totalBytes: reader.int64(),
+    backlogBytes: reader.int64(),
+    backlogSegments: reader.int32(),
+    problems: Array.from({ length: reader.compactArray(1) }, () => reader.compactString()),
+  }),
+)
+
 /**
  * Tagged field in a DescribeLogDirs request that asks for the broker's share partitions instead of its log directories.
  * It lists the group IDs to report; an empty list selects all groups.
@@ -241,6 +279,30 @@ export function decodeShareLogEpochs(fields: TaggedFields): Required<ShareLogEpo
   const earlierEpochs = logEpoch === undefined ? undefined : shareEarlierEpochsTag.decode(fields)
   return { logEpoch, earlierEpochs }
 }
+
+/** Marks a partition's data in a Produce request as part of a restore from remote storage. */
+export interface RestoredBatch {
+  /** The batch is appended only if the log ends exactly here. */
+  readonly baseOffset: number
+  /** If above 0, the request has no records, and the broker skips this many offsets with an empty batch. */
+  readonly gapOffsets: number
+  /** The time that the broker sets on the batch; −1 for CreateTime. */
+  readonly logAppendTimeMs: number
+}
+
+/** Tagged field in each partition of a Produce request. It needs ALTER on the topic. */
+export const restoredBatchTag: SamsaTag<RestoredBatch> = samsaTag<RestoredBatch>(
+  (writer, batch) => {
+    writer.int64(batch.baseOffset)
+    writer.int32(batch.gapOffsets)
+    writer.int64(batch.logAppendTimeMs)
+  },
+  (reader) => ({
+    baseOffset: reader.int64(),
+    gapOffsets: reader.int32(),
+    logAppendTimeMs: reader.int64(),
+  }),
+)
 
 function writeSharePartition(writer: Writer, active: ActiveSharePartition): void {
   writer.compactString(active.groupId)

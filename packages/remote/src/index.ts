@@ -2,6 +2,8 @@ export { decodeEvent, type MetadataEvent, metadataPartitionOf } from './metadata
 export { Shard } from './metadata/shard.ts'
 export { chainOf, gapsIn, type LogShape, spansOf } from './metadata/spans.ts'
 export * from './metadata/types.ts'
+export type { ReadCounters } from './read/read-report.ts'
+export { createTier, type NodeTier, type NodeTierStatus, type TierHost } from './read/tier.ts'
 export * from './segments/index.ts'
 export * from './tasks/manager.ts'
 export {
@@ -11,5 +13,6 @@ export {
   type PartitionObject,
   readClusterId,
   readPartitionObject,
+  writePartitionObject,
 } from './tasks/own-objects.ts'
 export type * from './tasks/types.ts'

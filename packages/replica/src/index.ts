@@ -68,3 +68,6 @@ export type {
   StoredShareState,
 } from './share/share-services.ts'
 export type { OldestRecord, SharePartitionStatus } from './share/share-status.ts'
+export { EmptyLeaders } from './tier/empty-leaders.ts'
+export { readAnywhere } from './tier/read-remote.ts'
+export type * from './tier/remote-tier.ts'

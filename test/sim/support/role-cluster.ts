@@ -1,5 +1,11 @@
 import { type Logger, silentLogger, uuid } from '@samsa/base'
-import { formatNode, loadStaticConfig, type RunningNode, startNode } from '@samsa/broker'
+import {
+  formatNode,
+  loadStaticConfig,
+  type OpenTier,
+  type RunningNode,
+  startNode,
+} from '@samsa/broker'
 import { ClientConnection } from '@samsa/client'
 import { METADATA_VERSION_MAX } from '@samsa/metadata'
 import {
@@ -35,6 +41,8 @@ export class RoleCluster {
   readonly scramUsers: ScramUser[] = []
   /** The level that nodes are formatted with. */
   metadataVersion: number = METADATA_VERSION_MAX
+  /** Supplies the store of nodes with tiered storage. */
+  openTier: OpenTier | undefined
 
   constructor(seed = 1) {
     this.simulation = new Simulation({ seed })
@@ -76,7 +84,7 @@ export class RoleCluster {
       scramUsers: this.scramUsers,
       metadataVersion: this.metadataVersion,
     })
-    return startNode({ ...options, logger })
+    return startNode({ ...options, logger, openTier: this.openTier })
   }
 
   /** Starts the three controllers and these brokers, and returns the brokers. */

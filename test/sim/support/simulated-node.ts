@@ -2,6 +2,7 @@ import { silentLogger, type Doors, type Logger } from '@samsa/base'
 import {
   formatNode,
   loneNodeConfig,
+  type OpenTier,
   startNode,
   type RunningNode,
   type StaticConfig,
@@ -33,11 +34,13 @@ export function startSimulatedNode(
   host: SimHost,
   overrides: readonly string[] = [],
   logger: Logger = silentLogger,
+  openTier?: OpenTier,
 ): Promise<RunningNode> {
   return startNode({
     config: simulatedConfig(overrides),
     doors: host.doors,
     logger,
+    openTier,
     tools: simulatedTools(),
   })
 }

@@ -44,8 +44,9 @@ const LEADER_EPOCH_VERSION = 4
  *
  * - A timestamp returns the first record at or after that time; if there is none, offset and timestamp are −1 with
  *   no error.
- * - Special timestamps: −1 is the end offset for the isolation level, −2 and −4 the log start, −3 the record with
- *   the largest timestamp. −5 and −6 refer to tiered storage, which is not supported, and return −1.
+ * - Special timestamps: −1 is the end offset for the isolation level, −2 the log start, −3 the record with the
+ *   largest timestamp, −4 the local log start, −5 the last offset in remote storage, and −6 the first one not there yet.
+ * - A lookup that needs remote storage ends with REQUEST_TIMED_OUT at the request's timeout.
  * - Per-partition errors: UNSUPPORTED_VERSION for a special timestamp that the version lacks, INVALID_REQUEST for a
  *   duplicate partition. OFFSET_NOT_AVAILABLE becomes LEADER_NOT_AVAILABLE before v5.
  * - Replicas see uncommitted records. Followers also respond to replica id −2 and, for `samsa partition elect`,
@@ -90,6 +91,7 @@ function serve(
   const options = {
     isClient: request.replicaId === CONSUMER,
     isReadCommitted: request.isolationLevel === READ_COMMITTED,
+    timeoutMs: request.timeoutMs,
   }
   const findOne = request.replicaId === DEBUGGER ? findReplicaOrError : findLeaderOrError
   const wantsLogEnds = detailsRequestTag.decode(request.unknownTaggedFields) === true

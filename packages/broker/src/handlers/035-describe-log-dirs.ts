@@ -18,6 +18,7 @@ import {
 } from '@samsa/protocol'
 import { describeLogProblems } from '../handler-support/log-problems.ts'
 import { reportSharePartitions } from '../handler-support/share-partition-report.ts'
+import { addTierReports } from '../handler-support/tier-report.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { isCordoned } from '@samsa/metadata'
 import { ResponseCollector } from '@samsa/replica'
@@ -34,7 +35,8 @@ const UNKNOWN_LAG = -1
  * replica that is being moved between directories appears twice, once as a future replica with its lag. An offline
  * directory has KAFKA_STORAGE_ERROR. v4 adds the volume's size and free space, and v5 adds whether the directory is
  * cordoned (KIP-1066). For `samsa status`, the response also lists log truncations that may have removed
- * acknowledged records, and the problems of each directory's logs. A request with Samsa's tag for share partitions
+ * acknowledged records, the problems of each directory's logs, and the state of tiered partitions.
+ * A request with Samsa's tag for share partitions
  * gets those instead of any directory, and so needs no right on the cluster.
  */
 export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> =
@@ -138,6 +140,7 @@ function lagOf(
 
 async function addDetails(response: DescribeLogDirsResponse, context: NodeContext): Promise<void> {
   const { services } = context
+  const tierProblems = addTierReports(response, services)
   const truncations = await services.recovery.truncated.list()
   // Log truncations are listed under the log directory that holds the saved copy of their removed records. Those
   // without a saved copy are listed under the first log directory.
@@ -151,6 +154,7 @@ async function addDetails(response: DescribeLogDirsResponse, context: NodeContex
   for (const [index, result] of response.results.entries()) {
     const problems = [...(await describeLogProblems(services.logs.directories[index]!, context))]
     if (index === 0 && failure !== undefined) problems.push(failure)
+    if (index === 0) problems.push(...tierProblems)
     result.unknownTaggedFields = truncationsTag.encode(byDirectory.get(result.logDir) ?? [])
     if (problems.length > 0) result.unknownTaggedFields.push(...logProblemsTag.encode(problems))
   }

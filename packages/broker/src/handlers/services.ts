@@ -34,6 +34,7 @@ import type {
 import type { TopicCreationFailureLog } from '../handler-support/topic-creation-failure-log.ts'
 import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
+import type { Tiering } from '../node/tiering.ts'
 import type { EndOffsets } from '../share/end-offsets.ts'
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 
@@ -98,6 +99,8 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
     readonly incomplete: Pick<IncompleteReplicas, 'has' | 'hasGap'>
     readonly truncated: Pick<TruncatedRecords, 'list'>
   }
+  /** Undefined unless tiered storage is enabled. */
+  readonly tiering?: Pick<Tiering, 'status'> | undefined
   readonly fetchSessions: FetchSessions
   readonly producerIds: ProducerIds
   readonly groups: GroupCoordinator

@@ -6,6 +6,7 @@ import type { RunningGroupCoordinator, TransactionCoordinator } from '@samsa/coo
 import type { NodeMetadata } from '../node/node-metadata.ts'
 import type { ReplicaRecovery } from '../node/replica-recovery.ts'
 import type { ShareServing } from '../node/share-serving.ts'
+import type { Tiering } from '../node/tiering.ts'
 import type { NetworkThreads, RequestMetrics, Server } from '@samsa/network'
 import type { FetchSessionCache, LocalReplicaManager, RunningFollowers } from '@samsa/replica'
 import type { NodeQuotas } from '../quotas/node-quotas.ts'
@@ -40,6 +41,8 @@ export interface ServedParts {
   readonly sessions: FetchSessionCache
   readonly share: ShareServing
   readonly telemetry: ClientTelemetry
+  /** Undefined unless tiered storage is enabled. */
+  readonly tiering: Tiering | undefined
   readonly transactions: TransactionCoordinator
   readonly verifier: PartitionVerifier
 }

@@ -17,6 +17,7 @@ import { waitWithProgress } from './wait-with-progress.ts'
 import { registeredEndpoints } from './registered-endpoints.ts'
 import { ReplicaRecovery } from './replica-recovery.ts'
 import type { NodeSurvey } from './survey-node.ts'
+import { openTiering, type Tiering } from './tiering.ts'
 
 export interface BrokerPartOptions {
   /** The log manager, with its directories open but no logs loaded yet. */
@@ -46,6 +47,7 @@ export class BrokerPart {
   /** After a loss of metadata the ISRs are outdated, so a clean shutdown does not prove that a replica is complete. */
   #hasLostMetadata = false
   #serving: BrokerServing | undefined
+  #tiering: Tiering | undefined = undefined
   #leaderless: LeaderlessReplicas | undefined
 
   constructor(parts: NodeParts, options: BrokerPartOptions) {
@@ -86,6 +88,7 @@ export class BrokerPart {
   async start(): Promise<void> {
     const { nodeConfig, metadata } = this.#parts
     const { logs, watched } = this.#options
+    this.#tiering = await openTiering(this.#parts, logs)
     watched.stage = 'loading logs'
     const isReplaced = await this.#load()
     await this.#recovery.load()
@@ -95,6 +98,7 @@ export class BrokerPart {
       logs,
       reports: this.#reports,
       recovery: this.#recovery,
+      tiering: this.#tiering,
       brokerEpoch: () => this.#lifecycle.brokerEpoch,
       isStarting: () => watched.stage !== 'serving' && watched.stage !== 'stopping',
       toController: this.#options.openChannel(FORWARDING_MS_MAX),
@@ -132,6 +136,7 @@ export class BrokerPart {
     if (bindsLate) await this.#listen(serving)
     await this.#waitWithProgress('unfences this broker', this.#lifecycle.open())
     await serving.replicas.whenSettled()
+    this.#tiering?.start(serving.replicas, this.addresses)
     this.#checkReach()
   }
 
@@ -198,6 +203,7 @@ export class BrokerPart {
     this.#reports.close()
     this.#leaderless?.close()
     await this.#parts.dynamicListeners.close()
+    await this.#tiering?.close()
     await this.#serving?.close()
     await this.#recovery.close()
     this.#heartbeats.close()

@@ -45,12 +45,14 @@ import { connectThrough, createNetworkThreads } from './network-threads.ts'
 import type { NodeParts } from './node-parts.ts'
 import type { ReplicaRecovery } from './replica-recovery.ts'
 import { ShareServing } from './share-serving.ts'
+import type { Tiering } from './tiering.ts'
 
 export interface BrokerServingOptions {
   /** The log manager, with all logs loaded. */
   readonly logs: LogManager
   readonly reports: DirectoryReports
   readonly recovery: ReplicaRecovery
+  readonly tiering: Tiering | undefined
   readonly brokerEpoch: () => number
   readonly isStarting: () => boolean
   /** The channel on which client requests are forwarded to the controller. */
@@ -145,6 +147,7 @@ export class BrokerServing {
       sessions: this.#sessions,
       share: this.#share,
       telemetry: this.#telemetry,
+      tiering: this.#options.tiering,
       transactions: this.#transactions,
       verifier: this.#verifier,
     }
@@ -172,6 +175,7 @@ export class BrokerServing {
     // The share coordinator needs the new image before the replica manager makes it load a partition.
     reader.subscribe(share.coordinator)
     reader.subscribe(this.replicas)
+    if (this.#options.tiering !== undefined) reader.subscribe(this.#options.tiering)
     reader.subscribe(share.state)
     reader.subscribe(share.deadLetters)
     reader.subscribe(share.partitions)
@@ -225,6 +229,7 @@ export class BrokerServing {
       topicConfigs: nodeConfig.topics,
       onOpened: (log) => options.reports.placed(log),
       followers: this.#followers,
+      tiering: options.tiering,
       controller: {
         channel: options.partitionsToController,
         brokerEpoch: options.brokerEpoch,
@@ -259,6 +264,7 @@ export class BrokerServing {
       config: nodeConfig,
       nodeId,
       truncator,
+      tier: this.#options.tiering?.tier,
       markIncomplete: ({ topicId, partition }, needsRecopy) =>
         incomplete.add(topicId, partition, needsRecopy),
       hasUnknownEpochs: ({ topicId, partition }) => incomplete.hasUnknownEpochs(topicId, partition),
@@ -343,6 +349,7 @@ export class BrokerServing {
       replicas: this.replicas,
       logs,
       recovery,
+      tiering: this.#options.tiering,
       fetchSessions: this.#sessions,
       producerIds: this.#producerIds,
       groups: this.#groups,

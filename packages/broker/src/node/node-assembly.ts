@@ -45,7 +45,7 @@ import { DynamicListeners } from './dynamic-listeners.ts'
 import { raiseLevels, reportLowLevels } from './level-upgrade.ts'
 import { networkThreadsMaxOf, networkThreadSupportOf } from './network-threads.ts'
 import { NodeHttp } from './node-http.ts'
-import type { NetworkThreadDefaults, NodeParts } from './node-parts.ts'
+import type { NetworkThreadDefaults, NodeParts, OpenTier } from './node-parts.ts'
 import { NodeSecurity } from './node-security.ts'
 import { waitWithProgress } from './wait-with-progress.ts'
 import { explainQuorumWait, QuorumReport } from './quorum-report.ts'
@@ -65,6 +65,7 @@ export interface NodeAssemblyOptions {
   readonly openFilesMax: number
   readonly deletionsMax: number
   readonly intercept: Interceptor | undefined
+  readonly openTier: OpenTier | undefined
   /** Whether to start without HTTP, instead of failing, if the port of `samsa.http.address` is in use. */
   readonly mayLackHttp: boolean
   readonly raisesLevels: boolean
@@ -318,6 +319,7 @@ export class NodeAssembly implements RunningNode {
       requests,
       intercept,
       networkThreadDefaults: this.#options.networkThreadDefaults,
+      openTier: this.#options.openTier,
     }
   }
 

@@ -5,6 +5,7 @@ import type {
   MetadataLoader,
   BrokerFailureDetector,
   SnapshotGenerator,
+  RemovedTopics,
   UncleanElections,
 } from '@samsa/metadata'
 import type { LeaderWatch } from '../quorum/leader-watch.ts'
@@ -19,6 +20,8 @@ export interface NodeMetadataParts {
   readonly missingBrokers: BrokerFailureDetector
   readonly snapshots: SnapshotGenerator
   readonly uncleanElections: UncleanElections
+  /** Set on a node with tiered storage. */
+  readonly removedTopics: RemovedTopics | undefined
   readonly failure: FailureLatch
 }
 
@@ -33,6 +36,7 @@ export class NodeMetadata {
   readonly leaders: LeaderWatch
   readonly missingBrokers: BrokerFailureDetector
   readonly uncleanElections: UncleanElections
+  readonly removedTopics: RemovedTopics | undefined
   readonly conditions: ImageConditions
   readonly #snapshots: SnapshotGenerator
   readonly #failure: FailureLatch
@@ -44,6 +48,7 @@ export class NodeMetadata {
     this.leaders = parts.leaders
     this.missingBrokers = parts.missingBrokers
     this.uncleanElections = parts.uncleanElections
+    this.removedTopics = parts.removedTopics
     this.conditions = new ImageConditions()
     this.#snapshots = parts.snapshots
     this.#failure = parts.failure

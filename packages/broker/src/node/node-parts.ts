@@ -2,10 +2,14 @@ import type { Doors, MemoryPool, NamedLoggers, NodeId, Wheel } from '@samsa/base
 import type { NodeConfig, StaticConfig } from '@samsa/config'
 import type { Authorizer, Interceptor, RequestMetrics } from '@samsa/network'
 import type { BatchTools } from '@samsa/protocol'
+import type { NodeTier, TierHost } from '@samsa/remote'
 import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import type { DynamicListeners } from './dynamic-listeners.ts'
 import type { NodeMetadata } from './node-metadata.ts'
 import type { NodeSecurity } from './node-security.ts'
+
+/** Creates a broker's tiered storage, including its store. Tests use it to supply a simulated bucket. */
+export type OpenTier = (host: Omit<TierHost, 'store'>) => NodeTier | Promise<NodeTier>
 
 /** The dependencies shared by the components of a node. */
 export interface NodeParts {
@@ -27,6 +31,7 @@ export interface NodeParts {
   readonly requests: RequestMetrics | undefined
   readonly intercept: Interceptor | undefined
   readonly networkThreadDefaults: NetworkThreadDefaults
+  readonly openTier: OpenTier | undefined
 }
 
 /** How a node uses network threads if its config does not say. */

@@ -17,6 +17,7 @@ import {
   type NodeConfig,
   type QuorumVoter,
   type StaticConfig,
+  TIERING_KEY,
 } from '@samsa/config'
 import {
   activationRecords,
@@ -38,6 +39,7 @@ import {
   sessionExpiryRules,
   SnapshotGenerator,
   type SnapshotLimits,
+  RemovedTopics,
   UncleanElections,
   watchLeaderEpochs,
 } from '@samsa/metadata'
@@ -99,10 +101,23 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
   const failure = new FailureLatch((error) => options.onFailure(error))
   const onFailure = (error: Error): void => failure.fail(error)
   const uncleanElections = new UncleanElections(quorum.self.id)
+  const removedTopics =
+    options.startup.given.get(TIERING_KEY)?.trim().toLowerCase() === 'true'
+      ? new RemovedTopics()
+      : undefined
   const loader = new MetadataLoader({
     clock: doors.clock,
     onFailure,
-    observer: uncleanElections,
+    observer: {
+      replay(record) {
+        uncleanElections.replay(record)
+        removedTopics?.replay(record)
+      },
+      loadSnapshot(image) {
+        uncleanElections.loadSnapshot(image)
+        removedTopics?.loadSnapshot(image)
+      },
+    },
   })
   const leaders = new LeaderWatch()
   const storedVoters = await readStoredVoters(doors.disk, options.log.path)
@@ -158,6 +173,7 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
     missingBrokers,
     snapshots,
     uncleanElections,
+    removedTopics,
     failure,
   })
 }

@@ -7,7 +7,7 @@ import type { ProcessStats } from '@samsa/monitor'
 import type { Interceptor } from '@samsa/network'
 import { locateDirectories } from './locate-directories.ts'
 import { NodeAssembly } from './node-assembly.ts'
-import type { NetworkThreadDefaults } from './node-parts.ts'
+import type { NetworkThreadDefaults, OpenTier } from './node-parts.ts'
 import type { RunningNode } from './running-node.ts'
 
 export interface StartNodeOptions {
@@ -43,6 +43,8 @@ export interface StartNodeOptions {
   readonly processStats?: ProcessStats
   /** Lets tests of Kafka clients replace or modify this node's responses. */
   readonly intercept?: Interceptor | undefined
+  /** Replaces the store that `rsm.config.*` names, if tiered storage is enabled. */
+  readonly openTier?: OpenTier | undefined
   /** Releases the resources behind the node's I/O interfaces (`Doors`), as the last step of shutdown. */
   readonly closeDoors?: () => Promise<void>
   /**
@@ -74,6 +76,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     openFilesMax: options.openFilesMax ?? Infinity,
     deletionsMax: options.deletionsMax ?? defaultLogLimits.deletionsMax,
     intercept: options.intercept,
+    openTier: options.openTier,
     mayLackHttp: options.mayLackHttp ?? false,
     raisesLevels: options.raisesLevels ?? false,
     networkThreadDefaults: options.networkThreadDefaults ?? { isEnabled: false, cores: 1 },

@@ -1,6 +1,5 @@
 /** Builds the record batches that a share group writes to its dead-letter topic (KIP-1191). */
 import { BrokerError, offset } from '@samsa/base'
-import type { LogRead } from '@samsa/log'
 import {
   BatchBuilder,
   type BatchTools,
@@ -14,7 +13,7 @@ import {
   type RecordHeader,
   varintBytes,
 } from '@samsa/protocol'
-import type { DeadLetters } from '@samsa/replica'
+import { type DeadLetters, readAnywhere } from '@samsa/replica'
 
 const READ_BYTES_MAX = 1024 * 1024
 /** Bytes read for each record, so that copying one record reads little more than its batch. */
@@ -138,8 +137,14 @@ async function readOriginals(
   if (from >= log.logEndOffset) return rangeUpTo(Infinity, REMOVED)
   const maxBytes = Math.min(READ_BYTES_MAX, (lastOffset + 1 - from) * READ_BYTES_PER_RECORD)
   // A new leader's high watermark can still be below records that the previous leader has delivered.
-  const options = { maxBytes, upTo: log.logEndOffset, minOneBatch: true }
-  const read = await new Promise<LogRead>((resolve) => log.read(offset(from), options, resolve))
+  const options = {
+    maxBytes,
+    upTo: log.logEndOffset,
+    minOneBatch: true,
+    isCommitted: false,
+    nextBytes: 0,
+  }
+  const read = await readAnywhere(source, offset(from), options)
   const { errorCode, nextOffset } = read
   const bytes = Buffer.concat(read.pieces)
   read.release()

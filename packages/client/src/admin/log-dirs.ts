@@ -11,6 +11,8 @@ import {
   type KeptTruncation,
   metadataLossTag,
   logProblemsTag,
+  type TieredReplicaReport,
+  tieredReplicaTag,
   truncationsTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
@@ -27,6 +29,8 @@ export interface ReplicaSize extends TopicPartition {
   readonly offsetLag: number
   /** Whether this is a future replica: a copy in progress that will replace the one in another directory. */
   readonly isFuture: boolean
+  /** Set for a tiered partition, whose `sizeBytes` is only the local part. Reported like `truncations`. */
+  readonly tier?: TieredReplicaReport
 }
 
 export interface LogDirectory {
@@ -102,13 +106,17 @@ export async function describeLogDirs(
 function directoryOf(result: DescribeLogDirsResponseResult): LogDirectory {
   const { errorCode, logDir: path, topics, totalBytes, usableBytes, isCordoned } = result
   const replicas = topics.flatMap(({ name, partitions }) =>
-    partitions.map((replica) => ({
-      topic: name,
-      partition: replica.partitionIndex,
-      sizeBytes: replica.partitionSize,
-      offsetLag: replica.offsetLag,
-      isFuture: replica.isFutureKey,
-    })),
+    partitions.map((replica) => {
+      const tier = tieredReplicaTag.decode(replica.unknownTaggedFields)
+      return {
+        topic: name,
+        partition: replica.partitionIndex,
+        sizeBytes: replica.partitionSize,
+        offsetLag: replica.offsetLag,
+        isFuture: replica.isFutureKey,
+        ...(tier && { tier }),
+      }
+    }),
   )
   const problems = logProblemsTag.decode(result.unknownTaggedFields)
   const truncations = truncationsTag.decode(result.unknownTaggedFields)

@@ -28,15 +28,31 @@ import { atBrokers, atLeaders } from './routing.ts'
 /**
  * The offset to look up: `earliest` is the log start offset, `latest` is the offset of the next record, and
  * `newest` is the record with the largest timestamp. A number selects the first record at or after that timestamp,
- * normally in ms since 1970.
+ * normally in ms since 1970. With tiered storage, `earliestLocal` is the first offset on the leader's disk,
+ * `latestTiered` the last one in remote storage, and `earliestPendingUpload` the first one that is not there yet.
  */
-export type OffsetAt = 'earliest' | 'latest' | 'newest' | Int64
+export type OffsetAt = NamedOffset | Int64
 
-const timestamps = { earliest: -2n, latest: -1n, newest: -3n } as const
+type NamedOffset =
+  | 'earliest'
+  | 'latest'
+  | 'newest'
+  | 'earliestLocal'
+  | 'latestTiered'
+  | 'earliestPendingUpload'
+
+const timestamps: Readonly<Record<NamedOffset, bigint>> = {
+  earliest: -2n,
+  latest: -1n,
+  newest: -3n,
+  earliestLocal: -4n,
+  latestTiered: -5n,
+  earliestPendingUpload: -6n,
+}
 
 const VERSION = 7
 /** The special timestamps of tiered storage, which brokers accept only from these ListOffsets versions on. */
-const versionsByTimestamp = new Map<OffsetAt, number>([
+const versionsByTimestamp = new Map<bigint, number>([
   [-4n, 8],
   [-5n, 9],
   [-6n, 11],
@@ -89,7 +105,7 @@ export async function listOffsetsAt(
   const isolation = { isolationLevel: isolationCode(isolationLevel) }
   const request = listOffsetsRequest({ replicaId: -1, ...isolation, topics })
   const needed = requested.reduce(
-    (highest, { at }) => Math.max(highest, versionsByTimestamp.get(at) ?? 0),
+    (highest, { at }) => Math.max(highest, versionsByTimestamp.get(timestampOf(at)) ?? 0),
     VERSION,
   )
   const version = connection.versionOf(listOffsetsApi, needed)
@@ -147,15 +163,16 @@ function requestTopics(queries: readonly OffsetQuery[]): ListOffsetsRequestTopic
       partitions: ofTopic.map(({ partition, at }) =>
         listOffsetsRequestTopicPartition({
           partitionIndex: partition,
-          timestamp: typeof at === 'string' ? timestamps[at] : toBigInt(at),
+          timestamp: timestampOf(at),
         }),
       ),
     }),
   )
 }
 
-function toBigInt(time: Int64): bigint {
-  return BigInt(typeof time === 'number' ? Math.trunc(time) : time)
+function timestampOf(at: OffsetAt): bigint {
+  if (typeof at === 'string') return timestamps[at]
+  return BigInt(typeof at === 'number' ? Math.trunc(at) : at)
 }
 
 /** Splits queries into rounds, because a broker rejects a partition that appears twice in one request. */

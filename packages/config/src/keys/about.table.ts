@@ -74,16 +74,7 @@ export const topicAbout: Readonly<Record<string, string>> = {
 }
 
 /** Topic configs that are stored and described but have no effect yet. */
-export const topicKeysWithoutEffect: readonly string[] = [
-  'compression.lz4.level',
-  'local.retention.bytes',
-  'local.retention.ms',
-  'remote.copy.lag.bytes',
-  'remote.copy.lag.ms',
-  'remote.log.copy.disable',
-  'remote.log.delete.on.disable',
-  'remote.storage.enable',
-]
+export const topicKeysWithoutEffect: readonly string[] = ['compression.lz4.level']
 
 /**
  * Descriptions of the broker configs that Samsa uses. A Kafka key that is neither listed here nor the default of a

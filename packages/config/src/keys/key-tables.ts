@@ -10,6 +10,7 @@ import { authorizerKeyRows, brokerKeyRows, dynamicOnlyKeyRows } from './broker-k
 import { parseBrokerRows, parseTopicRows } from './parse-rows.ts'
 import { clientMetricsKeyRows, groupKeyRows, quotaKeyRows } from './resource-keys.table.ts'
 import { samsaKeyRows } from './samsa-keys.table.ts'
+import { tieringAbout } from './tiering-about.table.ts'
 import { topicKeyRows } from './topic-keys.table.ts'
 
 function byName<Key extends { readonly name: string }>(
@@ -35,7 +36,11 @@ function fallbackAbout(): Record<string, string> {
   return about
 }
 
-const about: Readonly<Record<string, string>> = { ...fallbackAbout(), ...brokerAbout }
+const about: Readonly<Record<string, string>> = {
+  ...fallbackAbout(),
+  ...brokerAbout,
+  ...tieringAbout,
+}
 
 /** All keys allowed in `server.properties`: Kafka's, then Samsa's. */
 export const staticKeys: ReadonlyMap<string, BrokerKey> = byName([

@@ -14,7 +14,6 @@ controller.socket.timeout.ms | Timeout for requests to the controller.
 create.topic.policy.class.name | Policy class that validates new topics.
 delete.records.purgatory.purge.interval.requests | Purge interval of the DeleteRecords purgatory, in requests.
 fetch.purgatory.purge.interval.requests | Purge interval of the Fetch purgatory, in requests.
-follower.fetch.last.tiered.offset.enable | Whether an empty follower of a tiered partition starts after the last offset in remote storage.
 group.consumer.assignor.offload.enable | Whether the assignment of a consumer group is computed in a background thread.
 group.coordinator.append.linger.ms | How long a group coordinator batches records before writing them; -1 adapts to the load.
 group.coordinator.background.threads | Threads for the group coordinator's background tasks.
@@ -41,35 +40,16 @@ num.io.threads | Threads that process requests.
 principal.builder.class | Class that builds a principal from a client's authentication.
 producer.purgatory.purge.interval.requests | Purge interval of the Produce purgatory, in requests.
 queued.max.requests | Number of queued requests at which the broker stops reading from connections.
-remote.fetch.max.wait.ms | How long a fetch may wait for remote storage.
-remote.list.offsets.request.timeout.ms | How long an offset lookup may wait for remote storage.
 remote.log.index.file.cache.total.size.bytes | Disk space for indexes of tiered segments.
 remote.log.index.file.cache.ttl.ms | How long an index of a tiered segment stays cached after its last use.
-remote.log.manager.copier.thread.pool.size | Threads that copy segments to remote storage.
-remote.log.manager.copy.max.bytes.per.second | Limit on the bytes per second copied to remote storage.
 remote.log.manager.copy.quota.window.num | Number of samples for the remote copy quota.
-remote.log.manager.copy.quota.window.size.seconds | Length of each sample for the remote copy quota.
-remote.log.manager.expiration.thread.pool.size | Threads that delete expired segments from remote storage.
-remote.log.manager.fetch.max.bytes.per.second | Limit on the bytes per second read from remote storage.
 remote.log.manager.fetch.quota.window.num | Number of samples for the remote fetch quota.
-remote.log.manager.fetch.quota.window.size.seconds | Length of each sample for the remote fetch quota.
 remote.log.manager.follower.thread.pool.size | Threads for the remote storage tasks of followers.
-remote.log.manager.task.interval.ms | How often tiered partitions are checked for segments to copy or delete.
-remote.log.manager.task.retry.backoff.max.ms | Longest backoff after a failed request to remote storage.
-remote.log.manager.task.retry.backoff.ms | Initial backoff after a failed request to remote storage.
 remote.log.manager.task.retry.jitter | Random jitter applied to the backoff of remote storage retries.
 remote.log.manager.thread.pool.size | Older name for the size of the remote storage thread pool.
-remote.log.metadata.custom.metadata.max.bytes | Maximum custom metadata that a storage plugin may keep per segment.
-remote.log.metadata.manager.class.name | Class that keeps the metadata of tiered segments.
 remote.log.metadata.manager.class.path | Class path of the remote log metadata manager.
-remote.log.metadata.manager.impl.prefix | Prefix of the configs passed to the remote log metadata manager.
-remote.log.metadata.manager.listener.name | Listener that the remote log metadata manager uses to reach brokers.
 remote.log.reader.max.pending.tasks | Maximum queued reads from remote storage.
-remote.log.reader.threads | Threads that read from remote storage.
-remote.log.storage.manager.class.name | Class that reads and writes remote storage.
 remote.log.storage.manager.class.path | Class path of the remote storage manager.
-remote.log.storage.manager.impl.prefix | Prefix of the configs passed to the remote storage manager.
-remote.log.storage.system.enable | Whether topics may keep old segments in remote storage.
 replica.socket.receive.buffer.bytes | Socket receive buffer size for connections between brokers.
 replication.quota.window.num | Number of samples for replication quotas.
 replication.quota.window.size.seconds | Length of each sample for replication quotas.

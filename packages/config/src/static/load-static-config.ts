@@ -5,6 +5,8 @@ import {
   parseHttpAddress,
   parseQuorumVoter,
 } from '@samsa/base/settings'
+import { brokerValue } from '../layers/config-layers.ts'
+import { checkTieringDefaults, TIERING_KEY } from '../topics/tiering.ts'
 import { checkAuthorizer } from './authorizer-settings.ts'
 import { ConfigError } from './config-error.ts'
 import { crossCheck, transactionLogWarnings } from './cross-checks.ts'
@@ -108,6 +110,13 @@ function isSecured({
   return hasAuthorizer || names.some((name) => securityProtocols.get(name) !== 'PLAINTEXT')
 }
 
+function checkTiering({ given, parsed }: StaticConfig): ConfigError[] {
+  if (parsed.get(TIERING_KEY)?.flag !== true) return []
+  const layers = { perBroker: new Map(), clusterDefault: new Map(), given }
+  const problem = checkTieringDefaults((name) => brokerValue(layers, name))
+  return problem === undefined ? [] : [new ConfigError('CONFIG_CONFLICT', TIERING_KEY, problem)]
+}
+
 function check(
   gathered: GivenValues,
   { isForStorage }: ConfigSources,
@@ -137,6 +146,7 @@ function check(
   const errors = [
     ...crossed,
     ...checkNode(config),
+    ...checkTiering(config),
     ...(isForStorage === true ? [] : checkSasl(config)),
     ...checkAuthorizer(config),
   ]

@@ -2,6 +2,7 @@ import { assert } from '@samsa/base'
 import { allowedNumbers, type ConfigValue, defaultValue, parseValue } from '@samsa/base/settings'
 import { isProviderKey } from '@samsa/security'
 import { findBrokerKey, listenerBaseName, staticKeys, synonymsOf } from '../keys/key-tables.ts'
+import { TIERING_KEY } from '../topics/tiering.ts'
 import { ConfigError } from './config-error.ts'
 import type { GivenValue } from './given-values.ts'
 import { prefixWarning } from './listener-prefixes.ts'
@@ -50,6 +51,14 @@ function lacksAuthorizer(name: string, given: ReadonlyMap<string, GivenValue>): 
   )
 }
 
+/** Whether a key belongs to tiered storage's store or metadata topic, which check their own keys. Values may be secret. */
+export function isTieringPluginKey(name: string, given: ReadonlyMap<string, GivenValue>): boolean {
+  return ['storage', 'metadata'].some((part) => {
+    const key = `remote.log.${part}.manager.impl.prefix`
+    return name.startsWith(given.get(key)?.value.trim() || staticKeys.get(key)!.defaultText!)
+  })
+}
+
 /** Parses each value by its key's type. Unknown and unused keys are not errors. */
 export function readValues(given: ReadonlyMap<string, GivenValue>): ReadValues {
   const parsed = new Map<string, ConfigValue>()
@@ -64,6 +73,10 @@ export function readValues(given: ReadonlyMap<string, GivenValue>): ReadValues {
       continue
     }
     const key = findBrokerKey(name)
+    if (key === undefined && isTieringPluginKey(name, given)) {
+      if (given.get(TIERING_KEY)?.value.trim().toLowerCase() !== 'true') unusedKeys.push(name)
+      continue
+    }
     if (key === undefined) {
       const message = `Unknown key ${name} (${source}) is ignored.${unknownKeyHint(name)}`
       warnings.push({ key: name, source, message })

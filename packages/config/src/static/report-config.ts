@@ -3,7 +3,7 @@ import type { ConfigError } from './config-error.ts'
 import { type ConfigSources, gatherValues } from './given-values.ts'
 import { weakProtocolWarnings } from './listener-protocols.ts'
 import { loadStaticConfig } from './load-static-config.ts'
-import { readValues } from './read-values.ts'
+import { isTieringPluginKey, readValues } from './read-values.ts'
 import { selectorWarnings } from './replica-selector.ts'
 import type { ConfigWarning } from './static-config.ts'
 
@@ -45,7 +45,9 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
     const isStandIn = key === 'broker.id' && given.get('node.id') === given.get(key)
     if (unknown.has(key) || isStandIn) continue
     // Also hide a config provider's parameters, which may contain credentials.
-    const isSecret = findBrokerKey(key)?.type === 'password' || key.includes('.param.')
+    const type = findBrokerKey(key)?.type
+    const isStoreKey = type === undefined && isTieringPluginKey(key, given)
+    const isSecret = type === 'password' || key.includes('.param.') || isStoreKey
     reported.push({ key, value: isSecret ? null : value, source, isSecret })
   }
   for (const { name: key, about, defaultText: value } of staticKeys.values()) {

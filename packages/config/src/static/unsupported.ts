@@ -1,14 +1,17 @@
 import type { ConfigValue } from '@samsa/base/settings'
 import { findBrokerKey } from '../keys/key-tables.ts'
+import { TIERING_KEY } from '../topics/tiering.ts'
 import { ConfigError } from './config-error.ts'
 
-/** Rejects tiered storage, because a user who enables it relies on old segments being kept remotely. */
+/** Rejects another store for the metadata of tiered segments, because Samsa would not find the segments that it lists. */
 export function unsupportedTiering(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {
-  const key = 'remote.log.storage.system.enable'
-  if (parsed.get(key)?.flag !== true) return []
+  const key = 'remote.log.metadata.manager.class.name'
+  const name = parsed.get(key)?.text
+  if (parsed.get(TIERING_KEY)?.flag !== true || name === undefined) return []
+  if (name === findBrokerKey(key)?.defaultText) return []
   const message =
-    `${key}=true: Samsa does not support tiered storage, so old segments would not be kept remotely: ` +
-    'remove the key to start without it.'
+    `${key}=${name}: Samsa keeps the metadata of tiered segments only in __remote_log_metadata: ` +
+    'remove the key to use that topic.'
   return [new ConfigError('CONFIG_UNSUPPORTED', key, message)]
 }
 

@@ -6,7 +6,11 @@ import {
   withOverrides,
   type TopicValues,
 } from './read-topic-config.ts'
+import { untieredTopics } from './tiering.ts'
 import type { TopicConfig, TopicConfigs } from './topic-config.ts'
+
+const REMOTE_KEY = 'remote.storage.enable'
+const POLICY_KEY = 'cleanup.policy'
 
 interface Overridden {
   overrides: ReadonlyMap<string, string>
@@ -37,8 +41,18 @@ export class LayeredTopicConfigs implements TopicConfigs {
   of(topic: string): TopicConfig {
     const own = this.#overridden.get(topic)
     if (own === undefined) return this.#shared
-    own.config ??= readTopicConfig(withOverrides(this.#inherited, own.overrides), this.#layers)
+    own.config ??= readTopicConfig(this.#valuesOf(topic, own.overrides), this.#layers)
     return own.config
+  }
+
+  #valuesOf(topic: string, overrides: ReadonlyMap<string, string>): TopicValues {
+    const values = withOverrides(this.#inherited, overrides)
+    if (values.get(REMOTE_KEY)?.flag !== true) return values
+    if (untieredTopics.has(topic)) return withOverrides(values, new Map([[REMOTE_KEY, 'false']]))
+    if (overrides.has(POLICY_KEY)) return values
+    // A later `log.cleanup.policy=compact` must not end the tiering of a topic, which would drop its remote records.
+    const policy = values.get(POLICY_KEY)!.list.filter((name) => name !== 'compact')
+    return withOverrides(values, new Map([[POLICY_KEY, policy.join(',')]]))
   }
 
   subscribe(listener: (topic: string | null) => void): () => void {

@@ -48,7 +48,7 @@ export interface FetchParams {
 /**
  * Checks one partition of a fetch and records its offsets or error, without reading the log. Returns true if there
  * are records to read. Errors are checked in Apache Kafka's order: unknown, unauthorized, offline, inconsistent
- * topic ID, wrong epoch, not leader, diverged, out of range.
+ * topic ID, wrong epoch, not leader, diverged, out of range, moved to remote storage.
  */
 export function examinePartition(partition: FetchPartition, params: FetchParams): boolean {
   partition.resetResults(params.replicaId, params.acceptsFollower)
@@ -65,14 +65,8 @@ export function examinePartition(partition: FetchPartition, params: FetchParams)
     return false
   }
   const isDiverged = partition.divergingEpoch !== undefined
-  if (params.follower !== undefined && params.isFirstAttempt && !isDiverged) {
-    const { fetchOffset, replicaLogStart } = partition
-    if (params.sendsHighWatermarkEagerly) partition.assumeHighWatermarkSent(replica.highWatermark)
-    if (!replica.noteFetch(params.follower, fetchOffset, replicaLogStart)) {
-      partition.fail(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-      return false
-    }
-  }
+  if (params.follower !== undefined && !isDiverged && !acceptFollower(partition, replica, params))
+    return false
   partition.recordBaseline(replica, readLimitOf(partition, replica, params))
   partition.highWatermark = replica.highWatermark
   partition.lastStableOffset = replica.lastStableOffset
@@ -80,6 +74,27 @@ export function examinePartition(partition: FetchPartition, params: FetchParams)
   if (isDiverged) return false
   partition.preferredReadReplica = params.preferredReadReplica(replica, partition.fetchOffset)
   return partition.preferredReadReplica < 0 && partition.fetchOffset < partition.upTo
+}
+
+/** Records a follower's progress. Returns false if its fetch has failed. */
+function acceptFollower(
+  partition: FetchPartition,
+  replica: LocalPartition,
+  params: FetchParams,
+): boolean {
+  const { fetchOffset, replicaLogStart } = partition
+  if (fetchOffset < replica.log.localLogStartOffset) {
+    partition.fail(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE)
+    // Unlike other errors, this one has offsets: some releases of Apache Kafka take their log start from it.
+    partition.highWatermark = replica.highWatermark
+    partition.logStartOffset = replica.log.logStartOffset
+    return false
+  }
+  if (!params.isFirstAttempt) return true
+  if (params.sendsHighWatermarkEagerly) partition.assumeHighWatermarkSent(replica.highWatermark)
+  if (replica.noteFetch(params.follower!, fetchOffset, replicaLogStart)) return true
+  partition.fail(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+  return false
 }
 
 /** Whether an in-sync follower that may serve consumers must be sent the high watermark now. */

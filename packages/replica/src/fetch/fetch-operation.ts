@@ -13,6 +13,8 @@ import { countsTowardThrottle, type LeaderThrottle } from './leader-throttle.ts'
 import { readLimitOf, hasUnsentHighWatermark } from './examine-partition.ts'
 import { canServeFetch } from './read-replica.ts'
 
+const REMOTE_LINGER_MS = 5
+
 /** State and services shared by all fetches of a node. */
 export interface FetchEnvironment {
   readonly replicas: ReplicaManager
@@ -50,6 +52,7 @@ export interface FetchEnvironment {
  * | parked | a partition changed, and there is enough data | sweeping, final pass |
  * | parked | a partition changed, but there is still too little | parked |
  * | parked | a throttled partition may send again | sweeping |
+ * | parked | records from remote storage are ready | sweeping |
  * | parked | deadline | sweeping, final pass |
  * | any | connection closed, or new request in the session | idle; empty response sent |
  *
@@ -77,6 +80,9 @@ export class FetchOperation implements SessionPoll {
   #minBytes: number
   #waitMs: number
   #deadlineMs: number
+  /** When the fetch stops waiting for remote storage; 0 until it needs to, and −1 once its wait was extended. */
+  #remoteDeadlineMs = 0
+  #remoteTimer: Timer | undefined = undefined
   #timer: Timer | undefined
   #throttleTimer: Timer | undefined
   #syncResponse: FetchResponse | undefined
@@ -92,6 +98,7 @@ export class FetchOperation implements SessionPoll {
       environment.throttle,
       () => this.#onSwept(),
       (error) => this.#fail(error),
+      () => this.#onRemoteReady(),
     )
     this.#state = 'idle'
     this.#isFinal = false
@@ -133,6 +140,7 @@ export class FetchOperation implements SessionPoll {
   ): FetchOutcome {
     const { limits, clock, replicas, selectsByRack } = this.#environment
     this.#isFinal = false
+    this.#remoteDeadlineMs = 0
     this.#wantsSession = wantsSession
     this.#requester = requester
     this.#params = new RequestFetchParams(request, requester, replicas, selectsByRack)
@@ -216,8 +224,39 @@ export class FetchOperation implements SessionPoll {
     const isFollowerRejected = erroneousCount > 0 && this.#params!.follower !== undefined
     const isRejected = isFollowerRejected || erroneousCount === count
     const isEnough = countedBytes >= this.#minBytes || mustRespond || isRejected
-    if (this.#isFinal || this.#waitMs <= 0 || isEnough) return this.#respond()
+    const isOver = this.#isFinal || this.#waitMs <= 0 || isEnough
+    if (this.#sweep.remoteWaitMs > 0 && this.#extendsWait(isOver, isRejected)) return this.#park()
+    if (isOver) return this.#respond()
     this.#park()
+  }
+
+  /** Extends, once, the wait of a fetch that would respond without records while some are due from remote storage. */
+  #extendsWait(isOver: boolean, isRejected: boolean): boolean {
+    const { hasData, mustRespond, remoteWaitMs } = this.#sweep
+    const nowMs = this.#environment.clock.monotonicMs()
+    if (this.#remoteDeadlineMs === 0) this.#remoteDeadlineMs = nowMs + remoteWaitMs
+    if (!isOver || hasData || mustRespond || isRejected || nowMs >= this.#remoteDeadlineMs)
+      return false
+    this.#timer?.cancel()
+    this.#timer = undefined
+    this.#deadlineMs = this.#remoteDeadlineMs
+    this.#remoteDeadlineMs = -1
+    this.#isFinal = false
+    this.#waitMs = remoteWaitMs
+    this.#minBytes = 1
+    return true
+  }
+
+  /** Waits a moment if other partitions are about to be ready too, or if the sweep is in the middle of a local read. */
+  #onRemoteReady(hasWaited: boolean = false): void {
+    const isEarly = this.#state === 'parked' && this.#sweep.remoteCount > 1 && !hasWaited
+    if (!isEarly && this.#state !== 'sweeping') return this.#sweepAgain()
+    const { clock, wheel } = this.#environment
+    if (wheel.isClosed || this.#remoteTimer !== undefined) return
+    this.#remoteTimer = wheel.schedule(clock.monotonicMs() + REMOTE_LINGER_MS, () => {
+      this.#remoteTimer = undefined
+      this.#onRemoteReady(true)
+    })
   }
 
   #park(): void {

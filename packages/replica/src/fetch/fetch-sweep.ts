@@ -2,6 +2,7 @@ import { assert, offset } from '@samsa/base'
 import type { Clock, Offset } from '@samsa/base'
 import type { LogRead, ReadOptions } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
+import { isRemote, pollRemote } from '../tier/read-remote.ts'
 import type { FetchPartition } from './fetch-partition.ts'
 import { isFollowerThrottled, type LeaderThrottle } from './leader-throttle.ts'
 import { type FetchParams, hasUnsentHighWatermark, examinePartition } from './examine-partition.ts'
@@ -13,6 +14,8 @@ const TURN_PARTITIONS_MAX = 1024
  * client that does not read could otherwise hold very many file descriptors.
  */
 const SPAN_COST_BYTES = 65_536
+/** The default of `remote.fetch.max.wait.ms`, for a node without tiered storage. */
+const REMOTE_WAIT_MS = 500
 
 /** One options object that a fetch reuses for all its log reads. It must not change while a read is in flight. */
 class SweepRead implements ReadOptions {
@@ -21,6 +24,7 @@ class SweepRead implements ReadOptions {
   upTo: Offset = offset(0)
   minOneBatch = false
   isCommitted = false
+  nextBytes = 0
   readonly isToBeSent = true
 }
 
@@ -48,11 +52,16 @@ export class FetchSweep {
    * throttled.
    */
   throttleDelayMs: number
+  /** How long the fetch may wait for remote storage; 0 unless a partition's remote records are not ready, or failed. */
+  remoteWaitMs: number
+  /** The number of partitions whose remote records are being prepared. */
+  remoteCount = 0
   readonly #clock: Clock
   readonly #throttle: LeaderThrottle
   readonly #onSwept: () => void
   /** Handles an unexpected error in a later event loop turn, where no caller could catch it. */
   readonly #onFailure: (error: Error) => void
+  readonly #onRemoteReady: () => void
   readonly #onRead = (read: LogRead): void => this.#received(read)
   readonly #options: SweepRead
   #partitions: FetchPartition[]
@@ -63,6 +72,10 @@ export class FetchSweep {
   #isBetweenTurns: boolean
   #bytesLeft: number
   #memoryBytesLeft: number
+  /** The bytes of the remote reads that are not ready. Together with the response, they stay within its size limit. */
+  #remoteBytes: number
+  /** Whether the current partition's error is from remote storage. It does not end the wait, or clients would spin. */
+  #isErrorHeld = false
   #hasData: boolean
   #isRunning: boolean
   #isReadInFlight: boolean
@@ -73,7 +86,11 @@ export class FetchSweep {
     throttle: LeaderThrottle,
     onSwept: () => void,
     onFailure: (error: Error) => void,
+    onRemoteReady: () => void,
   ) {
+    this.remoteWaitMs = 0
+    this.#remoteBytes = 0
+    this.#onRemoteReady = onRemoteReady
     this.countedBytes = 0
     this.erroneousCount = 0
     this.mustRespond = false
@@ -104,6 +121,10 @@ export class FetchSweep {
     return !this.#isRunning && !this.#isReadInFlight && !this.#isBetweenTurns
   }
 
+  get hasData(): boolean {
+    return this.#hasData
+  }
+
   /**
    * Starts checking and reading a fetch's partitions, including any that are added to the array later. The
    * completion callback runs synchronously unless a read is asynchronous or the work spans several event loop
@@ -123,6 +144,9 @@ export class FetchSweep {
     this.erroneousCount = 0
     this.mustRespond = false
     this.throttleDelayMs = Infinity
+    this.remoteWaitMs = 0
+    this.remoteCount = 0
+    this.#remoteBytes = 0
     this.#partitions = partitions
     this.#params = params
     this.#at = 0
@@ -149,7 +173,8 @@ export class FetchSweep {
       partition.dropRead()
       if (partition.isForgotten) continue
       const hasData = examinePartition(partition, params) && !this.#isHeldByThrottle(partition)
-      if (hasData && this.#mayReadFrom(partition) && !this.#read(partition)) return
+      if (hasData && this.#mayReadFrom(partition) && !this.#read(partition, partition.fetchOffset))
+        return
       this.#note(partition)
       // Reset a negative response size limit, so that it fails only the first partition with data, as in Apache
       // Kafka.
@@ -218,7 +243,7 @@ export class FetchSweep {
   }
 
   /** Reads one partition's records. Returns false if the read completes asynchronously. */
-  #read(partition: FetchPartition): boolean {
+  #read(partition: FetchPartition, from: Offset): boolean {
     const options = this.#options
     options.spanBytesMax = Math.min(partition.maxBytes, this.#bytesLeft)
     if (partition.isThrottled)
@@ -227,10 +252,41 @@ export class FetchSweep {
     options.upTo = partition.upTo
     options.minOneBatch = !this.#hasData
     options.isCommitted = this.#params!.isReadCommitted
+    const { log } = partition.replica!
+    if (from < log.localLogStartOffset) return this.#readRemote(partition, from)
     this.#isReadInFlight = true
-    partition.replica!.log.read(partition.fetchOffset, options, this.#onRead)
+    log.read(from, options, this.#onRead)
     this.#isSuspended = this.#isReadInFlight
     return !this.#isReadInFlight
+  }
+
+  /** Takes a partition's remote records if they are ready. It never waits, so that it delays no other partition. */
+  #readRemote(partition: FetchPartition, from: Offset): boolean {
+    const options = this.#options
+    const replica = partition.replica!
+    const roomBytes = Math.min(this.#bytesLeft, this.#memoryBytesLeft) - this.#remoteBytes
+    if (this.remoteCount > 0 && roomBytes < options.maxBytes) return true
+    options.nextBytes = partition.maxBytes
+    const read = pollRemote(replica, from, options, this.#onRemoteReady)
+    if (read === undefined || read.errorCode !== ErrorCode.NONE) {
+      this.remoteWaitMs = replica.tier?.settings().fetchWaitMsMax ?? REMOTE_WAIT_MS
+      if (read === undefined) {
+        this.remoteCount++
+        this.#remoteBytes += options.maxBytes
+      } else {
+        partition.fail(read.errorCode)
+        this.#isErrorHeld = true
+      }
+      return true
+    }
+    if (read.sizeBytes > 0) {
+      // The records would have to be prepared again after a wait for `minBytes`.
+      this.mustRespond = true
+      this.#take(partition, read)
+      return true
+    }
+    const isGap = read.nextOffset > from && read.nextOffset < partition.upTo
+    return !isGap || this.#read(partition, read.nextOffset)
   }
 
   #received(read: LogRead): void {
@@ -247,6 +303,10 @@ export class FetchSweep {
 
   #take(partition: FetchPartition, read: LogRead): void {
     const { errorCode, sizeBytes } = read
+    if (errorCode !== ErrorCode.NONE && hasJustMoved(partition, errorCode)) {
+      this.mustRespond = true
+      return read.release()
+    }
     if (partition.isThrottled && sizeBytes > 0 && !this.#takeGrant(sizeBytes)) return read.release()
     const hasMore = read.nextOffset < partition.upTo
     if (errorCode !== ErrorCode.NONE) partition.fail(errorCode)
@@ -266,7 +326,8 @@ export class FetchSweep {
     this.countedBytes += partition.availableBytes
     if (partition.isErroneous) this.erroneousCount++
     else if (errorCode !== ErrorCode.NONE || partition.divergingEpoch !== undefined) {
-      this.mustRespond = true
+      this.mustRespond ||= !this.#isErrorHeld
+      this.#isErrorHeld = false
     } else if (
       partition.preferredReadReplica >= 0 ||
       hasUnsentHighWatermark(partition, replica!, this.#params!)
@@ -277,3 +338,8 @@ export class FetchSweep {
 }
 
 const NOTHING: FetchPartition[] = []
+
+/** Whether local retention has deleted the segment during the read. The client's next fetch reads remote storage. */
+function hasJustMoved({ fetchOffset, replica }: FetchPartition, errorCode: number): boolean {
+  return errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && isRemote(replica!.log, fetchOffset)
+}

@@ -25,7 +25,7 @@ import { fetchSettingsOf } from './settings.ts'
 
 export interface FollowersOptions extends Pick<
   PartitionFetcherTools,
-  'hasUnknownEpochs' | 'isElectable' | 'markIncomplete' | 'needsRecopy'
+  'hasUnknownEpochs' | 'isElectable' | 'markIncomplete' | 'needsRecopy' | 'tier'
 > {
   readonly clock: Clock
   readonly net: Net
@@ -110,6 +110,7 @@ class NodeFollowers implements RunningFollowers {
       clock,
       logger,
       truncator,
+      tier: options.tier,
       traffic: { bytesIn: 0 },
       isElectable: (partition) => options.isElectable(partition),
       markIncomplete: (log, needsRecopy) => options.markIncomplete(log, needsRecopy),

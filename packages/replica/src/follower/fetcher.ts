@@ -13,6 +13,7 @@ import { LeaderConnection, type LeaderConnectionOptions } from './leader-connect
 import { requestLeaderRanges } from './leader-ranges.ts'
 import { FetchWatchdog } from './fetch-watchdog.ts'
 import type { PartitionFetcher, PartitionFetcherOwner } from './partition-fetcher.ts'
+import { requestTierStarts } from './tier-start.ts'
 import { ThrottledPartitions, type ThrottledPartitionsOptions } from './throttled-partitions.ts'
 
 export interface FetcherOptions extends LeaderConnectionOptions, ThrottledPartitionsOptions {
@@ -172,7 +173,12 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   async #locate(connection: ClientConnection): Promise<void> {
     const located = [...this.#locating]
     const { nodeId } = this.#options
-    await this.#awaitResponse(connection, 0, requestLeaderRanges(connection, nodeId, located))
+    const moved = located.filter(({ isMovedToTier }) => isMovedToTier)
+    const others = located.filter(({ isMovedToTier }) => !isMovedToTier)
+    if (others.length > 0)
+      await this.#awaitResponse(connection, 0, requestLeaderRanges(connection, nodeId, others))
+    if (moved.length > 0)
+      await this.#awaitResponse(connection, 0, requestTierStarts(connection, nodeId, moved))
     for (const replication of located) this.onChange(replication)
   }
 

@@ -12,7 +12,7 @@ import {
 import type { PartitionFetcher } from './partition-fetcher.ts'
 
 const LATEST = -1n
-const EARLIEST = -2n
+export const EARLIEST = -2n
 
 /**
  * Requests the log start and end offsets of the given partitions from their leader, and passes each result to that
@@ -43,7 +43,7 @@ export async function requestLeaderRanges(
 
 type OffsetsByName = ReadonlyMap<string, ListOffsetsResponseTopicPartition>
 
-async function listOffsets(
+export async function listOffsets(
   connection: ClientConnection,
   nodeId: NodeId,
   replications: readonly PartitionFetcher[],

@@ -19,6 +19,7 @@ import {
   type FetchResponseTopicPartition,
 } from '@samsa/protocol'
 import type { Truncator } from '../recovery/truncator.ts'
+import type { RemoteTier } from '../tier/remote-tier.ts'
 import {
   FETCHING,
   FINDING,
@@ -34,6 +35,7 @@ import {
   onLogChanged,
   onPauseOver,
   onRecopyBlocked,
+  onTierUnavailable,
 } from './core/fetch-state.ts'
 import type { FetchPosition, SessionMember } from './core/follower-session.ts'
 import { mayMissMarker } from './core/missed-marker.ts'
@@ -41,6 +43,7 @@ import type { TombstoneWindow } from './core/tombstone-window.ts'
 import type { LeaderRange } from './core/truncation.ts'
 import type { FollowedPartition } from './followers.ts'
 import type { LogUse } from './log-use.ts'
+import type { TierStart } from './tier-start.ts'
 
 const MISSED_TOMBSTONES = 'the leader may have removed tombstones that this replica has not fetched'
 const LOST_SUCCESSORS =
@@ -62,6 +65,7 @@ export interface PartitionFetcherTools {
    */
   readonly addressConflictOf?: ((leader: NodeId) => string | undefined) | undefined
   readonly truncator: Truncator
+  readonly tier?: RemoteTier | undefined
   /** Total size of the batches that the fetchers have appended. */
   readonly traffic: { bytesIn: number }
   /** Whether the metadata has this node in the partition's ISR or ELR. */
@@ -118,6 +122,8 @@ export class PartitionFetcher implements SessionMember {
    * it is not throttled.
    */
   grantBytes: number | undefined
+  /** While locating: whether the leader has the next offset only in remote storage. */
+  isMovedToTier = false
   readonly #log: PartitionLog
   readonly #use: LogUse
   readonly #tombstones: TombstoneWindow
@@ -172,12 +178,12 @@ export class PartitionFetcher implements SessionMember {
   }
 
   begin(owner: PartitionFetcherOwner): void {
-    const { isOffline, latestLeaderEpoch, logEndOffset, logStartOffset } = this.#log
+    const { isOffline, latestLeaderEpoch, localLogStartOffset, logEndOffset } = this.#log
     this.#owner = owner
     this.#tombstones.onStart(this.#tools.clock.wallMs())
     if (isOffline) return this.end()
     if (this.#tools.needsRecopy(this.#log)) this.#awaitLeader()
-    else if (latestLeaderEpoch < 0 && logEndOffset > logStartOffset) void this.#findLastEpoch()
+    else if (latestLeaderEpoch < 0 && logEndOffset > localLogStartOffset) void this.#findLastEpoch()
   }
 
   end(): void {
@@ -215,6 +221,39 @@ export class PartitionFetcher implements SessionMember {
     else this.#enter(onLeaderRange(this.#state, this.#log, range, this.#params))
   }
 
+  get tier(): RemoteTier | undefined {
+    return this.#tools.tier
+  }
+
+  /** Continues after a remote segment, or backs off for the given reason. */
+  onTierStart(start: TierStart | string): void {
+    if (this.isOver || this.phase !== 'locating') return
+    if (typeof start === 'string')
+      return this.#enter(onTierUnavailable(this.#state, start, this.#params))
+    this.#state = { ...this.#state, phase: 'writing' }
+    void this.#startFromTier(start)
+  }
+
+  /** The download does not count as a use of the log, so that a slow bucket delays no change of leader. */
+  async #startFromTier({ logStartOffset, point }: TierStart): Promise<void> {
+    try {
+      const state = await point.load()
+      if (this.isOver) return
+      await this.#work(async () => {
+        const { logEndOffset: from } = this.#log
+        await this.#log.tier.restart({ ...state, logStartOffset })
+        const fields = { partition: this.name, leader: this.leader, from, to: state.nextOffset }
+        this.#tools.logger.log('info', 'restarted log after a segment in remote storage', fields)
+        this.#onTruncated()
+        if (!this.isOver) this.#enter(onLogTruncated(this.#state, true, this.#params))
+      })
+    } catch (error) {
+      if (this.isOver) return
+      this.#enter(onTierUnavailable(this.#state, (error as Error).message, this.#params))
+      this.#owner?.onChange(this)
+    }
+  }
+
   onLeaderRangeError(errorCode: number): void {
     if (this.isOver || this.phase !== 'locating') return
     this.#enter(onError(this.#state, errorCode, this.#params))
@@ -246,7 +285,9 @@ export class PartitionFetcher implements SessionMember {
       logger.log('info', 'partition replication resumed', fields)
     }
     this.#state = state
-    if (effect.kind !== 'keepUp' && effect.kind !== 'append') this.resendToken = {}
+    if (effect.kind === 'keepUp' || effect.kind === 'append') return
+    this.resendToken = {}
+    this.isMovedToTier = effect.kind === 'locateInTier'
     if (effect.kind === 'truncate') void this.#truncate(effect.to)
     if (effect.kind === 'restart') void this.#restart(effect.at)
     if (effect.kind !== 'pause') return
@@ -264,8 +305,8 @@ export class PartitionFetcher implements SessionMember {
     const { leaderEpoch } = this
     await this.#work(async () => {
       if (restartOffset >= 0) await this.#startAt(restartOffset)
-      const { config, logEndOffset, logStartOffset } = this.#log
-      const isEmpty = logEndOffset <= Math.max(logStartOffset, response.logStartOffset)
+      const { config, localLogStartOffset, logEndOffset } = this.#log
+      const isEmpty = logEndOffset <= Math.max(localLogStartOffset, response.logStartOffset)
       this.#tombstones.onRecords(this.leader, isEmpty)
       if (hasGap && config.isCompacted && !isEmpty && (await this.#mayHaveMissedTombstones())) {
         return this.#recopy(offset(response.logStartOffset), MISSED_TOMBSTONES)

@@ -7,13 +7,14 @@ import {
   NO_OFFSET,
   offset,
 } from '@samsa/base'
-import type { BrokerError, LeaderEpoch, NodeId, Offset, Uuid } from '@samsa/base'
+import type { BrokerError, LeaderEpoch, NodeId, Offset, Timer, Uuid } from '@samsa/base'
 import type { AppendOutcome, LogListener, PartitionLog } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { TopicConfig } from '@samsa/config'
 import type { PartitionImage } from '@samsa/metadata'
 import type { FollowedPartition } from '../follower/followers.ts'
 import { TransactionGate } from '../produce/transaction-gate.ts'
+import type { RemoteTier } from '../tier/remote-tier.ts'
 import { type CommitWaiter, CommitWaiters } from '../waiting/commit-waiters.ts'
 import {
   type DeleteRecordsOutcome,
@@ -52,7 +53,8 @@ export interface PartitionTopic {
  * | stopped | UNKNOWN_TOPIC_OR_PARTITION | – |
  *
  * A replica that was stopped because of a reassignment returns NOT_LEADER_OR_FOLLOWER. A follower that becomes
- * leader is opening until replication has released its log.
+ * leader is opening until replication has released its log. A leader that must first start from remote storage
+ * returns REPLICA_NOT_AVAILABLE (`EmptyLeaders`).
  *
  * The high watermark is the offset that all ISR members have reached (`committedEndOf`). It does not advance while
  * the ISR is smaller than `min.insync.replicas` (KIP-966). A new leader starts with the high watermark it had as a
@@ -153,6 +155,16 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.hosted.id
   }
 
+  get tier(): RemoteTier | undefined {
+    return this.#environment.tiering?.tier
+  }
+
+  /** Runs a callback after a delay, unless the node has stopped. */
+  schedule(delayMs: number, callback: () => void): Timer | undefined {
+    const { clock, wheel } = this.#environment
+    return wheel.isClosed ? undefined : wheel.schedule(clock.monotonicMs() + delayMs, callback)
+  }
+
   get role(): ReplicaRole {
     return this.#replicas.role
   }
@@ -195,7 +207,17 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
 
   /** Whether the log is open and neither the follower fetcher nor an earlier append is writing to it. */
   get isLogIdle(): boolean {
-    return this.#log?.appendQueueBytes === 0 && this.#hold.isFree
+    return this.#log?.appendQueueBytes === 0 && this.#hold.isFree && !this.#isStartingFromTier
+  }
+
+  get #isStartingFromTier(): boolean {
+    return this.#environment.tiering?.emptyLeaders.isWriting(this) === true
+  }
+
+  /** Called when an empty leader may no longer have to wait for remote storage. */
+  onTierChange(): void {
+    if (!this.isStopped) this.#moveHighWatermark(this.log, withinLog(this.log, this.highWatermark))
+    this.#changed(false)
   }
 
   /**
@@ -294,7 +316,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   onStartOffset(log: PartitionLog): void {
-    this.#moveHighWatermark(log, offset(Math.max(this.highWatermark, log.logStartOffset)))
+    this.#moveHighWatermark(log, offset(Math.max(this.highWatermark, log.localLogStartOffset)))
     this.#wakeAll()
     this.#environment.followers?.noteLogStart(this)
   }
@@ -489,9 +511,15 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
 
   /** Applies a change to the replica's state. This is the only place where that state changes. */
   #changed(isNewEpoch: boolean): void {
-    const wasLeading = this.errorCode === ErrorCode.NONE
+    const before = this.errorCode
+    const wasLeading = before === ErrorCode.NONE
     if (this.#leaderToFollow() === undefined) this.#hold.release()
     this.errorCode = this.#computeErrorCode()
+    const { tiering } = this.#environment
+    if (tiering?.emptyLeaders.holdsBack(this, this.errorCode === ErrorCode.NONE) === true)
+      this.errorCode = ErrorCode.REPLICA_NOT_AVAILABLE
+    if (this.hosted.config.log.isTiered && (isNewEpoch || this.errorCode !== before))
+      tiering?.noteChange()
     const isLeading = this.errorCode === ErrorCode.NONE
     const begins = isLeading && (!wasLeading || isNewEpoch)
     if (begins) this.#beginEpoch()
@@ -551,7 +579,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
    */
   #followLeader(isNewEpoch: boolean): void {
     const leader = this.#leaderToFollow()
-    if (leader === undefined) return
+    if (leader === undefined || this.#isStartingFromTier) return
     const { isFree } = this.#hold
     if (isFree && this.log.appendQueueBytes > 0) this.#isQueueAwaited = true
     else if (isFree || isNewEpoch) this.#hold.follow(leader)
@@ -584,6 +612,6 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 }
 
-function withinLog({ logStartOffset, logEndOffset }: PartitionLog, wanted: Offset): Offset {
-  return offset(Math.min(Math.max(wanted, logStartOffset), logEndOffset))
+function withinLog({ localLogStartOffset, logEndOffset }: PartitionLog, wanted: Offset): Offset {
+  return offset(Math.min(Math.max(wanted, localLogStartOffset), logEndOffset))
 }

@@ -29,7 +29,7 @@ import { KeyedWork } from './keyed-work.ts'
 import { Leadership } from './leadership.ts'
 import { LocalPartition } from './local-partition.ts'
 import { OpeningWaiter } from './opening-waiter.ts'
-import type { InSyncCounts, PartitionEnvironment } from './partition-environment.ts'
+import type { InSyncCounts, PartitionEnvironment, ReplicaTiering } from './partition-environment.ts'
 import type { Partition } from './partition.ts'
 import { ClientAppends, type ClientAppendsOptions } from '../produce/client-appends.ts'
 import type { LeadershipListener, ReplicaManager } from './replica-manager.ts'
@@ -63,6 +63,7 @@ export interface ReplicaManagerOptions extends ClientAppendsOptions {
   readonly controller?: BrokersController
   /** The `replica.lag.time.max.ms` setting: how long a follower may lag before it is removed from the ISR. */
   readonly replicaLagMsMax?: number
+  readonly tiering?: ReplicaTiering | undefined
 }
 
 /** This broker's connection to the active controller. */
@@ -148,6 +149,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       wheel,
       replicaLagMsMax,
       followers,
+      tiering: this.#options.tiering,
       alterPartitionSender: this.#createAlterPartitionSender(),
       inSyncCounts: this.inSyncCounts,
       brokers: () => this.#image!.cluster.brokers,

@@ -1,7 +1,9 @@
-import { NO_LEADER_EPOCH, NO_OFFSET } from '@samsa/base'
+import { NO_LEADER_EPOCH, NO_OFFSET, offset as asOffset } from '@samsa/base'
 import type { LeaderEpoch, Offset } from '@samsa/base'
-import type { TimestampOffset } from '@samsa/log'
+import type { PartitionLog, TimestampOffset } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
+import type { RemoteLookup } from '../tier/remote-tier.ts'
+import { searchTier } from '../tier/search-tier.ts'
 import type { LocalPartition } from './local-partition.ts'
 
 /** Special timestamp values of ListOffsets. */
@@ -32,6 +34,8 @@ export function isSupportedTimestamp(timestamp: bigint, version: number): boolea
 export interface OffsetLookupParams {
   readonly isClient: boolean
   readonly isReadCommitted: boolean
+  /** How long a lookup may wait for remote storage. The broker's default applies unless it is positive. */
+  readonly timeoutMs?: number
 }
 
 /** The result of an offset lookup. The offset is −1 if there is none. */
@@ -61,14 +65,36 @@ export function lookUpOffset(
       if (isHighWatermarkStale) return NOT_AVAILABLE
       return at(fetchableEnd(partition, params), leaderEpoch)
     case BigInt(EARLIEST):
+      return inLog(log, log.logStartOffset)
     case BigInt(EARLIEST_LOCAL):
-      return at(log.logStartOffset, log.epochForOffset(log.logStartOffset))
+      return inLog(log, log.localLogStartOffset)
     case BigInt(LATEST_TIERED):
+      return findLatestTiered(log)
     case BigInt(EARLIEST_PENDING_UPLOAD):
-      return NOTHING
+      return findEarliestPendingUpload(log)
     default:
-      return search(partition, timestamp, fetchableEnd(partition, params), isHighWatermarkStale)
+      return search(partition, timestamp, params).then((found) => {
+        if (found === null) return isHighWatermarkStale ? NOT_AVAILABLE : NOTHING
+        return 'errorCode' in found
+          ? noOffset(found.errorCode)
+          : { errorCode: ErrorCode.NONE, ...found }
+      })
   }
+}
+
+const hasRemoteOnly = (log: PartitionLog): boolean => log.localLogStartOffset > log.logStartOffset
+
+function findLatestTiered(log: PartitionLog): FoundOffset {
+  const highest = log.tier.highestRemoteOffset
+  if (highest === undefined) return hasRemoteOnly(log) ? NOT_AVAILABLE : NOTHING
+  return highest < 0 ? NOTHING : inLog(log, highest)
+}
+
+/** As in Apache Kafka, the offset is −1 while the leader does not know what has been uploaded. */
+function findEarliestPendingUpload(log: PartitionLog): FoundOffset {
+  const highest = log.tier.highestRemoteOffset ?? -1
+  if (!log.config.isTiered || (highest < 0 && hasRemoteOnly(log))) return NOTHING
+  return inLog(log, asOffset(Math.max(highest + 1, log.logStartOffset)))
 }
 
 function fetchableEnd(partition: LocalPartition, params: OffsetLookupParams): Offset {
@@ -79,17 +105,24 @@ function fetchableEnd(partition: LocalPartition, params: OffsetLookupParams): Of
 async function search(
   partition: LocalPartition,
   timestamp: bigint,
-  upTo: Offset,
-  isHighWatermarkStale: boolean,
-): Promise<FoundOffset> {
+  params: OffsetLookupParams,
+): Promise<RemoteLookup> {
   const { log } = partition
-  const found =
-    timestamp === BigInt(MAX_TIMESTAMP)
+  const upTo = fetchableEnd(partition, params)
+  const isMax = timestamp === BigInt(MAX_TIMESTAMP)
+  if (!hasRemoteOnly(log)) {
+    const found = isMax
       ? below(await log.maxTimestampOffset(), upTo)
       : await log.offsetForTimestamp(timestamp, upTo)
-  if (found === null) return isHighWatermarkStale ? NOT_AVAILABLE : NOTHING
-  return { errorCode: ErrorCode.NONE, ...found }
+    // Local retention may have deleted a segment before the search reached it.
+    if (!hasRemoteOnly(log)) return found
+  }
+  const { timeoutMs = 0 } = params
+  return searchTier(partition, { timestamp: isMax ? undefined : timestamp, upTo, timeoutMs })
 }
+
+const inLog = (log: PartitionLog, offset: Offset): FoundOffset =>
+  at(offset, log.epochForOffset(offset))
 
 const below = (found: TimestampOffset | null, upTo: Offset): TimestampOffset | null =>
   found !== null && found.offset < upTo ? found : null

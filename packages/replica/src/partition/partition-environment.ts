@@ -1,6 +1,8 @@
 import type { Clock, NodeId, Wheel } from '@samsa/base'
 import type { Followers } from '../follower/followers.ts'
 import type { AlterPartitionSender } from '../in-sync/alter-partition-sender.ts'
+import type { EmptyLeaders } from '../tier/empty-leaders.ts'
+import type { RemoteTier } from '../tier/remote-tier.ts'
 import type { Brokers } from './role/follower-progress.ts'
 
 /** ISR change counters for the partitions that this node leads. */
@@ -25,11 +27,20 @@ export interface ReplicaEnvironment {
   readonly brokers: () => Brokers
 }
 
+/** What the replicas of a node with tiered storage use. */
+export interface ReplicaTiering {
+  readonly tier: RemoteTier
+  readonly emptyLeaders: EmptyLeaders
+  /** Called when a tiered replica's role or leader epoch has changed. */
+  noteChange(): void
+}
+
 /** State shared by the partitions of a node. */
 export interface PartitionEnvironment<Owned> extends ReplicaEnvironment {
   readonly wheel: Wheel
   /** Replicates partitions from their leaders; undefined if this node replicates nothing from other nodes. */
   readonly followers: Followers | undefined
+  readonly tiering?: ReplicaTiering | undefined
   /** Called when this node becomes the partition's leader, and again for each new leader epoch. */
   onLeading(partition: Owned): void
   onResigned(partition: Owned): void

@@ -66,6 +66,7 @@ const expectedErrors: ReadonlySet<number> = new Set([
   ErrorCode.KAFKA_STORAGE_ERROR,
   ErrorCode.MESSAGE_TOO_LARGE,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
   ErrorCode.OFFSET_OUT_OF_RANGE,
   ErrorCode.RECORD_LIST_TOO_LARGE,
   ErrorCode.REPLICA_NOT_AVAILABLE,

@@ -160,7 +160,7 @@ export class TruncatedRecords {
   ): Promise<KeptRecords | undefined> {
     const { clock, disk, logs } = this.#options
     const directory = logs.directories.find(({ meta }) => meta.directoryId === log.directoryId)!
-    const start = offset(Math.max(from, log.logStartOffset))
+    const start = offset(Math.max(from, log.localLogStartOffset))
     const firstOffset = await batchStart(log, start)
     const name = { partition: log.name, firstOffset, endOffset: log.logEndOffset }
     const timeMs = Math.floor(clock.wallMs())

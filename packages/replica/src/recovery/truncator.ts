@@ -48,8 +48,8 @@ export class Truncator {
     isCancelled: () => boolean,
   ): Promise<void> {
     const { kept, logger, uncleanElections } = this.#options
-    const { logStartOffset, logEndOffset: from } = log
-    const removesRecords = Math.max(at, logStartOffset) < from
+    const { localLogStartOffset, logEndOffset: from } = log
+    const removesRecords = Math.max(at, localLogStartOffset) < from
     const mayBeLossy =
       removesRecords && (at < highWatermark || uncleanElections.has(topicId, partition))
     let copy: KeptRecords | undefined

@@ -2,6 +2,8 @@ import { backoffMs, type LeaderEpoch, offset, type Offset, type Timer } from '@s
 import type { LogRead } from '@samsa/log'
 import { ErrorCode, errorName } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
+import { emptyRead, pollRemote } from '../tier/read-remote.ts'
+import type { RemoteReadOptions } from '../tier/remote-tier.ts'
 import { Watcher } from '../waiting/watch-list.ts'
 import { type Acknowledgement, ACCEPT, REJECT, RELEASE, RENEW } from './acknowledgements.ts'
 import { acquire, type AcquireParams, type Acquisition, isAtLockLimit } from './acquire.ts'
@@ -20,6 +22,8 @@ const LOAD_RETRY_MS_MAX = 2000
 const LOAD_FAILURES_LOGGED = 6
 /** The pause after a read that found nothing below the high watermark, as when retention ran during the read. */
 const READ_RETRY_MS = 50
+/** The pause after a remote read that failed or is not ready. It ends early once the records are there. */
+const REMOTE_RETRY_MS = 1000
 /** A read asks for at least this much, because the size of the wanted records is only estimated. */
 const READ_BYTES_MIN = 65_536
 /** How often fetches check that the stored state is still the one that was loaded. */
@@ -142,8 +146,8 @@ export class SharePartition extends Watcher {
   }
 
   #averageRecordBytes(): number {
-    const { logStartOffset, logEndOffset, sizeBytes } = this.replica.log
-    return sizeBytes / Math.max(1, logEndOffset - logStartOffset)
+    const { localLogStartOffset, logEndOffset, sizeBytes } = this.replica.log
+    return sizeBytes / Math.max(1, logEndOffset - localLogStartOffset)
   }
 
   async #load(startMs: number, failures: number): Promise<void> {
@@ -252,6 +256,7 @@ export class SharePartition extends Watcher {
     this.#leaseTimer?.cancel()
     this.#leaseTimer = undefined
     this.#isReading = true
+    if (from < log.localLogStartOffset) return onRead(this.#readRemote(from, options), from)
     log.read(from, options, (read) => {
       // An empty read may report the log end offset, although records above the limit were not looked at.
       if (read.errorCode === ErrorCode.NONE && read.sizeBytes === 0 && !this.isClosed)
@@ -260,13 +265,32 @@ export class SharePartition extends Watcher {
     })
   }
 
+  /** Returns an empty read while remote records are not ready, so that the fetch goes on to its other partitions. */
+  #readRemote(from: Offset, options: Omit<RemoteReadOptions, 'nextBytes'>): LogRead {
+    const { log } = this.replica
+    const read = pollRemote(this.replica, from, { ...options, nextBytes: 0 }, this.#resume)
+    if (read?.errorCode === ErrorCode.NONE) {
+      if (read.sizeBytes === 0) this.#skipEmpty(from, Math.min(read.nextOffset, options.upTo))
+      return read
+    }
+    this.#pause(REMOTE_RETRY_MS)
+    const isPending = read === undefined || read.errorCode === ErrorCode.REPLICA_NOT_AVAILABLE
+    return isPending ? emptyRead(log, from, ErrorCode.NONE) : read
+  }
+
   #skipEmpty(fromOffset: number, nextOffset: number): void {
-    const { clock, wheel } = this.#environment
-    if (nextOffset > fromOffset) return this.#archiveMissing(fromOffset, nextOffset - 1)
-    this.#retry = wheel.schedule(clock.monotonicMs() + READ_RETRY_MS, () => {
-      this.#retry = undefined
-      this.#wakeLater()
-    })
+    if (nextOffset > fromOffset) this.#archiveMissing(fromOffset, nextOffset - 1)
+    else this.#pause(READ_RETRY_MS)
+  }
+
+  #pause(delayMs: number): void {
+    this.#retry = this.replica.schedule(delayMs, this.#resume)
+  }
+
+  readonly #resume = (): void => {
+    this.#retry?.cancel()
+    this.#retry = undefined
+    this.#wakeLater()
   }
 
   #archiveMissing(firstOffset: number, lastOffset: number): void {

@@ -29,6 +29,7 @@ import {
 } from './requests.ts'
 import { shareSections } from './shares.ts'
 import { telemetrySection } from './telemetry.ts'
+import { tieringSections } from './tiering.ts'
 import { trafficSection } from './traffic.ts'
 import { transactionCountsSection, transactionsSection } from './transactions.ts'
 import { fetchSessionsSection, waitingSection } from './waiting.ts'
@@ -71,6 +72,7 @@ export const metricsSections: Readonly<Record<string, readonly MetricsSection[]>
     instrumentsSection,
     directoryInstrumentsSection,
   ],
+  'Tiered storage': tieringSections,
   'Consumer groups': groupSections,
   'Share groups': shareSections,
   Transactions: [transactionCountsSection, transactionsSection],

@@ -1,8 +1,8 @@
 import {
   brokerValue,
+  checkTieringDefaults,
   type ConfigLayers,
   type ConfigValue,
-  invalidValue,
   staticKeys,
 } from '@samsa/config'
 
@@ -38,38 +38,6 @@ function checkPoolResize(name: string, before: number, after: number): string | 
   return `${what}, value should ${limit} the current value ${before}`
 }
 
-/** Checks that the local retention of a tiered log does not exceed its total retention. */
-function checkLocalRetention(unit: 'ms' | 'bytes', valueOf: ValueOf): string | undefined {
-  const [local, whole] = [`log.local.retention.${unit}`, `log.retention.${unit}`]
-  const limit = valueOf(whole)
-  const value = valueOf(local)
-  const key = staticKeys.get(local)
-  if (key === undefined || limit === null || value === null) return undefined
-  if (limit.number < 0 || value.number === -2) return undefined
-  if (value.number === -1) {
-    const why = `Value must not be -1 as ${whole} value is set as ${limit.text}.`
-    return invalidValue(key, value.text, why)
-  }
-  if (value.number <= limit.number) return undefined
-  const why = `Value must not be more than ${whole} property value: ${limit.text}`
-  return invalidValue(key, value.text, why)
-}
-
-/** Checks that a segment is due for remote storage before local retention would delete it (KIP-1241). */
-function checkCopyLag(unit: 'ms' | 'bytes', valueOf: ValueOf): string | undefined {
-  const [name, local] = [`log.remote.copy.lag.${unit}`, `log.local.retention.${unit}`]
-  const limit = valueOf(valueOf(local)?.number === -2 ? `log.retention.${unit}` : local)
-  const lag = valueOf(name)
-  const key = staticKeys.get(name)
-  if (key === undefined || limit === null || lag === null) return undefined
-  if (limit.number < 0 || lag.number <= limit.number) return undefined
-  return invalidValue(
-    key,
-    lag.text,
-    `Value must not exceed ${local} (effective value: ${limit.text})`,
-  )
-}
-
 function findProblem(before: ValueOf, after: ValueOf): string | undefined {
   for (const name of [...threadPools, CLEANERS]) {
     const problem = checkPoolResize(name, before(name)?.number ?? 1, after(name)?.number ?? 1)
@@ -85,12 +53,7 @@ function findProblem(before: ValueOf, after: ValueOf): string | undefined {
   ) {
     return `Validation of dynamic config update of Set(${REPORTERS}) failed with class class kafka.server.DynamicMetricsReporters`
   }
-  return (
-    checkLocalRetention('ms', after) ??
-    checkLocalRetention('bytes', after) ??
-    checkCopyLag('ms', after) ??
-    checkCopyLag('bytes', after)
-  )
+  return checkTieringDefaults(after)
 }
 
 /**

@@ -1,8 +1,12 @@
 import {
+  brokerValue,
+  checkCopyLag,
+  checkLocalRetention,
   type ConfigLayers,
   type ConfigValue,
   inheritedValue,
   parseValue,
+  TIERING_KEY,
   topicKeys,
 } from '@samsa/config'
 import { invalidConfig } from './errors.ts'
@@ -18,20 +22,44 @@ function checkCompactionLag(valueOf: ValueOf): string | null {
   return `conflict topic config setting min.compaction.lag.ms (${min.text}) > max.compaction.lag.ms (${max.text})`
 }
 
-/** Samsa has no tiered storage and behaves like a Kafka broker that has it disabled. */
+function checkCopyDisabled(valueOf: ValueOf): string | undefined {
+  if (valueOf('remote.log.copy.disable')?.flag !== true) return undefined
+  const total = ['retention.bytes', 'retention.ms'].find(
+    (name) => ![-2, valueOf(name)?.number].includes(valueOf(`local.${name}`)?.number),
+  )
+  if (total === undefined) return undefined
+  return (
+    `When \`remote.log.copy.disable\` is set to true, the \`local.${total}\` and \`${total}\` must be set to the ` +
+    'identical value because there will be no more logs copied to the remote storage.'
+  )
+}
+
+function checkTieredTopic(valueOf: ValueOf, layers: ConfigLayers): string | undefined {
+  if (brokerValue(layers, TIERING_KEY)?.flag !== true)
+    return 'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.'
+  if (valueOf('cleanup.policy')?.list.includes('compact') === true)
+    return 'Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being an empty list.'
+  return (
+    checkLocalRetention('', 'bytes', valueOf) ??
+    checkLocalRetention('', 'ms', valueOf) ??
+    checkCopyLag('', valueOf) ??
+    checkCopyDisabled(valueOf)
+  )
+}
+
 function checkRemoteStorage(
   valueOf: ValueOf,
+  layers: ConfigLayers,
   existing: ReadonlyMap<string, string>,
 ): string | null {
-  if (valueOf('remote.storage.enable')?.flag === true) {
-    return 'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.'
-  }
-  const wasEnabled = existing.get('remote.storage.enable')?.toLowerCase() === 'true'
+  if (valueOf('remote.storage.enable')?.flag === true)
+    return checkTieredTopic(valueOf, layers) ?? null
+  const wasEnabled = existing.get('remote.storage.enable')?.trim().toLowerCase() === 'true'
   if (!wasEnabled || valueOf('remote.log.delete.on.disable')?.flag === true) return null
   return (
     'It is invalid to disable remote storage without deleting remote data. ' +
-    'To keep the remote data read-only, set `remote.storage.enable=true,remote.log.copy.disable=true`. ' +
-    'To disable remote storage and delete all remote data, set `remote.storage.enable=false,remote.log.delete.on.disable=true`.'
+    'If you want to keep the remote data and turn to read only, please set `remote.storage.enable=true,remote.log.copy.disable=true`. ' +
+    'If you want to disable remote storage and delete all remote data, please set `remote.storage.enable=false,remote.log.delete.on.disable=true`.'
   )
 }
 
@@ -64,6 +92,6 @@ export function validateTopicConfigs(
     const key = topicKeys.get(name)
     return own.get(name) ?? (key === undefined ? null : inheritedValue(layers, key))
   }
-  const problem = checkCompactionLag(valueOf) ?? checkRemoteStorage(valueOf, existing)
+  const problem = checkCompactionLag(valueOf) ?? checkRemoteStorage(valueOf, layers, existing)
   return problem === null ? null : invalidConfig(problem)
 }

@@ -20,6 +20,7 @@ import { type FollowerLog, type LeaderRange, realignment, truncationOffset } fro
  * | fetching | the leader does not have the offset | locating |
  * | fetching | an error, or unusable batches | pausing |
  * | locating | the log ends outside the leader's offset range | writing |
+ * | locating | the leader has the offset only in remote storage | writing |
  * | locating | the log ends inside the leader's range, or an error | pausing |
  * | writing | the write is done | fetching |
  * | writing | the write failed, or the truncation changed nothing | pausing |
@@ -46,6 +47,8 @@ export type FetchEffect =
   | { readonly kind: 'restart'; readonly at: Offset }
   /** Requests the leader's log start and end offsets. */
   | { readonly kind: 'locate' }
+  /** Looks for the remote segment after which the follower can continue. */
+  | { readonly kind: 'locateInTier' }
   /**
    * Pauses fetching for the given time and logs the warning. The warning is empty if the problem was already logged
    * or is not worth logging.
@@ -70,6 +73,7 @@ export const FINDING: FetchState = { ...FETCHING, phase: 'writing' }
 const KEEP_UP: FetchEffect = { kind: 'keepUp' }
 const KEPT_UP: FetchStep = { state: FETCHING, effect: KEEP_UP }
 const LOCATE: FetchEffect = { kind: 'locate' }
+const LOCATE_IN_TIER: FetchEffect = { kind: 'locateInTier' }
 
 /**
  * Errors that occur briefly at every leader change, because brokers learn of it at different times. They are logged
@@ -108,10 +112,12 @@ export function onResponse(
   verifiedBytes = 0,
 ): FetchStep {
   const { errorCode, divergingEpoch, records } = response
-  if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-    return { state: { ...state, phase: 'locating' }, effect: LOCATE }
+  if (errorCode !== ErrorCode.NONE) {
+    const isMoved = errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE
+    if (!isMoved && errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE)
+      return onError(state, errorCode, params)
+    return { state: { ...state, phase: 'locating' }, effect: isMoved ? LOCATE_IN_TIER : LOCATE }
   }
-  if (errorCode !== ErrorCode.NONE) return onError(state, errorCode, params)
   if (divergingEpoch.epoch >= 0) {
     const end = {
       epoch: leaderEpoch(divergingEpoch.epoch),
@@ -199,6 +205,15 @@ const STILL_ELECTABLE =
  */
 export function onRecopyBlocked(state: FetchState, params: FollowerFetchParams): FetchStep {
   return failed(state, state.failures < PERSISTENT_FAILURES ? '' : STILL_ELECTABLE, params)
+}
+
+/** Backs off when the follower cannot start from remote storage. Its metadata is often just a moment behind. */
+export function onTierUnavailable(
+  state: FetchState,
+  what: string,
+  params: FollowerFetchParams,
+): FetchStep {
+  return failed(state, state.failures < PERSISTENT_FAILURES ? '' : what, params)
 }
 
 /** Returns the follower's next state after the fetched batches were appended. */

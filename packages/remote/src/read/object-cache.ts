@@ -1,0 +1,146 @@
+import type { Clock } from '@samsa/base'
+
+/** Reading ahead may evict what nobody has used for this long. */
+const STALE_MS = 10_000
+const IDLE_MS_MAX = 60_000
+
+export interface CacheLimits {
+  bytesMax(): number
+  downloadsMax(): number
+}
+
+interface Entry {
+  readonly key: string
+  readonly sizeBytes: number
+  readonly value: Promise<unknown>
+  usedMs: number
+}
+
+/**
+ * Downloaded parts of objects. A download counts toward the size limit from its start, and ends in the cache even if
+ * nobody waits for it any more. Users copy what they need at once, so every finished entry can be evicted.
+ */
+export class ObjectCache {
+  bytes = 0
+  downloadedBytes = 0
+  readonly #clock: Clock
+  readonly #limits: CacheLimits
+  readonly #loading = new Map<string, Entry>()
+  /** Least recently used first. */
+  readonly #live = new Map<string, Entry>()
+  /** Entries that a reader has passed. They are evicted before those that were read ahead for another reader. */
+  readonly #spent = new Map<string, Entry>()
+  readonly #queue: { readonly sizeBytes: number; start(): void }[] = []
+  #downloads = 0
+
+  constructor(clock: Clock, limits: CacheLimits) {
+    this.#clock = clock
+    this.#limits = limits
+  }
+
+  get queuedCount(): number {
+    return this.#queue.length
+  }
+
+  get idleFraction(): number {
+    return Math.max(0, 1 - this.#downloads / this.#limits.downloadsMax())
+  }
+
+  get<Value>(key: string, sizeBytes: number, load: () => Promise<Value>): Promise<Value> {
+    const known = this.#loading.get(key) ?? this.#touch(key)
+    if (known !== undefined) return known.value as Promise<Value>
+    const turn = Promise.withResolvers<void>()
+    const value = turn.promise.then(load)
+    const entry = { key, sizeBytes, value, usedMs: 0 }
+    this.#loading.set(key, entry)
+    value.then(
+      () => this.#finish(entry, true),
+      () => this.#finish(entry, false),
+    )
+    this.#queue.push({ sizeBytes, start: turn.resolve })
+    this.#admit()
+    return value
+  }
+
+  /** Starts a download only if it displaces nothing that is needed, and leaves a quarter of the downloads free. */
+  prefetch(key: string, sizeBytes: number, load: () => Promise<unknown>): boolean {
+    if (this.#loading.has(key) || this.#touch(key) !== undefined) return true
+    if (this.#queue.length > 0 || this.idleFraction <= 0.25) return false
+    if (!this.#makeRoom(sizeBytes, this.#clock.monotonicMs() - STALE_MS)) return false
+    void this.get(key, sizeBytes, load)
+    return true
+  }
+
+  spend(key: string): void {
+    const entry = this.#live.get(key)
+    if (entry === undefined) return
+    this.#live.delete(key)
+    this.#spent.set(key, entry)
+  }
+
+  /** Forgets the entries whose keys begin like this, so that a repaired object is downloaded again. */
+  drop(prefix: string): void {
+    this.#evictIf(({ key }) => key.startsWith(prefix))
+  }
+
+  dropIdle(): void {
+    const beforeMs = this.#clock.monotonicMs() - IDLE_MS_MAX
+    this.#evictIf(({ usedMs }) => usedMs < beforeMs)
+  }
+
+  #evictIf(isEvicted: (entry: Entry) => boolean): void {
+    for (const entries of [this.#spent, this.#live])
+      for (const entry of entries.values()) if (isEvicted(entry)) this.#evict(entries, entry)
+  }
+
+  #evict(entries: Map<string, Entry>, { key, sizeBytes }: Entry): void {
+    entries.delete(key)
+    this.bytes -= sizeBytes
+  }
+
+  #touch(key: string): Entry | undefined {
+    const entry = this.#live.get(key) ?? this.#spent.get(key)
+    if (entry === undefined) return undefined
+    this.#live.delete(key)
+    this.#spent.delete(key)
+    this.#live.set(key, entry)
+    entry.usedMs = this.#clock.monotonicMs()
+    return entry
+  }
+
+  #makeRoom(sizeBytes: number, usedBeforeMs: number): boolean {
+    const fits = (): boolean => this.bytes + sizeBytes <= this.#limits.bytesMax()
+    for (const entry of this.#spent.values()) {
+      if (fits()) return true
+      this.#evict(this.#spent, entry)
+    }
+    for (const entry of this.#live.values()) {
+      if (fits() || entry.usedMs >= usedBeforeMs) break
+      this.#evict(this.#live, entry)
+    }
+    return fits()
+  }
+
+  /** An entry that exceeds the whole limit is downloaded alone. */
+  #admit(): void {
+    while (this.#queue.length > 0 && this.#downloads < this.#limits.downloadsMax()) {
+      const next = this.#queue[0]!
+      if (!this.#makeRoom(next.sizeBytes, Infinity) && this.#downloads > 0) return
+      this.#queue.shift()
+      this.#downloads++
+      this.bytes += next.sizeBytes
+      next.start()
+    }
+  }
+
+  #finish(entry: Entry, isLoaded: boolean): void {
+    this.#downloads--
+    this.#loading.delete(entry.key)
+    entry.usedMs = this.#clock.monotonicMs()
+    if (isLoaded) {
+      this.#live.set(entry.key, entry)
+      this.downloadedBytes += entry.sizeBytes
+    } else this.bytes -= entry.sizeBytes
+    this.#admit()
+  }
+}

@@ -1,0 +1,272 @@
+import type { RunningNode } from '@samsa/broker'
+import {
+  Admin,
+  type ConfigChange,
+  Consumer,
+  type OffsetAt,
+  Producer,
+  type ProducerOptions,
+} from '@samsa/client'
+import { SimulatedBucket } from '@samsa/object-store/simulated'
+import {
+  BatchWalker,
+  errorName,
+  fetchApi,
+  fetchRequest,
+  type FetchRequest,
+  fetchRequestTopic,
+  fetchRequestTopicPartition,
+  listOffsetsApi,
+  listOffsetsRequest,
+  listOffsetsRequestTopic,
+  listOffsetsRequestTopicPartition,
+  type TieredReplicaReport,
+} from '@samsa/protocol'
+import { Prng } from '@samsa/testkit'
+import { RoleCluster } from '../support/role-cluster.ts'
+import { simulatedTools } from '../support/simulated-node.ts'
+import { simulatedTier, tieringProperties } from '../support/simulated-tier.ts'
+
+/** A segment holds four of the batches that `produce` writes, and every copied one leaves the disk. */
+export const TIERED: Readonly<Record<string, string>> = {
+  'remote.storage.enable': 'true',
+  'internal.segment.bytes': '1200',
+  'index.interval.bytes': '1',
+  'local.retention.bytes': '1',
+  'file.delete.delay.ms': '0',
+}
+
+const COMMON = [
+  'controller.quorum.voters=1@c1:9093',
+  ...['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'].flatMap((name) => [
+    `${name}.num.partitions=1`,
+    `${name}.replication.factor=1`,
+  ]),
+  'transaction.state.log.min.isr=1',
+  'share.coordinator.state.topic.min.isr=1',
+]
+
+export interface Fetched {
+  readonly error: string
+  /** The base offsets of the batches. */
+  readonly offsets: readonly number[]
+  readonly sizeBytes: number
+  readonly preferredReplica: number
+}
+
+export const range = (from: number, to: number): number[] =>
+  Array.from({ length: to - from }, (_, index) => from + index)
+
+/** The controller `c1` and brokers from `b2` on, which share a simulated bucket. */
+export class TieredCluster extends RoleCluster {
+  readonly bucket: SimulatedBucket = new SimulatedBucket(new Prng(1))
+  readonly client: ProducerOptions
+  readonly admin: Admin
+  readonly #producer: Producer
+  readonly #nodes = new Map<string, RunningNode>()
+  readonly #settings: readonly string[]
+
+  constructor(settings: readonly string[]) {
+    super()
+    const { clock, net, random } = this.simulation.host('client').doors
+    const bootstrap = ['b2', 'b3'].map((host) => ({ host, port: 9092 }))
+    this.openTier = simulatedTier(this.bucket)
+    this.client = { clock, net, random, bootstrap, tools: simulatedTools(), clientId: 'test' }
+    this.admin = new Admin(this.client)
+    this.#producer = new Producer(this.client)
+    this.#settings = [...COMMON, ...tieringProperties(1), ...settings]
+  }
+
+  async boot(name: string, ...settings: readonly string[]): Promise<void> {
+    this.#nodes.set(name, await this.start(name, [...this.#settings, ...settings].join('\n')))
+  }
+
+  async stop(name: string): Promise<void> {
+    await this.#nodes.get(name)!.stop()
+    this.simulation.host(name).kill('process')
+  }
+
+  async createTopic(
+    name: string,
+    assignment: number[][],
+    configs: Readonly<Record<string, string>> = TIERED,
+  ): Promise<void> {
+    await this.admin.createTopic({ name, assignment, configs })
+  }
+
+  /** Writes one record per batch. A value starts with its label, which is the offset unless the test knows better. */
+  async produce(
+    topic: string,
+    labels: readonly (number | string)[],
+    {
+      partition = 0,
+      producer = this.#producer,
+      timestampOf = (_label: number): number | undefined => undefined,
+    } = {},
+  ): Promise<void> {
+    for (const label of labels) {
+      const timestamp = timestampOf(Number(label))
+      await producer.send({
+        topic,
+        partition,
+        value: String(label).padEnd(200),
+        ...(timestamp !== undefined && { timestamp }),
+      })
+    }
+  }
+
+  /** Creates a topic whose partitions have 21 records each, of which the first 16 or more are only in the bucket. */
+  async fill(topic: string, assignment: number[][] = [[2]]): Promise<void> {
+    await this.createTopic(topic, assignment)
+    await Promise.all(
+      assignment.map((_, partition) => this.produce(topic, range(0, 21), { partition })),
+    )
+    for (const partition of assignment.keys()) await this.untilMoved(topic, 16, partition)
+  }
+
+  untilMoved(topic: string, at: number, partition = 0): Promise<void> {
+    return this.until(
+      `offset ${at} of ${topic} is remote`,
+      async () => (await this.offset(topic, 'earliestLocal', partition)) >= at,
+    )
+  }
+
+  async until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
+    for (let attempts = 0; !(await holds()); attempts++) {
+      if (attempts === 200)
+        throw new Error(`gave up waiting until ${what}\n${this.logged.slice(-10).join('\n')}`)
+      await this.sleep(500)
+    }
+  }
+
+  async offset(topic: string, at: OffsetAt, partition = 0): Promise<number> {
+    const [found] = await this.admin.listOffsets([{ topic, partition, at }])
+    if (!found!.ok) throw found!.failure
+    return found!.value.offset
+  }
+
+  /** Sends one ListOffsets request, and returns the offset or the error's name. */
+  async lookUp(
+    host: string,
+    name: string,
+    timestamp: number,
+    timeoutMs = 0,
+  ): Promise<number | string> {
+    const partitions = [listOffsetsRequestTopicPartition({ timestamp: BigInt(timestamp) })]
+    const request = listOffsetsRequest({
+      replicaId: -1,
+      timeoutMs,
+      topics: [listOffsetsRequestTopic({ name, partitions })],
+    })
+    const { errorCode, offset } = (await this.send(host, listOffsetsApi, request)).topics[0]!
+      .partitions[0]!
+    return errorCode === 0 ? offset : errorName(errorCode)
+  }
+
+  /** Sends one Fetch request, which does not wait for local records. */
+  async fetch(
+    host: string,
+    wanted: readonly (readonly [topic: string, offset: number, partition?: number])[],
+    fields: Partial<FetchRequest> = {},
+  ): Promise<Fetched[]> {
+    const topics = []
+    for (const [topic, fetchOffset, partition = 0] of wanted) {
+      const { topicId } = await this.admin.describeTopic(topic)
+      const partitions = [
+        fetchRequestTopicPartition({ partition, fetchOffset, partitionMaxBytes: 1200 }),
+      ]
+      topics.push(fetchRequestTopic({ topicId, partitions }))
+    }
+    const request = fetchRequest({ maxBytes: 500_000, minBytes: 1, topics, ...fields })
+    const { responses } = await this.send(host, fetchApi, request)
+    return responses
+      .flatMap(({ partitions }) => partitions)
+      .map(({ errorCode, preferredReadReplica, records }) => {
+        const bytes = Buffer.concat(records?.pieces ?? [])
+        const offsets: number[] = []
+        for (const walker = new BatchWalker(bytes); walker.next();)
+          offsets.push(walker.batch.baseOffset)
+        return {
+          error: errorName(errorCode),
+          offsets,
+          sizeBytes: bytes.length,
+          preferredReplica: preferredReadReplica,
+        }
+      })
+  }
+
+  /** Returns the labels that a consumer reads from the start of partition 0, until nothing more comes. */
+  async consume(
+    topic: string,
+    isolationLevel: 'read_committed' | 'read_uncommitted' = 'read_uncommitted',
+  ): Promise<string[]> {
+    const consumer = new Consumer({ ...this.client, isolationLevel, offsetReset: 'earliest' })
+    await consumer.assign([{ topic, partition: 0 }])
+    const labels: string[] = []
+    for (
+      let polled = await consumer.poll(10_000);
+      polled.length > 0;
+      polled = await consumer.poll(3000)
+    )
+      labels.push(...polled.map(({ value }) => Buffer.from(value!).toString().trim()))
+    await consumer.close()
+    return labels
+  }
+
+  /** Returns '' or the error's message. */
+  async configure(change: ConfigChange): Promise<string> {
+    const [outcome] = await this.admin.alterConfigs([change])
+    return outcome!.ok ? '' : outcome!.failure.message
+  }
+
+  async describe(
+    brokerId: number,
+    topic: string,
+  ): Promise<{
+    readonly tier: TieredReplicaReport | undefined
+    readonly problems: readonly string[]
+  }> {
+    const described = await this.admin.describeLogDirs({
+      brokerIds: [brokerId],
+      includesTruncations: true,
+    })
+    const outcome = described.get(brokerId)!
+    if (!outcome.ok) throw outcome.failure
+    const { problems = [], replicas } = outcome.value[0]!
+    return { tier: replicas.find((replica) => replica.topic === topic)?.tier, problems }
+  }
+
+  async untilInSync(topic: string, brokerId: number): Promise<void> {
+    await this.until(`${brokerId} is in sync`, async () =>
+      (await this.admin.describeTopic(topic)).partitions[0]!.inSyncReplicas.includes(brokerId),
+    )
+  }
+
+  /** Returns the key of a segment's object. */
+  keyOf(baseOffset: number, suffix: 'log' | 'indexes' | 'rsm-manifest'): string {
+    const part = `/0/${String(baseOffset).padStart(20, '0')}-`
+    return [...this.bucket.objects.keys()].find(
+      (key) => key.includes(part) && key.endsWith(suffix),
+    )!
+  }
+
+  async close(): Promise<void> {
+    this.admin.close()
+    await this.#producer.close()
+  }
+}
+
+/** Runs a test body in a new cluster with these brokers and settings. */
+export function inTieredCluster(
+  brokers: readonly string[],
+  play: (cluster: TieredCluster) => Promise<void>,
+  settings: readonly string[] = [],
+): Promise<void> {
+  const cluster = new TieredCluster(settings)
+  return cluster.simulation.complete(async () => {
+    await cluster.boot('c1')
+    for (const name of brokers) await cluster.boot(name)
+    await play(cluster)
+    await cluster.close()
+  })
+}
