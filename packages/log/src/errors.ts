@@ -292,10 +292,13 @@ export class LogSegmentDamagedError extends BrokerError {
   override readonly name = 'LogSegmentDamagedError'
   readonly code = 'LOG_SEGMENT_DAMAGED'
 
-  constructor(path: string, why: string) {
+  constructor(
+    path: string,
+    why: string,
+    remedy: string = 'Make an intact replica the leader, or stop the node and accept the loss with: samsa log repair',
+  ) {
     super(
-      `${path} and all later segments are not copied to remote storage, because ${why}. Make an intact replica ` +
-        'the leader, or stop the node and accept the loss with: samsa log repair',
+      `${path} and all later segments are not copied to remote storage, because ${why}. ${remedy}`,
     )
   }
 }

@@ -1,4 +1,4 @@
-import { zstdCompressSync } from 'node:zlib'
+import { crc32, zstdCompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { leaderEpoch, nodeId, offset, uuid } from '@samsa/base'
 import { NodeClock, NodeRandom } from '@samsa/base/node'
@@ -56,7 +56,10 @@ function setUp(
 
 test("a segment is three objects in Aiven's layout, with the manifest last", async () => {
   const { bucket, store, textOf } = setUp()
-  expect(await store.upload(info, sourceOf())).toEqual({ customMetadata: null })
+  const { customMetadata } = await store.upload(info, sourceOf())
+  expect(Buffer.from(customMetadata).toString('hex')).toBe(
+    `01904e08${crc32('epochs').toString(16).padStart(8, '0')}00000000`,
+  )
   expect([...bucket.objects.keys()]).toEqual(
     ['.log', '.indexes', '.rsm-manifest'].map((end) => KEY + end),
   )
@@ -86,6 +89,20 @@ test('indexes and ranges are read back, and a truncated object is REMOTE_OBJECT_
   await expect(store.readLog(info, manifest, ALL)).rejects.toMatchObject({
     code: 'REMOTE_OBJECT_CORRUPT',
   })
+})
+
+test('a damaged or omitted transaction index, and damaged leader epochs, are REMOTE_OBJECT_CORRUPT', async () => {
+  const { bucket, store, edit } = setUp()
+  const corrupt = { code: 'REMOTE_OBJECT_CORRUPT' }
+  const segment = { ...info, ...(await store.upload(info, sourceOf(LOG, Buffer.from('aborted')))) }
+  const manifest = await store.readManifest(segment)
+  expect(await store.readIndex(segment, manifest, 'transaction')).toHaveLength(7)
+  expect(await store.readIndex(segment, manifest, 'leaderEpoch')).toHaveLength(6)
+  bucket.objects.set(`${KEY}.indexes`, Buffer.from('timeproducersEpochsAborted'))
+  for (const kind of ['transaction', 'leaderEpoch'] as const)
+    await expect(store.readIndex(segment, manifest, kind)).rejects.toMatchObject(corrupt)
+  edit((text) => text.replace('"size":7', '"size":0'))
+  await expect(store.readManifest(segment)).rejects.toMatchObject(corrupt)
 })
 
 /** Stores the log as Aiven's plug-in does with compression. */
@@ -174,14 +191,14 @@ test('custom metadata leads reads to an earlier prefix, but never deletions', as
   const { customMetadata } = await store.upload(info, sourceOf())
   const zigzag = 2 * Buffer.concat([...bucket.objects.values()]).length
   const size = [0, 2, (zigzag % 128) + 128, zigzag >> 7]
-  expect([...customMetadata!.subarray(0, 11)]).toEqual([3, ...size, 1, 3, 3, 0x70, 0x2f, 2])
+  expect([...customMetadata.subarray(0, 11)]).toEqual([4, ...size, 1, 3, 3, 0x70, 0x2f, 2])
   const moved = setUp({ prefix: 'new/' }, bucket).store
   expect((await moved.readManifest({ ...info, customMetadata })).info).toEqual(info)
   expect(await moved.delete([{ ...info, customMetadata }])).toEqual([])
   expect(bucket.objects.size).toBe(3)
-  for (let length = 1; length < customMetadata!.length; length++)
+  for (let length = 1; length < customMetadata.length; length++)
     await expect(
-      moved.readManifest({ ...info, customMetadata: customMetadata!.subarray(0, length) }),
+      moved.readManifest({ ...info, customMetadata: customMetadata.subarray(0, length) }),
     ).rejects.toMatchObject({ code: 'REMOTE_OBJECT_UNSUPPORTED' })
 })
 

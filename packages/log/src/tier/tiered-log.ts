@@ -3,6 +3,7 @@ import { formatLeaderEpochs, parseLeaderEpochs } from '../checkpoint/leader-epoc
 import { formatOffsetRange, type LostRange } from '../checkpoint/lost-records-file.ts'
 import { type EpochEntry, LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import { LogSegmentChangedError, LogSegmentDamagedError } from '../errors.ts'
+import { checksumOfEntries } from '../index/transaction-index.ts'
 import type { Flusher } from '../partition/flusher.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { largestTimestampOf } from '../partition/retention.ts'
@@ -109,7 +110,7 @@ export class TieredLog implements LogTier {
   async #describe(reader: SegmentReader): Promise<SegmentView> {
     const core = this.#core
     const { segment, nextOffset } = reader
-    const { baseOffset, sizeBytes, transactionIndex } = segment
+    const { baseOffset, sizeBytes } = segment
     const maxTimestampMs = await largestTimestampOf(core, segment)
     const producerSnapshot = await producerSnapshotAt(core, nextOffset)
     await flushBoundary(core, this.#host.flusher, nextOffset)
@@ -124,9 +125,7 @@ export class TieredLog implements LogTier {
       leaderEpochs: own.entries,
       offsetIndex: await reader.readIndex(segment.offsetIndex.entries),
       timeIndex: await reader.readIndex(segment.timeIndex.entries),
-      transactionIndex: transactionIndex.isEmpty
-        ? undefined
-        : await reader.readIndex(transactionIndex.entries),
+      transactionIndex: await readTransactionIndex(reader),
       producerSnapshot,
       leaderEpochCheckpoint: formatLeaderEpochs(earlier),
       read: async (position, into) => {
@@ -192,4 +191,17 @@ export class TieredLog implements LogTier {
     const source = `a remote leader epoch checkpoint of ${this.#core.identity.name}`
     return parseLeaderEpochs(Buffer.from(bytes).toString(), source)
   }
+}
+
+/** A damaged index would show aborted records as committed, and the other replicas would delete their intact ones. */
+async function readTransactionIndex(reader: SegmentReader): Promise<Uint8Array | undefined> {
+  const { checksum, entries, isEmpty } = reader.segment.transactionIndex
+  if (isEmpty) return undefined
+  const bytes = await reader.readIndex(entries)
+  if (checksumOfEntries(bytes) === checksum) return bytes
+  throw new LogSegmentDamagedError(
+    entries.file.path,
+    'it does not match its checksum',
+    'Restart the node, which rebuilds the index',
+  )
 }

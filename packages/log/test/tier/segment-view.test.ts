@@ -46,6 +46,18 @@ test('a segment that has just closed is flushed, with its transaction index and 
   expect(node.log.recoveryPoint).toBe(7)
 })
 
+test('a transaction index that was damaged since it was written is refused until a restart has rebuilt it', async () => {
+  await using node = await TieredNode.startWithAbort()
+  await node.log.flush('flush')
+  const path = node.path(2, '.txnindex')
+  const intact = readFileSync(path)
+  writeFileSync(path, Buffer.from(intact).fill(8, 9, 10))
+  await expect(node.log.tier.viewSegment(offset(2))).rejects.toMatchObject(DAMAGED)
+  await node.manager.close()
+  const { transactionIndex } = await (await node.open()).tier.viewSegment(offset(2))
+  expect(Buffer.from(transactionIndex!)).toEqual(intact)
+})
+
 test('a corrupt or missing producer snapshot is rebuilt', async () => {
   await using node = await TieredNode.start()
   const intact = readFileSync(node.path(30, '.snapshot'))

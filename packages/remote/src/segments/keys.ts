@@ -7,6 +7,24 @@ export type ObjectKind = keyof typeof SUFFIXES
 export const CUSTOM_FIELDS = ['REMOTE_SIZE', 'OBJECT_PREFIX', 'OBJECT_KEY'] as const
 export type CustomField = (typeof CUSTOM_FIELDS)[number]
 
+/** Samsa's own tag in the `CustomMetadata`. Aiven's plug-in skips tags that it does not know. */
+const CHECKSUMS_TAG = 10_000
+const CHECKSUMS_BYTES = 8
+/** What the checksums add to the `CustomMetadata` at most: the count of fields, the tag, the size and the value. */
+export const CHECKSUMS_FIELD_BYTES: number = 4 + CHECKSUMS_BYTES
+
+/** The CRC-32 of the indexes whose damage a reader could not notice otherwise. A missing index counts as empty. */
+export interface IndexChecksums {
+  readonly leaderEpoch: number
+  readonly transaction: number
+}
+
+interface CustomMetadata {
+  prefix?: string
+  path?: string
+  checksums?: IndexChecksums
+}
+
 const ID = /^[\w-]{22}$/
 const TOPIC = /^[\w.-]{1,249}$/
 
@@ -53,12 +71,16 @@ export function parseObjectName(
 /** Returns the key to read, in which the segment's `CustomMetadata` wins over the config. */
 export function keyToRead(prefix: string, segment: SegmentName, kind: ObjectKind): string {
   const path = mainPathOf(segment)
+  const custom = customMetadataOf(segment)
+  return (custom.prefix ?? prefix) + (custom.path ?? path) + SUFFIXES[kind]
+}
+
+export function customMetadataOf(segment: SegmentName): Readonly<CustomMetadata> {
   const custom = decodeCustomMetadata(segment.customMetadata ?? new Uint8Array(0))
-  if (custom !== undefined)
-    return (custom.prefix ?? prefix) + (custom.path ?? path) + SUFFIXES[kind]
+  if (custom !== undefined) return custom
   throw new SegmentStoreError(
     'REMOTE_OBJECT_UNSUPPORTED',
-    `The custom metadata of the remote segment ${path} is not in the format of Aiven's plug-in.`,
+    `The custom metadata of the remote segment ${mainPathOf(segment)} is not in the format of Aiven's plug-in.`,
   )
 }
 
@@ -71,20 +93,25 @@ function compactString(text: string): number[] {
   return [...varint(bytes.length + 1), ...bytes]
 }
 
-/** Encodes the chosen fields as Kafka's tagged fields. A field's tag is its index in `CUSTOM_FIELDS`. */
+/** Encodes the chosen fields and the checksums as Kafka's tagged fields. A field's tag is its index in `CUSTOM_FIELDS`. */
 export function encodeCustomMetadata(
   fields: readonly CustomField[],
   { storedBytes, prefix, path }: { storedBytes: number; prefix: string; path: string },
-): Uint8Array | null {
+  checksums: IndexChecksums,
+): Uint8Array {
   // The size is a zigzag varlong.
   const values = [varint(storedBytes * 2), compactString(prefix), compactString(path)]
   const chosen = values
     .map((value, tag) => [tag, ...varint(value.length), ...value])
     .filter((_, tag) => fields.includes(CUSTOM_FIELDS[tag]!))
-  return chosen.length === 0 ? null : Uint8Array.from([chosen.length, ...chosen.flat()])
+  const sums = Buffer.alloc(CHECKSUMS_BYTES)
+  sums.writeUInt32BE(checksums.leaderEpoch, 0)
+  sums.writeUInt32BE(checksums.transaction, 4)
+  chosen.push([...varint(CHECKSUMS_TAG), CHECKSUMS_BYTES, ...sums])
+  return Uint8Array.from([chosen.length, ...chosen.flat()])
 }
 
-function decodeCustomMetadata(bytes: Uint8Array): { prefix?: string; path?: string } | undefined {
+function decodeCustomMetadata(bytes: Uint8Array): CustomMetadata | undefined {
   let at = 0
   // The result is NaN for a truncated or overlong number, which fails every comparison below.
   const readVarint = (): number => {
@@ -95,7 +122,7 @@ function decodeCustomMetadata(bytes: Uint8Array): { prefix?: string; path?: stri
     }
     return NaN
   }
-  const found: { prefix?: string; path?: string } = {}
+  const found: CustomMetadata = {}
   for (let rest = bytes.length === 0 ? 0 : readVarint(); rest !== 0; rest--) {
     const tag = readVarint()
     const sizeBytes = readVarint()
@@ -104,6 +131,10 @@ function decodeCustomMetadata(bytes: Uint8Array): { prefix?: string; path?: stri
     if (tag === 1 || tag === 2) {
       if (readVarint() - 1 !== end - at) return undefined
       found[tag === 1 ? 'prefix' : 'path'] = Buffer.from(bytes.subarray(at, end)).toString()
+    } else if (tag === CHECKSUMS_TAG) {
+      if (sizeBytes !== CHECKSUMS_BYTES) return undefined
+      const sums = Buffer.from(bytes.subarray(at, end))
+      found.checksums = { leaderEpoch: sums.readUInt32BE(0), transaction: sums.readUInt32BE(4) }
     }
     at = end
   }

@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib'
 import { type Clock, forEachLimited, messageOf, type Random } from '@samsa/base'
 import {
   type ByteRange,
@@ -14,6 +15,7 @@ import {
 import { type Decompress, decompressNow, zstdLimitsOf } from './chunks.ts'
 import {
   type CustomField,
+  customMetadataOf,
   encodeCustomMetadata,
   keyToRead,
   mainPathOf,
@@ -106,7 +108,7 @@ class BucketSegments implements SegmentStore {
     info: SegmentInfo,
     source: SegmentSource,
     signal?: AbortSignal,
-  ): Promise<{ readonly customMetadata: Uint8Array | null }> {
+  ): Promise<{ readonly customMetadata: Uint8Array }> {
     const { prefix, chunkBytes, customFields } = this.#options
     const { sizeBytes } = source
     const indexes = {
@@ -125,14 +127,22 @@ class BucketSegments implements SegmentStore {
     await this.objects.put(this.#ownKey(info, 'manifest'), manifest, signal)
     const storedBytes = sizeBytes + joined.length + manifest.length
     const values = { storedBytes, prefix, path: mainPathOf(info) }
-    return { customMetadata: encodeCustomMetadata(customFields, values) }
+    const checksums = {
+      leaderEpoch: crc32(indexes.leaderEpoch),
+      transaction: crc32(indexes.transaction ?? ''),
+    }
+    return { customMetadata: encodeCustomMetadata(customFields, values, checksums) }
   }
 
   async readManifest(segment: SegmentName, signal?: AbortSignal): Promise<Manifest> {
     const key = keyToRead(this.prefix, segment, 'manifest')
     const range = { position: 0, sizeBytes: MANIFEST_BYTES_MAX + 1 }
     const bytes = await this.objects.read(key, range, signal)
-    return decodeManifest(bytes, segment, `${key} in ${this.objects.location}`)
+    const manifest = decodeManifest(bytes, segment, `${key} in ${this.objects.location}`)
+    // Readers skip an index that the manifest calls empty, so `readIndex` would never check it.
+    const { transaction = 0 } = customMetadataOf(segment).checksums ?? {}
+    if (transaction === 0 || (manifest.indexes.transaction?.sizeBytes ?? 0) > 0) return manifest
+    throw this.#corruptError(key, 'it lacks the transaction index')
   }
 
   async readIndex(
@@ -142,7 +152,11 @@ class BucketSegments implements SegmentStore {
     signal?: AbortSignal,
   ): Promise<Uint8Array> {
     const range = indexes[kind] ?? { position: 0, sizeBytes: 0 }
-    return this.#readExactly(keyToRead(this.prefix, segment, 'indexes'), range, signal)
+    const key = keyToRead(this.prefix, segment, 'indexes')
+    const bytes = await this.#readExactly(key, range, signal)
+    const checksums: Partial<Record<IndexKind, number>> = customMetadataOf(segment).checksums ?? {}
+    if (checksums[kind] === undefined || checksums[kind] === crc32(bytes)) return bytes
+    throw this.#corruptError(key, `the ${kind} index does not match its checksum`)
   }
 
   async readLog(

@@ -16,7 +16,7 @@ export interface RemotePartition extends TopicPartition {
 export interface SegmentName extends RemotePartition {
   readonly startOffset: Offset
   readonly segmentId: Uuid
-  /** The `CustomMetadata` of the segment's metadata record, which may point to other keys. */
+  /** The `CustomMetadata` of the segment's metadata record, which may point to other keys and has checksums. */
   readonly customMetadata?: Uint8Array | null | undefined
 }
 
@@ -102,9 +102,9 @@ export interface SegmentStore {
     info: SegmentInfo,
     source: SegmentSource,
     signal?: AbortSignal,
-  ): Promise<{ readonly customMetadata: Uint8Array | null }>
+  ): Promise<{ readonly customMetadata: Uint8Array }>
   readManifest(segment: SegmentName, signal?: AbortSignal): Promise<Manifest>
-  /** A missing transaction index is returned as an empty one. */
+  /** A missing transaction index is returned as an empty one. Checks the checksum, if `segment` has one. */
   readIndex(
     segment: SegmentName,
     manifest: Manifest,

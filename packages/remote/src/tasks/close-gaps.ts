@@ -110,7 +110,8 @@ async function findUnrecorded(term: Term, to: Offset): Promise<Unrecorded> {
   await forEachLimited(candidates, READS_AT_ONCE, async (listed) => {
     // One corrupt response must not make a segment look damaged.
     const segment = (await readSegment(term, listed)) ?? (await readSegment(term, listed))
-    if (segment !== undefined) return void found.segments.push(segment)
+    const customMetadata = recorded.get(listed.segmentId)?.customMetadata ?? null
+    if (segment !== undefined) return void found.segments.push({ ...segment, customMetadata })
     const { startOffset } = listed
     const next = listing.find((other) => other.startOffset > startOffset)?.startOffset ?? to
     found.damaged.push({ startOffset, endOffset: offset(next - 1) })
