@@ -1,5 +1,5 @@
 import { leaderEpoch, offset } from '@samsa/base'
-import { METADATA_TOPIC, readPartitionObject } from '@samsa/remote'
+import { CLUSTER_OBJECT, METADATA_TOPIC, readPartitionObject } from '@samsa/remote'
 import { describe, expect, it } from 'vitest'
 import { inTierWorld, SEGMENT_BYTES } from './world.ts'
 
@@ -129,9 +129,46 @@ describe('copying to remote storage', () => {
       first.replica.fill(1)
       await first.start()
       await world.until(() => first.problems.join().includes('check that it is mounted'))
-      expect([world.bucket.objects.size, first.replica.highest]).toEqual([0, 9])
+      expect([world.bucket.objects.size, first.replica.highest]).toEqual([0, undefined])
       for (const [key, bytes] of mounted) world.bucket.objects.set(key, bytes)
       await world.until(() => first.replica.highest === 19)
+    }),
+  )
+
+  it(
+    'does not finish a copy if the folder is unmounted during its upload',
+    { tags: 'thorough' },
+    inTierWorld(async (world) => {
+      const { bucket } = world
+      const first = await world.first.startWithRemote(1)
+      bucket.onRequest = ({ operation, key }) => {
+        if (operation !== 'put' || !key.endsWith('.indexes')) return
+        bucket.objects.clear()
+        bucket.onRequest = () => undefined
+      }
+      first.replica.fill(1)
+      await world.pass()
+      expect([await world.states(), first.replica.highest]).toEqual(['0 1 0 2', undefined])
+      expect(bucket.objects.has(CLUSTER_OBJECT)).toBe(false)
+      expect(first.problems.join()).toContain('check that it is mounted')
+    }),
+  )
+
+  it(
+    'stops, and keeps the local segments, on a leader whose store lacks the earlier copies',
+    { tags: 'thorough' },
+    inTierWorld(async (world) => {
+      const { second, bucket } = world
+      await (await world.first.startWithRemote(2)).stop()
+      bucket.objects.clear()
+      second.replica.fill(3)
+      second.replica.lead(1)
+      await second.start()
+      await world.pass()
+      expect([await world.states(), second.replica.highest]).toEqual(['0 1 0 1', undefined])
+      expect(second.problems.join()).toContain('delete the records below offset 20')
+      await second.replica.deleteRecordsBefore(offset(20))
+      await world.until(() => second.replica.highest === 29 && second.problems.length === 0)
     }),
   )
 

@@ -205,6 +205,23 @@ describe('the objects of a topic', () => {
     }),
   )
 
+  it.each(['allowed', 'refused'])(
+    'are all deleted with it if listing uploads is %s',
+    { tags: 'thorough' },
+    (listing) =>
+      inTierWorld(async (world) => {
+        const { bucket } = world
+        const first = await world.first.startWithRemote(1)
+        const key = first.store.directoryOf(first.replica) + PARTITION_OBJECT
+        if (listing === 'allowed') await first.store.objects.createUpload(key)
+        else
+          bucket.onRequest = ({ operation }) => (operation === 'listUploads' ? 'refuse' : undefined)
+        deleteTopic(world, first)
+        await world.until(() => bucket.objects.size === 1, 40_000)
+        expect(bucket.uploads.size).toBe(0)
+      })(),
+  )
+
   it(
     'are kept and reported if the image merely lacks it',
     inTierWorld(async (world) => {
@@ -229,6 +246,23 @@ describe('the objects of a topic', () => {
       expect(world.stored).toEqual([0, 10])
       world.tiering = { ...world.tiering, deletesOnDisable: true }
       await world.until(() => world.bucket.objects.size === 1)
+    }),
+  )
+
+  it(
+    'are kept if tiering may have been enabled again before they were marked',
+    { tags: 'thorough' },
+    inTierWorld(async (world) => {
+      const first = await world.first.startWithRemote(1)
+      const { manager, replica } = first
+      // The image falls behind once the segment is marked.
+      Object.defineProperty(first, 'imageOffset', {
+        get: () => (manager.index.newestSegment(replica) === null ? 0 : Infinity),
+      })
+      first.hasReplica = false
+      world.tiering = { ...world.tiering, isTiered: false, deletesOnDisable: true }
+      await world.pass()
+      expect([await world.states(), world.stored]).toEqual(['0 1 2', [0]])
     }),
   )
 

@@ -151,7 +151,15 @@ export class Cleaner {
   async #deleteUnrecorded(partition: RemotePartition): Promise<void> {
     const { store } = this.#context.host
     const signal = this.#signal
-    const uploads = await store.listUploads(partition, signal)
+    const uploads = await store.listUploads(partition, signal).catch((error: unknown) => {
+      // Credentials made for Aiven's plug-in may not allow listing uploads.
+      if (isStoreError(error, 'STORE_REFUSED')) return []
+      throw error
+    })
+    // In a folder, a crash can also leave an unfinished write of the partition object.
+    for (const upload of uploads)
+      if (upload.key === partitionObjectKey(store, partition))
+        await store.objects.abortUpload(upload, signal)
     const { segments } = await store.listSegments(partition, signal)
     const unfinished = uploads.flatMap(({ segment }) => segment ?? [])
     const [failure] = await store.delete([...segments, ...unfinished], signal)
@@ -191,7 +199,8 @@ export class Cleaner {
     this.#reportUnknown(
       `${host.store.objects.location} has segments of topics that this cluster lacks or does not tier: ` +
         `${directories.slice(0, NAMES_SHOWN_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}. They are kept, ` +
-        'because no deletion was recorded. Restore the topics, or delete these directories.',
+        'because no deletion was recorded. Restore them as new topics, or delete these directories. Enabling ' +
+        'tiering again would delete the segments below the local log start.',
     )
   }
 }

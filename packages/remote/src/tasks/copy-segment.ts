@@ -2,6 +2,7 @@ import { messageOf, offset, type Uuid } from '@samsa/base'
 import type { ClosedSegment, SegmentView } from '@samsa/log'
 import type { MetadataEvent } from '../metadata/events.ts'
 import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
+import { CHECKSUMS_FIELD_BYTES } from '../segments/keys.ts'
 import { TierError } from '../work/problems.ts'
 import { updateOf } from './context.ts'
 import type { Term } from './term.ts'
@@ -65,12 +66,8 @@ function describeCopy(term: Term, view: SegmentView): RemoteSegment {
   }
 }
 
-async function upload(
-  term: Term,
-  segment: RemoteSegment,
-  view: SegmentView,
-): Promise<Uint8Array | null> {
-  const { host, quota } = term.context
+async function upload(term: Term, segment: RemoteSegment, view: SegmentView): Promise<Uint8Array> {
+  const { host, quota, claim } = term.context
   const ensureWanted = (): void => {
     term.ensureCurrent()
     if (term.log.config.isRemoteCopyDisabled) throw new TierError('copying was disabled.')
@@ -82,9 +79,12 @@ async function upload(
   }
   ensureWanted()
   const { customMetadata } = await host.store.upload(segment, { ...view, read }, term.signal)
+  // If the folder was unmounted meanwhile, the objects are on the disk below it.
+  await claim.check(term.signal)
   term.ensureCurrent()
   const key = 'remote.log.metadata.custom.metadata.max.bytes'
-  if (customMetadata === null || customMetadata.length <= host.number(key)) return customMetadata
+  // The checksums do not count, so a limit that suits Aiven's plug-in suits Samsa too.
+  if (customMetadata.length - CHECKSUMS_FIELD_BYTES <= host.number(key)) return customMetadata
   throw new TierError(
     `a segment's custom metadata has ${customMetadata.length} bytes. Raise ${key}.`,
   )

@@ -1,7 +1,7 @@
 import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
 import type { RemotePartition } from '../segments/types.ts'
 import { TierError } from '../work/problems.ts'
-import { type TaskContext, updateOf } from './context.ts'
+import { confirmImage, type TaskContext, updateOf } from './context.ts'
 
 /** The segments of one step, after which the caller decides anew. */
 export const STEP_SEGMENTS = 300
@@ -26,6 +26,8 @@ export async function deleteSegments(
   const recorded = await (marks.length > 0
     ? metadata.write(partition, marks)
     : metadata.catchUp(partition))
+  // Until the marks were written, tiering could be enabled again, and a new leader could rely on these segments.
+  if (marks.length > 0) await confirmImage(context, signal)
   ensureStillDue()
   const marked = segments
     .flatMap(({ segmentId }) => recorded.get(segmentId) ?? [])

@@ -75,7 +75,10 @@ export class PartitionTasks {
     if (segments === undefined) return this.#suspend()
     const shape = shapeOf(log)
     const spans = spansOf(segments.finished(), shape)
-    if (this.leader?.run(segments, spans) === false) return log.tier.forgetHighestRemoteOffset()
+    const areKnown = this.leader?.run(segments, spans) ?? true
+    // If the store has lost the objects, the local segments are the only copies.
+    if (!areKnown || context.claim.isInDoubt || this.term.lacksCopies)
+      return log.tier.forgetHighestRemoteOffset()
     const { offset, epoch } = findCopiedEnd(
       spans,
       shape,

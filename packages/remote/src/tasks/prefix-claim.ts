@@ -14,6 +14,7 @@ export class PrefixClaim {
   readonly #place: string
   readonly #file = new SerialQueue()
   #wasSeen = false
+  #isInDoubt = false
 
   constructor(host: RemoteLogHost) {
     this.#host = host
@@ -24,12 +25,18 @@ export class PrefixClaim {
     })
   }
 
+  /** Whether the last answer of the store was that the object has vanished or names another cluster. */
+  get isInDoubt(): boolean {
+    return this.#isInDoubt
+  }
+
   /** Claims the prefix if it is free. Rejects with REMOTE_FOREIGN_OBJECTS if it belongs to another cluster. */
   async check(signal: AbortSignal): Promise<void> {
     const { store, clusterId } = this.#host
     const owner = clusterIdIn(
       (await readClusterObject(store, signal)) ?? (await this.#create(signal)),
     )
+    this.#isInDoubt = owner !== clusterId
     await this.#remember(owner === clusterId, signal)
     if (owner === clusterId) return
     const problem = owner === undefined ? 'names no cluster' : `names the cluster ${owner}`
@@ -50,11 +57,16 @@ export class PrefixClaim {
     const key = store.prefix + CLUSTER_OBJECT
     const text = JSON.stringify({ version: 1, clusterId })
     await this.idle()
-    // A folder that is not mounted looks like an empty bucket. Copies there would vanish at the next mount.
-    if (this.#wasSeen && (await store.listTopics(signal)).length === 0) {
+    // A folder that is not mounted looks like an empty bucket. Copies there would vanish at the next mount. Other
+    // objects prove nothing, because requests that were running at the unmount write them there.
+    if (this.#wasSeen) {
+      // Another task may have created the object since the caller's read.
+      const bytes = await readClusterObject(store, signal)
+      if (bytes !== undefined) return bytes
+      this.#isInDoubt = true
       throw new TierError(
-        `${key} and all segments have vanished from ${store.objects.location}. If that is a folder, check that ` +
-          `it is mounted. If it was emptied on purpose, create the object with the text ${text}.`,
+        `${key} has vanished from ${store.objects.location}. If that is a folder, check that ` +
+          `it is mounted. If it was deleted on purpose, create the object with the text ${text}.`,
       )
     }
     return createOnce(store.objects, key, Buffer.from(`${text}\n`), signal)

@@ -1,7 +1,8 @@
 import { type LeaderEpoch, SerialQueue } from '@samsa/base'
-import type { LogShape } from '../metadata/spans.ts'
-import type { RemotePartition } from '../segments/types.ts'
-import { TierError } from '../work/problems.ts'
+import { isStoreError } from '@samsa/object-store/core'
+import { chainOf, epochAt, type LogShape, spansOf } from '../metadata/spans.ts'
+import type { RemotePartition, SegmentName, SegmentStore } from '../segments/types.ts'
+import { codeOf, TierError } from '../work/problems.ts'
 import { checkOwnership, type TaskContext } from './context.ts'
 import { type PartitionObject, partitionObjectKey, writePartitionObject } from './own-objects.ts'
 import type { TieredLog, TieredReplica } from './types.ts'
@@ -24,6 +25,7 @@ export class Term {
   #published: PartitionObject | undefined = undefined
   #publishedMs = -Infinity
   #isVerified = false
+  #lacksCopies = false
 
   constructor(context: TaskContext, replica: TieredReplica) {
     const { topic, topicId, partition } = replica.log
@@ -55,8 +57,14 @@ export class Term {
     this.#stop.abort()
   }
 
+  /** Whether `publish` has found that the store is not the one to which the recorded segments were copied. */
+  get lacksCopies(): boolean {
+    return this.#lacksCopies
+  }
+
   /** Whether `publish` has work. A write is checked once later, because an earlier request may still replace it. */
   get isObjectStale(): boolean {
+    if (this.#lacksCopies) return true
     return this.#hasChanged || (!this.#isVerified && this.#objectAgeMs >= this.context.settleMs)
   }
 
@@ -66,6 +74,7 @@ export class Term {
     const { store, clock } = context.host
     return this.#publications.run(async () => {
       const stored = await checkOwnership(context, partition, signal, this.#published)
+      await this.#checkCopies(stored)
       this.ensureCurrent()
       if (stored !== undefined && stored.leaderEpoch > this.leaderEpoch) {
         throw new TierError(
@@ -82,6 +91,30 @@ export class Term {
       this.#published = object
       this.#publishedMs = clock.monotonicMs()
     })
+  }
+
+  /**
+   * Whoever copied a segment wrote the partition object first. If both are missing, this broker has another bucket,
+   * prefix or folder than that one, or it was emptied. Copies there would let all replicas delete their segments.
+   */
+  async #checkCopies(stored: PartitionObject | undefined): Promise<void> {
+    const { context, log, partition, signal } = this
+    const { store } = context.host
+    const segments =
+      context.metadata.segmentsOf(partition) ?? (await context.metadata.catchUp(partition))
+    const last = chainOf(spansOf(segments.finished(), shapeOf(log)), log.logStartOffset).at(-1)
+    const isVouchedFor =
+      last === undefined ||
+      (stored?.leaderEpoch ?? -1) >= epochAt(last.segment.leaderEpochs, last.endOffset)
+    this.#lacksCopies = !isVouchedFor && !(await hasManifest(store, last.segment, signal))
+    if (last === undefined || !this.#lacksCopies) return
+    this.ensureCurrent()
+    log.tier.forgetHighestRemoteOffset()
+    throw new TierError(
+      `${store.directoryOf(partition)} in ${store.objects.location} lacks the segments that were copied. Give all ` +
+        'brokers the same bucket or shared folder and the same rsm.config.key.prefix as before. If the objects ' +
+        `are lost, delete the records below offset ${last.endOffset + 1}.`,
+    )
   }
 
   get #objectAgeMs(): number {
@@ -119,6 +152,21 @@ export class Term {
       writtenMs: host.clock.wallMs(),
       bookmark,
     }
+  }
+}
+
+async function hasManifest(
+  store: SegmentStore,
+  segment: SegmentName,
+  signal: AbortSignal,
+): Promise<boolean> {
+  try {
+    await store.readManifest(segment, signal)
+    return true
+  } catch (error) {
+    if (isStoreError(error, 'STORE_NOT_FOUND')) return false
+    if (String(codeOf(error)).startsWith('REMOTE_OBJECT_')) return true
+    throw error
   }
 }
 
