@@ -46,6 +46,8 @@ export interface AppendEntry {
   readonly transactionVersion?: number
   /** For a client's batch: the highest base sequence that is accepted if the log has no state for its producer. */
   readonly firstSequenceMax?: number | undefined
+  /** For a restored batch: the append fails with OFFSET_OUT_OF_RANGE unless the log ends at this offset. */
+  readonly expectedOffset?: number | undefined
 }
 
 /** The result of an append. The base and last offsets are −1 if `errorCode` is not NONE. */

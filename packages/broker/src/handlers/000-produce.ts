@@ -15,6 +15,7 @@ import {
   type ProduceResponse,
   type ProduceResponseTopic,
   type ProduceResponseTopicPartition,
+  restoredBatchTag,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { admitOnceOpen } from '../handler-support/admit-once-open.ts'
@@ -50,6 +51,7 @@ const ADMIN_CLIENT_ID = '__admin_client'
  *   ISR, nothing is written and the error is NOT_ENOUGH_REPLICAS.
  * - If a partition is listed twice, only its last batch is appended.
  * - Errors include a message and the invalid records from v8, and the current leader from v10.
+ * - A partition with Samsa's restore field (`restoredBatchTag`) also needs ALTER on the topic.
  * - The request waits for logs that this node, as their leader, is still opening.
  */
 export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
@@ -155,10 +157,14 @@ function produceTopic(
       const known = usesIds ? (replicas.topicName(topicId) ?? '') : name
       errorCode = replicas.absence(known, data.index)
     } else if (errorCode === ErrorCode.NONE) errorCode = partition!.errorCode
+    const fields = data.unknownTaggedFields
+    const restored = fields === null ? undefined : restoredBatchTag.decode(fields)
+    if (restored !== undefined && errorCode === ErrorCode.NONE)
+      errorCode = checkRestoredTopic(context, hosted!)
     const response = partitionResponse(data.index, errorCode)
     partitionResponses[index] = response
     if (errorCode === ErrorCode.NONE)
-      operation.append(partition!, response, data, context.batchChecks)
+      operation.append(partition!, response, data, context.batchChecks, restored)
   }
   return { name, topicId, partitionResponses, unknownTaggedFields: null }
 }
@@ -196,6 +202,11 @@ function checkHostedTopic(
   if (!hasKnownAcks) return ErrorCode.INVALID_REQUIRED_ACKS
   const isForbidden = hosted.isInternal && context.clientId !== ADMIN_CLIENT_ID
   return isForbidden ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE
+}
+
+function checkRestoredTopic(context: NodeContext, hosted: HostedTopic): number {
+  if (!context.may('alter', hosted.resource)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
+  return hosted.isInternal ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE
 }
 
 const isKnownAcks = (acks: number): boolean =>

@@ -11,6 +11,7 @@ export class QueuedAppend implements AppendEntry {
   readonly bytes: Uint8Array
   readonly transactionVersion: number
   readonly firstSequenceMax: number | undefined
+  readonly expectedOffset: number | undefined
   readonly done: AppendDone
 
   constructor(entry: AppendEntry, done: AppendDone) {
@@ -19,6 +20,7 @@ export class QueuedAppend implements AppendEntry {
     this.bytes = entry.bytes
     this.transactionVersion = entry.transactionVersion ?? 0
     this.firstSequenceMax = entry.firstSequenceMax
+    this.expectedOffset = entry.expectedOffset
     this.done = done
   }
 }

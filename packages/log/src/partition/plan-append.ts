@@ -131,6 +131,9 @@ class AppendPlanner implements AppendPlan {
     if (entry.bytes.length > bounds.segmentBytes && entry.origin !== 'replication') {
       return rejected(ErrorCode.RECORD_LIST_TOO_LARGE, logStartOffset)
     }
+    if (entry.expectedOffset !== undefined && entry.expectedOffset !== this.endOffset) {
+      return rejected(ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset)
+    }
     let nextOffset = this.endOffset
     this.#entryMaxTimestamp = -1
     for (let position = 0; position < entry.bytes.length;) {

@@ -9,6 +9,7 @@ import {
   type ProduceResponseTopicPartition,
   type RecordsValidationResult,
   type RejectedBatch,
+  type RestoredBatch,
   type ValidationOutcome,
 } from '@samsa/protocol'
 import type { CommitWaiter } from '../waiting/commit-waiters.ts'
@@ -16,6 +17,7 @@ import type { AppendSlot } from '../partition/append-queue.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ClientAppends } from './client-appends.ts'
 import { type BatchWork, takesSteps } from './postponed-batches.ts'
+import { buildGap, checkRestored, relaxRules } from './restored-batch.ts'
 
 /** Callbacks through which the append to each partition reports its progress to the Produce request. */
 export interface ProduceParts {
@@ -42,6 +44,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   bytes: Uint8Array
   awaitedOffset: Offset
   firstSequenceMax: number | undefined
+  expectedOffset: number | undefined
   readonly #parts: ProduceParts
   /** What a network thread found out about the batch, if one has checked it. */
   readonly #checked: CheckedBatch | undefined
@@ -63,6 +66,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     this.bytes = bytes
     this.awaitedOffset = NO_OFFSET
     this.firstSequenceMax = undefined
+    this.expectedOffset = undefined
     this.#parts = parts
     this.#checked = checked
     this.#isRejected = false
@@ -75,14 +79,44 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
    */
   begin(appends: ClientAppends, apiVersion: number, nowMs: number, isPostponed: boolean): void {
     const { partition } = this
+    if (!this.#admit()) return
+    const rules = partition.rules.of(partition.hosted.config, apiVersion)
+    this.#validate(appends, rules, nowMs, isPostponed)
+  }
+
+  /** Like `begin`, for a batch or an offset gap of a restore. */
+  beginRestored(
+    appends: ClientAppends,
+    apiVersion: number,
+    restored: RestoredBatch,
+    isPostponed: boolean,
+  ): void {
+    const { partition } = this
+    const problem = checkRestored(restored, this.bytes)
+    if (problem !== undefined) return this.rejectUnverified(ErrorCode.INVALID_REQUEST, problem)
+    if (!this.#admit()) return
+    this.expectedOffset = restored.baseOffset
+    if (restored.gapOffsets > 0) {
+      this.bytes = buildGap(appends.tools, restored)
+      return partition.submit(this)
+    }
+    const rules = relaxRules(partition.rules.of(partition.hosted.config, apiVersion), restored)
+    this.#validate(appends, rules, restored.logAppendTimeMs, isPostponed)
+  }
+
+  #admit(): boolean {
+    const { partition } = this
     const { traffic } = partition.hosted
     traffic.produceRequests++
-    if (this.#parts.awaitsCommit && partition.isUnderMinInSync) {
-      traffic.recordProduceError(ErrorCode.NOT_ENOUGH_REPLICAS, this.bytes.length)
-      this.response.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS
-      return this.#parts.partAppended()
-    }
-    const rules = partition.rules.of(partition.hosted.config, apiVersion)
+    if (!this.#parts.awaitsCommit || !partition.isUnderMinInSync) return true
+    traffic.recordProduceError(ErrorCode.NOT_ENOUGH_REPLICAS, this.bytes.length)
+    this.response.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS
+    this.#parts.partAppended()
+    return false
+  }
+
+  #validate(appends: ClientAppends, rules: AppendRules, nowMs: number, isPostponed: boolean): void {
+    const { partition } = this
     const { validator } = appends
     const checked = this.#checked
     let outcome: ValidationOutcome | DeferredValidation | undefined =
@@ -104,7 +138,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     partition.submit(this)
   }
 
-  /** Fails a transactional batch without appending it, because its transaction could not be verified. */
+  /** Fails a batch without appending it, because its transaction or its restore field could not be verified. */
   rejectUnverified(errorCode: number, message: string | null): void {
     this.response.errorMessage = message
     this.#fail(errorCode)

@@ -12,6 +12,7 @@ import {
   type ProduceRequestTopicPartition,
   type ProduceResponse,
   type ProduceResponseTopicPartition,
+  type RestoredBatch,
 } from '@samsa/protocol'
 import type { Requester } from '../requester.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
@@ -82,13 +83,16 @@ export class ProduceOperation implements ProduceParts {
     response: ProduceResponseTopicPartition,
     { records }: ProduceRequestTopicPartition,
     checks: BatchChecks | undefined,
+    restored?: RestoredBatch,
   ): void {
     // A decoded Produce request has each partition's records in a single buffer.
     const bytes = records?.pieces[0] ?? NO_BYTES
     const part = new PartitionProduce(this, partition, response, bytes, checks?.findProduced(bytes))
     this.#appendsPending++
     const isPostponed = !this.#firstTurn.takes(bytes.length)
-    if (this.#transaction === undefined) this.#begin(part, isPostponed)
+    if (restored !== undefined)
+      part.beginRestored(this.#appends, this.#requester.version, restored, isPostponed)
+    else if (this.#transaction === undefined) this.#begin(part, isPostponed)
     else this.#beginOnceVerified(part, this.#transaction, isPostponed)
     const room = partition.roomForAppends()
     if (room !== undefined) (this.#rooms ??= []).push(room)
