@@ -594,6 +594,9 @@ importers:
       '@samsa/reassignment':
         specifier: workspace:*
         version: link:../reassignment
+      '@samsa/remote':
+        specifier: workspace:*
+        version: link:../remote
       '@samsa/security':
         specifier: workspace:*
         version: link:../security

@@ -206,7 +206,10 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/operator\/src\//,
-    may: only('base security monitor client config reassignment', 'node:crypto yaml'),
+    may: only(
+      'base security monitor client config reassignment',
+      'node:crypto yaml @samsa/remote/segments',
+    ),
     mayTypes: /^@samsa\/balancer\/api$/,
   },
   {

@@ -51,14 +51,9 @@ export async function checkTakeover(
   )
 }
 
-function checkSpec({ spec, warnings }: ClusterPlan): void {
+function checkSpec({ warnings }: ClusterPlan): void {
   const lost = warnings.find(({ reason }) => reason === LEFT_OUT)
   if (lost !== undefined) throw blocked(lost.message)
-  if ('tieredStorage' in spec.kafka) {
-    throw blocked(
-      'Samsa cannot read records in tiered storage. Disable it for all topics, and remove spec.kafka.tieredStorage.',
-    )
-  }
 }
 
 /**

@@ -166,7 +166,13 @@ const kafka = section({
   metricsConfig,
   logging: logging(nodeLogLevels),
   quotas,
-  tieredStorage: warned('tiered storage is not supported, so all records stay on the volumes'),
+  tieredStorage: section({
+    type: honoured,
+    remoteStorageManager: section({
+      ...all('className config'),
+      classPath: noted('the S3 store is built in'),
+    }),
+  }),
   replicas: withoutPools(honoured),
   storage: withoutPools(storage),
   template: section({

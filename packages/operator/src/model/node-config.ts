@@ -10,6 +10,7 @@ import { configFiles, podHost, ports } from './names.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
 import { rackProperties } from './rack.ts'
+import { METADATA_TOPIC_KEYS, tieringProperties } from './tiered-storage.ts'
 import { userConfigOf } from './user-config.ts'
 import { chooseFormatVersion } from './versions.ts'
 import { logDirectoriesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
@@ -64,7 +65,11 @@ function serverConfigOf(
 
 /** Returns the part of a node's `server.config` that requires a restart when it changes. */
 export function restartConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
-  const spared = new Set([...keysWithoutRestart(plan.spec.kafka, node), VOTERS])
+  const spared = new Set([
+    ...keysWithoutRestart(plan.spec.kafka, node),
+    VOTERS,
+    ...METADATA_TOPIC_KEYS,
+  ])
   return propertiesText(propertiesOf(plan, node, facts).filter(([key]) => !spared.has(key)))
 }
 
@@ -76,6 +81,7 @@ function propertiesOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): P
       ...rackProperties(plan, node),
       ...listenerProperties(plan, node, facts),
       ...authorizationProperties(plan),
+      ...tieringProperties(plan, node),
       ['samsa.http.address', String(ports.http)],
       ...given,
       ...providerProperties(given),

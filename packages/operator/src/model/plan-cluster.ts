@@ -14,6 +14,7 @@ import { planPools } from './plan-pools.ts'
 import type { ClusterInput, ClusterPlan, NodePlan, PoolPlan, Warn } from './plan.ts'
 import { checkRack } from './rack.ts'
 import { rememberedPools, rememberedVoters } from './remembered-pools.ts'
+import { checkTieredStorage } from './tiered-storage.ts'
 import { checkUserConfig } from './user-config.ts'
 import { planMetadataVersion } from './versions.ts'
 
@@ -61,6 +62,7 @@ function planWithout(input: ClusterInput, leftOut: LeftOut): ClusterPlan {
   checkAuthorization(spec.kafka)
   checkQuorum(plan, { pools: remembered, voters }, isQuorumFixed, warn)
   checkUserConfig(spec.kafka, warn)
+  checkTieredStorage(spec.kafka, warn)
   checkReplication(plan, isQuorumFixed, warn)
   checkWatchedNamespace(plan)
   return plan

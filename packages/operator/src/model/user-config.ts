@@ -1,5 +1,5 @@
 /** Validates and filters `spec.kafka.config`. */
-import { loadStaticConfig } from '@samsa/config'
+import { loadStaticConfig, TIERING_KEY } from '@samsa/config'
 import { configText, mayBeRounded } from '../resources/config-text.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
@@ -100,7 +100,9 @@ export function hasPlaceholder(value: string): boolean {
 /** Rejects a configuration that would stop a node from starting, before any pod is restarted with it. */
 export function checkUserConfig(spec: KafkaClusterSpec, warn: Warn): void {
   const known = [...userConfigOf(spec)].filter(([, value]) => !hasPlaceholder(value))
-  const loaded = loadStaticConfig({ propertiesText: propertiesText([...TRIAL_NODE, ...known]) })
+  const tiering: Property[] = spec.tieredStorage === undefined ? [] : [[TIERING_KEY, 'true']]
+  const trial = new Map([...TRIAL_NODE, ...tiering, ...known])
+  const loaded = loadStaticConfig({ propertiesText: propertiesText(trial) })
   if (!loaded.ok) {
     const faults = loaded.failure.map(({ message }) => message).join(' ')
     throw new InvalidResourceError(`spec.kafka.config is invalid. ${faults}`)

@@ -49,6 +49,12 @@ export interface KafkaClusterSpec extends Fields {
   readonly logging?: Logging
   readonly template?: Templates
   readonly quotas?: Fields & Quotas & { readonly type: 'kafka' | 'strimzi' }
+  readonly tieredStorage?: Fields & {
+    readonly remoteStorageManager?: Fields & {
+      readonly className?: string
+      readonly config?: Fields
+    }
+  }
   /** `replicas`, `storage` and `resources` are v1beta2 fields that predate node pools. */
   readonly replicas?: number
   readonly storage?: Storage

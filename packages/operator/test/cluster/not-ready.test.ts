@@ -136,10 +136,10 @@ test('an ignored field gives a Warning or a Note, and the cluster is still Ready
   const story = new Story()
   await story.apply(
     pool('dual'),
-    kafka({ kafka: { tieredStorage: { type: 'custom' }, jvmOptions: { '-Xms': '1g' } } }),
+    kafka({ kafka: { jmxOptions: {}, jvmOptions: { '-Xms': '1g' } } }),
   )
   expect(story.status()?.conditions).toMatchObject([
-    { type: 'Warning', message: expect.stringContaining('tieredStorage') },
+    { type: 'Warning', message: expect.stringContaining('jmxOptions') },
     { type: 'Ready' },
     { type: 'Note', message: expect.stringContaining('-Xms') },
   ])

@@ -163,11 +163,6 @@ test.for<[string, (story: Story) => unknown]>([
         spec: { kafka: { listeners: [plain, { ...route, type: 'ingress' }] } },
       }),
   ],
-  [
-    'tiered storage',
-    ({ api }) =>
-      api.patch(kafkaKind, cluster, { spec: { kafka: { tieredStorage: { type: 'custom' } } } }),
-  ],
   ['only controller has ephemeral storage', (story) => useEphemeralStorage(story, 1)],
   ['newer than 4.4-IV2', (story) => (story.kafka.memoryOf(cluster).featureLevel = 34)],
   [

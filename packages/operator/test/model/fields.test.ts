@@ -64,7 +64,6 @@ test.for<[string, KafkaOverrides]>([
     ofKafka({ metricsConfig: { type: 'strimziMetricsReporter' } }),
   ],
   ['spec.kafka.quotas (Strimzi', ofKafka({ quotas: { type: 'strimzi', producerByteRate: 1 } })],
-  ['spec.kafka.tieredStorage (', ofKafka({ tieredStorage: { type: 'custom' } })],
   [
     'rack.envVarName (applies only to',
     ofKafka({ rack: { topologyKey: 'zone', envVarName: 'RACK' } }),
