@@ -25,7 +25,7 @@ const groups: readonly (readonly [page: string, title: string, firstWords: reado
   ['security', 'Security', ['user', 'acl', 'quota', 'token']],
   ['cluster', 'Nodes and clusters', ['status', 'cluster', 'broker', 'controller', 'container']],
   ['partitions', 'Partitions and balancing', ['partition', 'balance']],
-  ['storage', 'Storage', ['storage', 'dump', 'log']],
+  ['storage', 'Storage', ['storage', 'dump', 'log', 'tier']],
   [
     'services',
     'Services',

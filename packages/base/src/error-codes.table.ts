@@ -490,6 +490,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy:
       'Read these records with Apache Kafka and the plug-in, or wait until they expire before you migrate.',
   },
+  REMOTE_RESTORE_FAILED: {
+    meaning: '`samsa tier restore` cannot create or complete the topic.',
+    remedy: 'Follow the message, and run the command again. It continues without duplicates.',
+  },
   REMOTE_STORE_CONFIG: {
     meaning: 'The config or URL of the remote store is invalid or not supported.',
     remedy: 'The error message names the key and says what to set.',

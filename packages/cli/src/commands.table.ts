@@ -73,6 +73,26 @@ export const commands: readonly CommandEntry[] = [
     module: './commands/topic-trim.ts',
   },
   {
+    words: ['tier', 'list'],
+    summary: 'list the topics in a bucket or folder of tiered storage',
+    script: 'tier',
+    module: './commands/tier-list.ts',
+  },
+  {
+    words: ['tier', 'check'],
+    summary: "compare tiered storage with the cluster's metadata",
+    elsewhere: ['tier verify'],
+    script: 'tier',
+    module: './commands/tier-check.ts',
+  },
+  {
+    words: ['tier', 'restore'],
+    summary: 'recreate a topic from tiered storage alone',
+    elsewhere: ['restore', 'topic restore'],
+    script: 'tier',
+    module: './commands/tier-restore.ts',
+  },
+  {
     words: ['partition', 'reassign'],
     summary: 'move partitions to other brokers, or list or cancel reassignments',
     elsewhere: ['partition move', 'reassign-partitions'],

@@ -1,5 +1,6 @@
 import { partitionName } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
+import { findTierUse, type TierUse } from '@samsa/client/health'
 
 export interface PartitionDetails {
   /** The log start offset; null if no leader responds. */
@@ -7,6 +8,8 @@ export interface PartitionDetails {
   readonly endOffset: number | null
   /** Size of the leader's replica; null if its broker does not report it. */
   readonly sizeBytes: number | null
+  /** Null unless the leader reports the partition as tiered. */
+  readonly tier: TierUse | null
 }
 
 /** Fetches the offsets and sizes of all partitions concurrently, and returns a look-up function. */
@@ -25,7 +28,7 @@ export async function fetchPartitionDetails(
         { topic, partition, at: 'latest' } as const,
       ]),
     ),
-    admin.describeLogDirs({ partitions }),
+    admin.describeLogDirs({ partitions, includesTruncations: true }),
   ])
   const offsets = found.map((outcome) => (outcome.ok ? outcome.value.offset : null))
   const sizes = new Map<string, number>()
@@ -36,6 +39,7 @@ export async function fetchPartitionDetails(
       }
     }
   }
+  const tiered = findTierUse(topics, brokers)
   const details = new Map<string, PartitionDetails>()
   led.forEach(({ topic, partition, leaderId }, index) => {
     const name = partitionName(topic, partition)
@@ -44,8 +48,9 @@ export async function fetchPartitionDetails(
       startOffset,
       endOffset,
       sizeBytes: sizes.get(`${name} ${leaderId}`) ?? null,
+      tier: tiered.get(name) ?? null,
     })
   })
-  const unknown = { startOffset: null, endOffset: null, sizeBytes: null }
+  const unknown = { startOffset: null, endOffset: null, sizeBytes: null, tier: null }
   return (topic, partition) => details.get(partitionName(topic, partition)) ?? unknown
 }

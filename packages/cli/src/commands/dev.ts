@@ -19,6 +19,7 @@ import { flag, integer, port, text, texts } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { DEFAULT_DIRECTORY, DevDirectory } from '../local/dev-directory.ts'
 import type { DevSecurity, SecurityArgs } from '../local/dev-security.ts'
+import { type DevTier, prepareTier } from '../local/dev-tier.ts'
 import type { DevTopic } from '../local/dev-topics.ts'
 import { DockerListener } from '../local/docker-listener.ts'
 import { logLevelOption, nodeOptions } from '../node/node-options.ts'
@@ -81,6 +82,12 @@ export const devCommand: Command = command({
       1,
       BROKERS_MAX,
     ),
+    tier: text({
+      value: 'DIR-OR-URL',
+      about: 'enable tiered storage, in a folder or at s3://BUCKET/PREFIX?endpoint=URL',
+      completes: 'folder',
+      elsewhere: ['tiered-storage', 'remote-storage', 's3'],
+    }),
     with: withOption,
     ...nodeOptions,
     'log-level': logLevelOption('warn'),
@@ -136,7 +143,19 @@ without TLS or authentication.`,
             security,
             logger,
           })
-    const setup = { ...options, directory, docker, httpPort, logger, security, services }
+    const tier = given.tier === undefined ? undefined : await prepareTier(given.tier, given.brokers)
+    const override = [...(tier?.overrides ?? []), ...nodeOverrides]
+    const setup = {
+      ...options,
+      directory,
+      docker,
+      httpPort,
+      logger,
+      override,
+      security,
+      services,
+      tier,
+    }
     return options.brokers > 1 ? runCluster(setup) : runLoneNode(setup)
   },
 })
@@ -175,6 +194,7 @@ interface DevSetup {
   readonly 'ready-file': string | undefined
   readonly security: DevSecurity | undefined
   readonly services: DevServices | undefined
+  readonly tier: DevTier | undefined
   readonly topic: readonly DevTopic[]
 }
 
@@ -292,6 +312,7 @@ function clusterGreeting(cluster: DevCluster, startupMs: number, setup: DevSetup
     `  ${samsa} status ${connectionOption(bootstrap, security)}`,
     'or connect any Kafka client to the same addresses.',
     ...(docker?.describe(nodes) ?? []),
+    ...(setup.tier?.greeting ?? []),
     ...(services?.describe() ?? []),
     '',
     `Press Ctrl-C to stop all nodes. ${describeData(directory)}`,
@@ -327,7 +348,7 @@ function greeting(
   node: RunningNode,
   config: StaticConfig,
   startupMs: number,
-  { directory, docker, security, services }: DevSetup,
+  { directory, docker, security, services, tier }: DevSetup,
 ): string {
   const address = bootstrapText(node, config)
   const where = address === undefined ? 'ready, without a client listener' : `ready on ${address}`
@@ -349,6 +370,7 @@ function greeting(
     ...(security?.describe() ?? []),
     ...(address === undefined ? [] : suggestions),
     ...(docker?.describe([node]) ?? []),
+    ...(tier?.greeting ?? []),
     ...metricsLines,
     ...(services?.describe() ?? []),
     '',

@@ -1,7 +1,8 @@
 import { addressText, formatCount, formatSize } from '@samsa/base'
 import type { Admin } from '@samsa/client'
-import { fetchHealthReport } from '@samsa/client/health'
+import { fetchHealthReport, findTierUse, sumTierUse } from '@samsa/client/health'
 import { fetchWarnings, listProblems } from '@samsa/client/checks'
+import { formatTierSum } from '../admin/tier-text.ts'
 import { hangingShape } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
@@ -59,6 +60,15 @@ const json = object('', {
       isFailed: boolean('', false),
     }),
   ),
+  tier: nullable(
+    object('tiered storage; null if no leader reports a tiered partition', {
+      partitions: number('number of tiered partitions with a leader', 3),
+      remoteBytes: nullable(
+        number('size in remote storage, in bytes; null while it is loaded', 5e9),
+      ),
+      backlogBytes: nullable(number('size of the closed segments that are not uploaded yet', 0)),
+    }),
+  ),
   truncations: list(
     'log truncations that may have removed acknowledged records; listed while the broker keeps a copy of the removed records',
     object('', {
@@ -110,6 +120,7 @@ async function fetchStatus(admin: Admin): Promise<Status> {
   const { cluster, quorum } = report
   const problems = listProblems(report, nowMs)
   const topics = report.topics.filter(({ isInternal }) => !isInternal)
+  const tiered = [...findTierUse(topics, report.logDirs).values()]
   return {
     clusterId: cluster.clusterId,
     isWell: problems.length === 0,
@@ -122,6 +133,7 @@ async function fetchStatus(admin: Admin): Promise<Status> {
     withoutLeader: report.withoutLeader.map(({ name }) => name),
     underReplicated: report.underReplicated.map(({ name }) => name),
     directories: report.directories,
+    tier: tiered.length === 0 ? null : { partitions: tiered.length, ...sumTierUse(tiered) },
     truncations: report.truncations,
     groups: report.groups,
     hangingTransactions: report.hangingTransactions.map((it) => keepDocumented(hangingShape, it)),
@@ -153,6 +165,7 @@ function statusText(health: Status): string {
     ...(isCluster && voters.length > 0 ? [['voters', voters.join(', ')] as const] : []),
     ['brokers', brokers.map(({ nodeId, address }) => `${nodeId} at ${address}`).join(', ')],
     ['topics', `${topics} with ${formatCount(partitions, 'partition')}`],
+    ...(health.tier === null ? [] : [['remote', formatTierSum(health.tier)] as const]),
   ])
   const ofDirectories = table(
     ['BROKER', 'DIRECTORY', '>USED', '>FREE', '>TOTAL'],

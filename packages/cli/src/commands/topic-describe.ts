@@ -1,8 +1,10 @@
-import { formatCount, formatSize } from '@samsa/base'
+import { escapeUnprintable, formatCount, formatSize } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
+import { sumTierUse } from '@samsa/client/health'
 import { resolveTopics, regexOption } from '../admin/resolve-topics.ts'
 import { Failures } from '../admin/failures.ts'
 import { fetchPartitionDetails } from '../admin/partition-details.ts'
+import { formatKnownSize, formatTierSum } from '../admin/tier-text.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -29,6 +31,16 @@ const partitionShape = object('', {
   ),
   sizeBytes: nullable(
     number('size of the partition on its leader, in bytes; null if not reported', 83_021),
+  ),
+  tier: nullable(
+    object('tiered storage; null unless the leader reports the partition as tiered', {
+      localStartOffset: number("the first offset on the leader's disk", 1000),
+      remoteBytes: nullable(
+        number('size in remote storage, in bytes; null while it is loaded', 5e9),
+      ),
+      backlogBytes: nullable(number('size of the closed segments that are not uploaded yet', 0)),
+      problems: list('one sentence each', string('', 'Cannot copy segment 1000: …')),
+    }),
   ),
 })
 
@@ -146,6 +158,8 @@ function topicText(
   const replicas = partitions[0]?.replicas.length ?? 0
   const bytes = partitions.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0)
   const set = setConfigs.map((key) => `${key}=${configs[key]}`).join(', ')
+  const tiers = partitions.flatMap(({ tier }) => tier ?? [])
+  const isTiered = tiers.length > 0
   const head = formatPairs([
     ['topic', name],
     ['id', topicId],
@@ -153,10 +167,12 @@ function topicText(
       'partitions',
       `${partitions.length === count ? '' : `${partitions.length} of `}${count}, with ${formatCount(replicas, 'replica')} each`,
     ],
-    ['size', formatSize(bytes)],
+    ['size', `${formatSize(bytes)}${isTiered ? ' on disk' : ''}`],
+    ...(isTiered ? [['remote', formatTierSum(sumTierUse(tiers))] as const] : []),
     ['configs', set === '' ? 'none set' : set],
   ])
   const titles = ['PARTITION', 'LEADER', 'REPLICAS', 'ISR', 'START', 'END', '>SIZE']
+  if (isTiered) titles.push('LOCAL-START', '>REMOTE', '>BACKLOG')
   const rows = partitions.map((partition) => [
     partition.partition,
     partition.leader ?? 'none',
@@ -165,6 +181,21 @@ function topicText(
     partition.startOffset,
     partition.endOffset,
     partition.sizeBytes === null ? null : formatSize(partition.sizeBytes),
+    ...(isTiered ? tierCells(partition) : []),
   ])
-  return `${head}\n${table(titles, rows)}`
+  const problems = partitions.flatMap(({ partition, tier }) =>
+    (tier?.problems ?? []).map(
+      (problem) => `partition ${partition}: ${escapeUnprintable(problem)}\n`,
+    ),
+  )
+  return `${head}\n${table(titles, rows)}${problems.join('')}`
+}
+
+function tierCells({ tier }: Described['partitions'][number]): (string | number | null)[] {
+  if (tier === null) return [null, null, null]
+  return [
+    tier.localStartOffset,
+    formatKnownSize(tier.remoteBytes),
+    formatKnownSize(tier.backlogBytes),
+  ]
 }

@@ -11,6 +11,7 @@ import type { PartitionDescription, TopicDescription } from './topics.ts'
 import { isRecent } from './transaction-age.ts'
 
 export { describeOldestRecord, isStuck } from './stuck-share-partition.ts'
+export { findTierUse, sumTierUse, type TierSum, type TierUse } from './tier-use.ts'
 export { isRecent }
 
 /**

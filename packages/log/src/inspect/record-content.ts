@@ -32,16 +32,18 @@ import type { Json, JsonObject } from '@samsa/protocol/schema'
 import type { DumpItem } from './dump-item.ts'
 import { decodeGroupMembers } from './group-members.ts'
 import { messageJson } from './message-json.ts'
+import { formatRemoteLogRecord } from './remote-log-text.ts'
 import { withoutSecrets } from './secrets.ts'
 
 /** The kind of records in a log, which determines how their keys and values are decoded. */
-export type LogContent = 'data' | 'metadata' | 'groups' | 'transactions' | 'shares'
+export type LogContent = 'data' | 'metadata' | 'groups' | 'transactions' | 'shares' | 'remote'
 
 const topics: ReadonlyMap<string, LogContent> = new Map([
   ['__cluster_metadata', 'metadata'],
   ['__consumer_offsets', 'groups'],
   ['__transaction_state', 'transactions'],
   ['__share_group_state', 'shares'],
+  ['__remote_log_metadata', 'remote'],
 ])
 
 export function contentOfTopic(topic: string): LogContent {
@@ -55,6 +57,7 @@ export function recordContent(cursor: RecordCursor, isControl: boolean, of: LogC
   const { key, value } = cursor
   if (isControl) return controlContent(key, value)
   if (of === 'metadata') return value === null ? {} : { payload: metadataContent(value) }
+  if (of === 'remote') return value === null ? {} : { payload: formatRemoteLogRecord(value) }
   if (of === 'data' || key === null) return { ...asText('key', key), ...asText('payload', value) }
   return coordinatorContent(coordinators[of], key, value)
 }

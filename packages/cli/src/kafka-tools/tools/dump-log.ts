@@ -15,6 +15,7 @@ const topicsByDecoder: Readonly<Record<string, string>> = {
   'transaction-log-decoder': '__transaction_state',
   'share-group-state-decoder': '__share_group_state',
   'cluster-metadata-decoder': '__cluster_metadata',
+  'remote-log-metadata-decoder': '__remote_log_metadata',
 }
 const kindsByExtension: ReadonlyMap<string, FileKind> = new Map([
   ['.log', 'log'],
@@ -43,7 +44,6 @@ const options: ToolOptions = {
   'max-message-size': { value: 'BYTES', about: 'has no effect' },
   'key-decoder-class': { value: 'CLASS', about: 'a decoder', unsupported: NO_JAVA },
   'value-decoder-class': { value: 'CLASS', about: 'a decoder', unsupported: NO_JAVA },
-  'remote-log-metadata-decoder': { about: 'a decoder', unsupported: 'it has no tiered storage' },
 }
 
 export const dumpLogTool: Tool = {

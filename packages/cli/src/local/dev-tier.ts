@@ -1,0 +1,42 @@
+import { mkdir } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import { CommandError } from '../frame/command-error.ts'
+import { describeSystemError } from '../frame/system-error.ts'
+
+/** Tiered storage for `samsa dev --tier`. */
+export interface DevTier {
+  /** `KEY=VALUE` configs of each node. The user's overrides come after them. */
+  readonly overrides: readonly string[]
+  readonly greeting: readonly string[]
+}
+
+/** Creates the folder if the store is one. Segments move within seconds, so that a user can watch it happen. */
+export async function prepareTier(place: string, brokers: number): Promise<DevTier> {
+  const { storePropertiesOf } = await import('@samsa/remote/node')
+  const isFolder = place.trim() !== '' && !place.includes('://')
+  const location = isFolder ? resolve(place) : place
+  const store = storePropertiesOf(location)
+  if (isFolder)
+    await mkdir(location, { recursive: true }).catch((error: unknown) => {
+      const reason = describeSystemError(error, 'no such directory')
+      throw new CommandError(`cannot create ${location} for --tier: ${reason}.`)
+    })
+  const replicas = Math.min(brokers, 3)
+  const properties = [
+    ['remote.log.storage.system.enable', true],
+    ...store,
+    ['rlmm.config.remote.log.metadata.topic.num.partitions', 1],
+    ['rlmm.config.remote.log.metadata.topic.replication.factor', replicas],
+    ['rlmm.config.remote.log.metadata.topic.min.isr', Math.max(1, replicas - 1)],
+    ['remote.log.manager.task.interval.ms', 1000],
+    ['log.retention.check.interval.ms', 1000],
+    ['log.initial.task.delay.ms', 1000],
+  ]
+  return {
+    overrides: properties.map((pair) => pair.join('=')),
+    greeting: [
+      '',
+      `Topics with remote.storage.enable=true are tiered to ${location.split('?')[0]}`,
+    ],
+  }
+}

@@ -1,0 +1,94 @@
+import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Producer } from '@samsa/client'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { prepareTier } from '../src/local/dev-tier.ts'
+import { type CommandNode, startCommandNode } from './support/command-node.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'samsa-tier-commands-'))
+const store = join(folder, 'tier')
+let node: CommandNode
+
+beforeAll(async () => {
+  const { overrides } = await prepareTier(store, 1)
+  const quick = ['log.initial.task.delay.ms=0', 'log.retention.check.interval.ms=100']
+  node = await startCommandNode([...overrides, ...quick])
+  await node.samsa(
+    'topic create t -c remote.storage.enable=true,internal.segment.bytes=1200,local.retention.bytes=1',
+  )
+  await using producer = new Producer(node.client)
+  for (let at = 0; at < 13; at++) await producer.send({ topic: 't', value: String(at).padEnd(200) })
+  const partitions = [{ startOffset: 0, tier: { localStartOffset: 12, backlogBytes: 0 } }]
+  await vi.waitFor(
+    async () => expect(await node.json('topic describe t')).toMatchObject([{ partitions }]),
+    { timeout: 30_000, interval: 200 },
+  )
+})
+
+afterAll(async () => {
+  await node.stop()
+  rmSync(folder, { recursive: true })
+})
+
+test('describe and status show the remote size and the backlog', async () => {
+  expect((await node.samsa('topic describe t')).stdout).toMatch(
+    /^remote +3\.\d+ KiB, upload backlog 0 B$[^]*LOCAL-START/m,
+  )
+  const { stdout } = await node.samsa('status -o json')
+  expect(JSON.parse(stdout)).toMatchObject({ tier: { partitions: 1, backlogBytes: 0 } })
+})
+
+test('kafka-dump-log decodes the metadata topic as Apache Kafka does', async () => {
+  const [file] = globSync(join(node.folder, 'data/__remote_log_metadata-0/*.log'))
+  const { stdout } = await node.samsa(
+    `kafka-dump-log --files ${file} --remote-log-metadata-decoder`,
+  )
+  expect(stdout).toMatch(
+    /payload: RemoteLogSegmentMetadata\{remoteLogSegmentId=RemoteLogSegmentId\{topicIdPartition=[\w-]{22}:t-0, id=[\w-]{22}\}, startOffset=0, endOffset=3, brokerId=\d+, maxTimestampMs=\d+, eventTimestampMs=\d+, segmentLeaderEpochs=\{0=0\}, segmentSizeInBytes=\d+, customMetadata=Optional.empty, state=COPY_SEGMENT_STARTED, txnIdxEmpty=true\}\n/,
+  )
+  expect(stdout).toContain('state=COPY_SEGMENT_FINISHED')
+})
+
+test('a restore shows its plan and asks, and a dry run changes nothing', async () => {
+  expect(await node.json(`tier list ${store}`)).toMatchObject([{ topic: 't', partitions: 1 }])
+  const line = `tier restore ${store} t --as copy -c retention.ms=1 -c remote.storage.enable=false`
+  expect(await node.json(`${line} --dry-run`)).toMatchObject({
+    notes: expect.arrayContaining([expect.stringContaining('retention.ms deletes')]),
+    damage: [],
+  })
+  expect(await node.samsa(line)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('--yes'),
+  })
+  expect((await node.samsa(line, ['n'])).stderr).toMatch(/LACKING[^]*cancelled/)
+  expect((await node.samsa('topic list')).stdout).not.toContain('copy')
+  expect(await node.samsa(`${line} -c retention.ms=-1`, ['y'])).toMatchObject({ code: 0 })
+  expect((await node.samsa('consume copy --exit')).stdout).toMatch(/^0 +\n(.*\n){10}11 +\n/)
+  expect((await node.samsa(`tier restore ${store} t --yes`)).stderr).toContain('--as')
+})
+
+test('damage fails the check and stops a restore, and topics of one name need an ID', async () => {
+  expect(await node.json(`tier check ${store} t --records`)).toMatchObject({ findings: [] })
+  const copy = join(folder, 'damaged')
+  cpSync(store, copy, { recursive: true })
+  rmSync(globSync(join(copy, 't-*/0/*04-*.log'))[0]!)
+  expect(await node.json(`tier check ${copy}`, 1)).toMatchObject({
+    findings: [{ kind: 'missing', startOffset: 4 }],
+  })
+  const line = `tier restore ${copy} t --as rest -c remote.storage.enable=false --yes`
+  expect(await node.samsa(line)).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/offsets 4 to 7[^]*--accept-damage/),
+  })
+  expect(await node.samsa(`${line} --accept-damage`)).toMatchObject({ code: 0 })
+  cpSync(globSync(join(copy, 't-*'))[0]!, join(copy, 't-rscNBBkdQi6rKsldeK57BQ'), {
+    recursive: true,
+  })
+  expect((await node.samsa(line)).stderr).toMatch(/2 topics named t: choose --topic-id=/)
+  for (const bad of [`tier list ${copy}/none`, 'tier list gs://bucket', `tier check ${store} typo`])
+    expect(await node.samsa(bad)).toMatchObject({
+      code: 1,
+      stdout: expect.not.stringContaining('at '),
+    })
+})

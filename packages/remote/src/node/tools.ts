@@ -1,0 +1,17 @@
+/** What the `samsa tier` commands use. They have their own script, so a node loads none of this. */
+export { checkStore, type CheckResult } from '../check/check-store.ts'
+export { listStoredTopics, type StoredTopic } from '../restore/list-source.ts'
+export {
+  planRestore,
+  readSourceTopic,
+  type RestorePlan,
+  type SourceTopic,
+} from '../restore/plan.ts'
+export {
+  checkTarget,
+  chooseConfigs,
+  type NewRestoredTopic,
+  restoreTopic,
+} from '../restore/restore-topic.ts'
+export { readStoreConfig, type SegmentStore, storePropertiesOf } from '../segments/index.ts'
+export { openSegmentStore } from './open-store.ts'

@@ -1,0 +1,103 @@
+import { forEachLimited, messageOf, type Uuid } from '@samsa/base'
+import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
+import type { ListedSegment, Manifest, RemotePartition, SegmentStore } from '../segments/types.ts'
+import { type PartitionObject, readPartitionObject } from '../tasks/own-objects.ts'
+import { isDamage } from './read-batches.ts'
+
+const REQUESTS_MAX = 8
+
+export interface StoredTopic {
+  readonly topic: string
+  readonly topicId: Uuid
+}
+
+export interface TopicSummary extends StoredTopic {
+  readonly partitions: number
+  readonly segments: number
+  readonly sizeBytes: number
+  /** When a leader last described a partition; undefined if none did. */
+  readonly writtenMs: number | undefined
+}
+
+export interface SourcePartition {
+  readonly partition: RemotePartition
+  /** Undefined if it is missing or corrupt. */
+  readonly object: PartitionObject | undefined
+  readonly manifests: ReadonlyMap<RemoteSegment, Manifest>
+  /** One sentence for each object that cannot be read. */
+  readonly damage: readonly string[]
+}
+
+/** Describes each topic in a store, without reading its segments. */
+export async function listStoredTopics(store: SegmentStore): Promise<readonly TopicSummary[]> {
+  const summaries: TopicSummary[] = []
+  for (const topic of await store.listTopics()) {
+    const sums = { partitions: 0, segments: 0, sizeBytes: 0, writtenMs: -1 }
+    await forEachLimited(await store.listPartitions(topic), REQUESTS_MAX, async (partition) => {
+      const object = await readObjectOrReport(store, partition, [])
+      const { segments } = await store.listSegments(partition)
+      sums.partitions = Math.max(
+        sums.partitions,
+        partition.partition + 1,
+        object?.partitionCount ?? 0,
+      )
+      sums.writtenMs = Math.max(sums.writtenMs, object?.writtenMs ?? -1)
+      for (const { log, manifest } of segments) {
+        if (manifest === undefined) continue
+        sums.segments++
+        sums.sizeBytes += log?.sizeBytes ?? 0
+      }
+    })
+    summaries.push({
+      ...topic,
+      ...sums,
+      writtenMs: sums.writtenMs < 0 ? undefined : sums.writtenMs,
+    })
+  }
+  return summaries
+}
+
+/** Reads a partition's manifests. A segment without one was never complete, or is being deleted. */
+export async function listSource(
+  store: SegmentStore,
+  partition: RemotePartition,
+): Promise<SourcePartition> {
+  const damage: string[] = []
+  const manifests = new Map<RemoteSegment, Manifest>()
+  const { segments } = await store.listSegments(partition)
+  const read = new Map<ListedSegment, Manifest>()
+  const complete = segments.filter(({ manifest }) => manifest !== undefined)
+  await forEachLimited(complete, REQUESTS_MAX, async (segment) => {
+    try {
+      read.set(segment, await store.readManifest(segment))
+    } catch (error) {
+      if (!isDamage(error)) throw error
+      damage.push(messageOf(error))
+    }
+  })
+  // The order of the listing, not of the responses, so that each run chooses the same segments.
+  for (const manifest of complete.flatMap((segment) => read.get(segment) ?? []))
+    manifests.set(segmentOf(manifest), manifest)
+  // Read last: if the old cluster still runs, the object must not be older than the segments.
+  const object = await readObjectOrReport(store, partition, damage)
+  return { partition, object, manifests, damage }
+}
+
+async function readObjectOrReport(
+  store: SegmentStore,
+  partition: RemotePartition,
+  damage: string[],
+): Promise<PartitionObject | undefined> {
+  try {
+    return await readPartitionObject(store, partition)
+  } catch (error) {
+    if (!isDamage(error)) throw error
+    damage.push(messageOf(error))
+    return undefined
+  }
+}
+
+function segmentOf({ info, sizeBytes }: Manifest): RemoteSegment {
+  const state = SegmentState.COPY_FINISHED
+  return { ...info, sizeBytes, state, customMetadata: null, isTransactionIndexEmpty: false }
+}

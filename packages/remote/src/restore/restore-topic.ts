@@ -1,0 +1,126 @@
+import { forEachLimited } from '@samsa/base'
+import { type Admin, type KnownTopic, type ProducerOptions, valueOf } from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
+import { RestoreError } from './errors.ts'
+import type { RestoreSource } from './plan-partition.ts'
+import { PARALLEL_PARTITIONS, type RestorePlan, type SourceTopic } from './plan.ts'
+import { writePartition } from './write-partition.ts'
+
+type Configs = Readonly<Record<string, string>>
+
+/**
+ * The configs of a topic until its restore is complete. They keep producers and retention away, and mark the topic
+ * as one that a restore may continue.
+ */
+const WHILE_RESTORING: Configs = {
+  'max.message.bytes': '1',
+  'retention.bytes': '-1',
+  'retention.ms': '-1',
+}
+/** It is valid only with the final retention. */
+const COPY_DISABLE = 'remote.log.copy.disable'
+
+export interface NewRestoredTopic {
+  readonly name: string
+  readonly partitions: number
+  readonly replicationFactor?: number
+  readonly configs: Configs
+}
+
+/**
+ * Returns the configs of the restored topic. The old brokers' defaults are unknown, and the new ones' could delete
+ * the records at once, so retention is unlimited unless the topic had its own.
+ */
+export function chooseConfigs({ configs }: SourceTopic, overrides: Configs): Configs {
+  const stored = Object.entries(configs ?? {}).filter(
+    ([key]) => !key.endsWith('.throttled.replicas'),
+  )
+  return {
+    'remote.storage.enable': 'true',
+    'retention.bytes': '-1',
+    'retention.ms': '-1',
+    ...Object.fromEntries(stored),
+    ...overrides,
+  }
+}
+
+/** Checks that the topic can be created, or is an unfinished restore, which it then returns. It changes nothing. */
+export async function checkTarget(
+  admin: Admin,
+  topic: NewRestoredTopic,
+): Promise<KnownTopic | undefined> {
+  const { name, configs } = topic
+  if (configs['cleanup.policy']?.includes('compact'))
+    throw new RestoreError('Compact the topic after its restore, not with --config.')
+  const created = (await admin.createTopics([topic], { validateOnly: true })).get(name)!
+  if (created.ok) return undefined
+  const { errorCode, message } = created.failure
+  if (errorCode === ErrorCode.INVALID_CONFIG && /tiered storage/i.test(message))
+    throw new RestoreError(
+      `${message} To restore to local disks, add --config remote.storage.enable=false.`,
+    )
+  if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw created.failure
+  const existing = await admin.describeTopic(name)
+  const keys = Object.keys(WHILE_RESTORING)
+  const entries = valueOf((await admin.describeConfigs([{ type: 'topic', name, keys }]))[0]!)
+  if (!keys.every((key) => entries.find((it) => it.name === key)?.value === WHILE_RESTORING[key]))
+    throw new RestoreError(
+      `Topic ${name} already exists, and is not an unfinished restore. Choose another name with --as.`,
+    )
+  if (existing.partitions.length === topic.partitions) return existing
+  throw new RestoreError(
+    `The unfinished restore of topic ${name} has ${existing.partitions.length} partitions, not ${topic.partitions}. Delete the topic, and restore again.`,
+  )
+}
+
+export interface Restore {
+  readonly from: RestoreSource
+  readonly plan: RestorePlan
+  readonly topic: NewRestoredTopic
+  readonly admin: Admin
+  readonly client: ProducerOptions
+  onProgress(partition: number, endOffset: number): void
+}
+
+/** Creates the topic or continues its restore. The configs are set last, so any earlier failure can be resumed. */
+export async function restoreTopic(restore: Restore): Promise<void> {
+  const { admin, plan, topic } = restore
+  const { name, configs } = topic
+  const { [COPY_DISABLE]: _, ...early } = { ...configs, ...WHILE_RESTORING }
+  const existing = await checkTarget(admin, topic)
+  if (existing !== undefined)
+    valueOf((await admin.alterConfigs([{ type: 'topic', name, set: early }]))[0]!)
+  const { topicId } = existing ?? (await admin.createTopic({ ...topic, configs: early }))
+  await forEachLimited(plan.partitions, PARALLEL_PARTITIONS, (ofPartition) => {
+    const { partition } = ofPartition
+    return writePartition({
+      ...restore,
+      plan: ofPartition,
+      target: { topic: name, topicId, partition },
+      onProgress: (endOffset) => restore.onProgress(partition, endOffset),
+    })
+  })
+  await commitOffsets(restore)
+  const remove = Object.keys(WHILE_RESTORING).filter((key) => !(key in configs))
+  valueOf((await admin.alterConfigs([{ type: 'topic', name, set: configs, remove }]))[0]!)
+}
+
+/** Keeps an offset that a group has already committed in the new cluster. */
+async function commitOffsets({ admin, plan, topic: { name: topic } }: Restore): Promise<void> {
+  const byGroup = Map.groupBy(plan.groupOffsets, ({ groupId }) => groupId)
+  const failures: string[] = []
+  for (const [groupId, current] of await admin.listGroupOffsets([...byGroup.keys()])) {
+    const committed = (current.ok ? current.value : []).filter((it) => it.topic === topic)
+    const offsets = byGroup
+      .get(groupId)!
+      .filter(({ partition }) => !committed.some((it) => it.partition === partition))
+      .map(({ partition, offset, metadata }) => ({ topic, partition, offset, metadata }))
+    const outcomes = current.ok ? await admin.alterGroupOffsets(groupId, offsets) : [current]
+    const failed = outcomes.find((outcome) => !outcome.ok)
+    if (failed !== undefined) failures.push(`Group ${groupId}: ${failed.failure.message}`)
+  }
+  if (failures.length === 0) return
+  const advice =
+    "The records are restored, but not these groups' offsets. Stop their members and run the restore again, or add --skip-groups."
+  throw new RestoreError([...failures, advice].join('\n'))
+}
