@@ -98,15 +98,19 @@ export class LoadMonitor {
     const led = partitions.filter(({ leader }) => leader >= 0)
     const fresh = led.filter((it) => !this.#traffic.has(keyOf(reading, it)))
     const atMs = clock.wallMs()
-    const [ends, starts, recents] = await Promise.all([
+    // The record size is the local size divided by the local offsets.
+    const tiered = led.filter(({ topic }) => reading.tieredTopics.has(topic))
+    const [ends, starts, localStarts, recents] = await Promise.all([
       lookUp(admin, led, 'latest'),
       lookUp(admin, led, 'earliest'),
+      lookUp(admin, tiered, 'earliestLocal'),
       lookUp(admin, fresh, Math.max(Math.round(atMs - this.#windowMs), 0)),
     ])
     const next = new Map<string, PartitionTraffic>()
     for (const partition of partitions) {
       const key = keyOf(reading, partition)
-      const [start, end] = [starts.get(partition), ends.get(partition)]
+      const start = localStarts.get(partition) ?? starts.get(partition)
+      const end = ends.get(partition)
       let traffic = this.#traffic.get(key)
       if (start !== undefined && end !== undefined) {
         const { sizeBytes } = partition

@@ -37,6 +37,8 @@ export interface ClusterReading {
   /** Topic IDs by name, which distinguish a recreated topic from an earlier one of the same name. */
   readonly topicIds: ReadonlyMap<string, TopicDescription['topicId']>
   readonly compactedTopics: ReadonlySet<string>
+  /** The sizes of these topics are only those of their local segments, which is what a move copies. */
+  readonly tieredTopics: ReadonlySet<string>
 }
 
 interface ReplicaOnDisk {
@@ -95,6 +97,9 @@ export async function readCluster(
     compactedTopics: new Set(
       topics.filter((_, index) => configs[index]!.isCompacted).map(({ name }) => name),
     ),
+    tieredTopics: new Set(
+      topics.filter((_, index) => configs[index]!.isTiered).map(({ name }) => name),
+    ),
   }
 }
 
@@ -112,16 +117,17 @@ async function readDirectories(
 async function readTopicConfigs(
   admin: ModelAdmin,
   topics: readonly TopicDescription[],
-): Promise<readonly { minIsr: number; isCompacted: boolean }[]> {
-  const keys = ['min.insync.replicas', 'cleanup.policy']
+): Promise<readonly { minIsr: number; isCompacted: boolean; isTiered: boolean }[]> {
+  const keys = ['min.insync.replicas', 'cleanup.policy', 'remote.storage.enable']
   const outcomes = await admin.describeConfigs(
     topics.map(({ name }) => ({ type: 'topic', name, keys })),
   )
   return outcomes.map((outcome) => {
-    const [minIsr, policy] = keys.map((key) =>
+    const [minIsr, policy, tiered] = keys.map((key) =>
       outcome.ok ? outcome.value.find(({ name }) => name === key)?.value : undefined,
     )
-    return { minIsr: Number(minIsr ?? 1), isCompacted: policy?.includes('compact') ?? false }
+    const isCompacted = policy?.includes('compact') ?? false
+    return { minIsr: Number(minIsr ?? 1), isCompacted, isTiered: tiered === 'true' }
   })
 }
 

@@ -1,6 +1,7 @@
 import { partitionName, type TopicPartition } from '@samsa/base'
 import { type Admin, type OffsetAt, type TopicDescription, valueOf } from '@samsa/client'
 import { failedWith } from '@samsa/client/checks'
+import { findTierUse, sumTierUse } from '@samsa/client/health'
 import type { Operation, OperationContext } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
 import { ProblemError } from '../frame/problem.ts'
@@ -88,6 +89,7 @@ export const getTopic: Operation<TopicContract['topics.get']> = {
       ({ partition, leaderId, replicas, inSyncReplicas }): PartitionRow => {
         const name = partitionName(topic, partition)
         const [start, end] = [starts.get(name), ends.get(name)]
+        const tier = sizes?.tiered.get(name)
         return {
           partition,
           leaderId: leaderId < 0 ? null : leaderId,
@@ -98,9 +100,17 @@ export const getTopic: Operation<TopicContract['topics.get']> = {
           recordsMax:
             start === undefined || end === undefined ? null : String(Math.max(0, end - start)),
           sizeBytes: sizes?.byReplica.get(`${partition} ${leaderId}`) ?? null,
+          ...(tier && {
+            tier: {
+              remoteBytes: tier.remoteBytes,
+              backlogBytes: tier.backlogBytes,
+              problems: tier.problems,
+            },
+          }),
         }
       },
     )
+    const tiers = partitions.flatMap(({ tier }) => tier ?? [])
     const policy = configs?.[0]
     return {
       topic,
@@ -110,6 +120,7 @@ export const getTopic: Operation<TopicContract['topics.get']> = {
       recordsMax: sumAll(partitions.map(({ recordsMax }) => recordsMax)),
       endOffsetSum: sumAll(partitions.map(({ endOffset }) => endOffset)),
       sizeBytes: sizes?.totalBytes ?? null,
+      ...(tiers.length > 0 && { tier: sumTierUse(tiers) }),
       cleanupPolicy: (policy?.ok ? policy.value[0]?.value : null) ?? null,
       sampledAtMs,
     }
@@ -121,14 +132,16 @@ async function readReplicaSizes(admin: Admin, { name, partitions }: TopicDescrip
   const query = { partitions: partitions.map(({ partition }) => ({ topic: name, partition })) }
   const byReplica = new Map<string, number>()
   let [sum, isComplete] = [0, true]
-  for (const [nodeId, outcome] of await admin.describeLogDirs(query)) {
+  const logDirs = await admin.describeLogDirs({ ...query, includesTruncations: true })
+  for (const [nodeId, outcome] of logDirs) {
     if (!outcome.ok || outcome.value.length === 0) isComplete = false
     for (const replica of outcome.ok ? outcome.value.flatMap(({ replicas }) => replicas) : []) {
       sum += replica.sizeBytes
       if (!replica.isFuture) byReplica.set(`${replica.partition} ${nodeId}`, replica.sizeBytes)
     }
   }
-  return { byReplica, totalBytes: isComplete ? sum : null }
+  const tiered = findTierUse([{ name, partitions }], logDirs)
+  return { byReplica, tiered, totalBytes: isComplete ? sum : null }
 }
 
 /** The log's own time index gives the past write rates, so the console stores no metrics. */

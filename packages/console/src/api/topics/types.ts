@@ -59,6 +59,13 @@ export interface TopicRef extends TopicName {
   readonly topicId: string
 }
 
+/** Sizes in tiered storage. They are null while a leader loads its remote metadata. */
+export interface TierSizes {
+  readonly remoteBytes: number | null
+  /** The closed segments that are not uploaded yet. */
+  readonly backlogBytes: number | null
+}
+
 export interface PartitionRow {
   readonly partition: number
   readonly leaderId: number | null
@@ -69,6 +76,8 @@ export interface PartitionRow {
   readonly recordsMax: Int64Text | null
   /** The size of the leader's replica. */
   readonly sizeBytes: number | null
+  /** Absent unless the leader reports the partition as tiered. */
+  readonly tier?: TierSizes & { readonly problems: readonly string[] }
 }
 
 export interface TopicDetails
@@ -76,6 +85,7 @@ export interface TopicDetails
   /** Whether the brokers keep their own state in the topic. */
   readonly isSystem: boolean
   readonly partitions: readonly PartitionRow[]
+  readonly tier?: TierSizes
   readonly sampledAtMs: number
 }
 

@@ -25,6 +25,7 @@ import { useQuery } from '../../frame/query.ts'
 import { pathTo, queryParam, setQuery } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { AddPartitionsDialog } from './topic-dialogs.tsx'
+import { tierColumns, TierFigures } from './topic-tier.tsx'
 import { TopicPage, useTopic } from './topic-page.tsx'
 
 const ranges = [
@@ -41,6 +42,7 @@ export function Screen({ params }: ScreenProps) {
       <Loaded query={useTopic(topic)}>
         {(details) => (
           <Figures {...details}>
+            <TierFigures {...details} />
             <Partitions {...details} />
           </Figures>
         )}
@@ -287,7 +289,7 @@ function Partitions(details: TopicDetails) {
     sampledAtMs,
     page.rows.map(({ partition, endOffset }) => [String(partition), endOffset]),
   )
-  const columns = listColumns(topic, ratesOf)
+  const columns = [...listColumns(topic, ratesOf), ...(details.tier ? tierColumns : [])]
   return (
     <Card
       title="Partitions"
