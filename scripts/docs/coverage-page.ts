@@ -38,6 +38,7 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 | [Clusters](clusters.md) | Replication with acks=all, \`min.insync.replicas\` and eligible leader replicas (KIP-966); failover of partitions, groups and the active controller; rack-aware placement |
 | [Dynamic quorum](operations/voters.md) | Adding, removing and replacing voters at runtime (KIP-853) |
 | [Reassignment](operations/reassignment.md) | Reassigning partitions between brokers, and changing the replication factor |
+| [Tiered storage](tiered-storage.md) | In S3 or a folder (KIP-405), with disabling, quotas and delayed copies; restoring a topic from the store, which Apache Kafka does not have |
 | [Client metrics](client-metrics.md) | Subscriptions and pushes (KIP-714), served in Prometheus' format |
 | [Schema registry](registry.md) | Confluent's REST API for Avro, JSON Schema and Protobuf, which Apache Kafka does not have |
 | [Security](security.md) | TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas |
@@ -47,7 +48,7 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 | Feature | Behavior |
 | --- | --- |
 | Topology descriptions of streams groups | StreamsGroupTopologyDescriptionUpdate returns UNSUPPORTED_VERSION, as in Apache Kafka without a plug-in. |
-| Kerberos, tiered storage, custom Java classes (login modules, authorizers, principal builders) | The node does not start if they are configured. |
+| Kerberos; tiered storage with client-side encryption, Google Cloud Storage or Azure; custom Java classes (login modules, authorizers, principal builders, other remote storage plug-ins) | The node does not start if they are configured. |
 | Message formats 0 and 1 (before Kafka 0.11) | Producers cannot write them. In existing segments they can be read but are not replicated, and [log recovery](formats/segment.md#recovery-after-an-unclean-shutdown) fails with \`LOG_OLD_FORMAT\` if it finds one. |
 
 Samsa keeps all KRaft metadata records, even those of features that it does not support.
