@@ -89,6 +89,7 @@ async function readFromTheStart(store: readonly string[]): Promise<void> {
 
 test.runIf(hasKcat)(
   'kcat reads a topic from offset 0 whose old segments are only in a folder',
+  { tags: 'thorough' },
   async () => {
     const folder = await mkdtemp(join(tmpdir(), 'samsa-tier-'))
     onTestFinished(() => rm(folder, { recursive: true }))

@@ -55,7 +55,7 @@ test('every key has a description', () => {
 })
 
 test('broker defaults of unused topic configs count as unused', () => {
-  expect(staticKeys.get('log.local.retention.ms')?.about).toBeNull()
+  expect(staticKeys.get('compression.lz4.level')?.about).toBeNull()
   expect(staticKeys.get('log.retention.minutes')?.about).toContain('retention.ms')
   expect(staticKeys.get('num.io.threads')?.about).toBeNull()
 })

@@ -168,3 +168,18 @@ test.for([
   expect(report.warnings).toMatchObject([{ message: expect.stringContaining('backslash') }])
   expect(loaded.ok && loaded.value.warnings).toEqual(report.warnings)
 })
+
+test("the keys of tiered storage's plug-ins are accepted under their prefixes, and their values are hidden", () => {
+  const report = reportConfig(
+    sourcesOf([
+      'remote.log.storage.system.enable=true',
+      'remote.log.storage.manager.impl.prefix=store.',
+      'remote.log.metadata.manager.impl.prefix=list.',
+      'store.storage.aws.secret.access.key=sesame',
+      'list.remote.log.metadata.common.client.sasl.jaas.config=sesame',
+    ]),
+  )
+  expect(report).toMatchObject({ errors: [], warnings: [], unusedKeys: [] })
+  expect(JSON.stringify(report)).toContain('store.storage.aws.secret.access.key')
+  expect(JSON.stringify(report)).not.toContain('sesame')
+})

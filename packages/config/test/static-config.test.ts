@@ -263,7 +263,7 @@ test('an unreplicated transaction log beside replicated offsets causes a warning
 test.for([
   ['group.streams.topology.description.plugin.class', 'org.example.Plugin'],
   ['group.streams.assignors', 'org.example.Assignor'],
-  ['log.remote.copy.lag.ms', '1000'],
+  ['rsm.config.storage.root', '/tier'],
 ] as const)('a node starts with %s=%s, and lists the key as unused', ([key, value]) => {
   expect(startupWith({ [key]: value })).toMatchObject({ unusedKeys: [key], warnings: [] })
 })

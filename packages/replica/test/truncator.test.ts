@@ -13,7 +13,7 @@ class Follower {
   readonly levels: string[] = []
   readonly log = {
     name: 't-0',
-    logStartOffset: 0,
+    localLogStartOffset: 0,
     logEndOffset: 20,
     truncateTo: (at: number) => Promise.resolve(void (this.log.logEndOffset = at)),
   }

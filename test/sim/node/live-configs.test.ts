@@ -15,6 +15,7 @@ import {
   simulatedConfig,
   simulatedTools,
 } from '../support/simulated-node.ts'
+import { tieringTests } from '../tiered/tested-keys.ts'
 
 const TOPIC = 2
 const BROKER = 4
@@ -103,7 +104,7 @@ test('every supported dynamic config has a test that changes it and observes the
   const used = describedKeys().filter(({ isUsed, update }) => isUsed && update !== 'read-only')
   expect(used.length).toBeGreaterThan(30)
   for (const { scope, name } of used) {
-    const elsewhere = testedElsewhere[name]
+    const elsewhere = testedElsewhere[name] ?? tieringTests[name]
     if (elsewhere === undefined) expect.soft(seen, name).toContain(`${scope} ${name}`)
     else {
       expect(existsSync(elsewhere), elsewhere).toBe(true)

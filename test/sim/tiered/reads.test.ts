@@ -176,49 +176,36 @@ test('a corrupt or missing object fails only its partition, and is a problem unt
   }))
 
 test(
-  'the fetch quota slows remote reads without an error, and can be changed at runtime',
+  'a share group gets every remote record, also after an outage of the bucket, and dead letters copy them',
   thorough,
   () =>
     alone(async (cluster) => {
       await cluster.fill('t')
-      const key = 'remote.log.manager.fetch.max.bytes.per.second'
-      expect(await cluster.configure({ type: 'broker', name: '', set: { [key]: '100' } })).toBe('')
-      await cluster.sleep(500)
-      expect(await cluster.fetch('b2', [['t', 0]])).toMatchObject([{ offsets: [0, 1, 2, 3] }])
-      await cluster.sleep(5000)
-      expect(await cluster.fetch('b2', [['t', 4]])).toMatchObject([{ error: 'NONE', offsets: [] }])
-      await cluster.sleep(5000)
-      expect(await cluster.fetch('b2', [['t', 4]])).toMatchObject([{ offsets: [4, 5, 6, 7] }])
+      await cluster.createTopic('dlq.t', [[2]], { 'errors.deadletterqueue.group.enable': 'true' })
+      await cluster.admin.updateFeatures([{ name: 'share.version', level: 2 }])
+      const set = {
+        'share.auto.offset.reset': 'earliest',
+        'errors.deadletterqueue.topic.name': 'dlq.t',
+        'errors.deadletterqueue.copy.record.enable': 'true',
+      }
+      expect(await cluster.configure({ type: 'group', name: 'g', set })).toBe('')
+      const consumer = new ShareConsumer({ ...cluster.client, groupId: 'g' })
+      consumer.subscribe(['t'])
+      cluster.bucket.faults = { refuse: 1 }
+      expect(await consumer.poll(15_000)).toEqual([])
+      cluster.bucket.faults = {}
+      const offsets: number[] = []
+      for (
+        let polled = await consumer.poll(10_000);
+        polled.length > 0;
+        polled = await consumer.poll(3000)
+      ) {
+        offsets.push(...polled.map(({ offset }) => offset))
+        for (const record of polled)
+          void consumer.acknowledge([record], record.offset === 2 ? 'reject' : 'accept')
+      }
+      await consumer.close()
+      expect(offsets).toEqual(range(0, 21))
+      expect(await cluster.consume('dlq.t')).toEqual(['2'])
     }),
 )
-
-test('a share group gets every remote record, also after an outage of the bucket, and dead letters copy them', () =>
-  alone(async (cluster) => {
-    await cluster.fill('t')
-    await cluster.createTopic('dlq.t', [[2]], { 'errors.deadletterqueue.group.enable': 'true' })
-    await cluster.admin.updateFeatures([{ name: 'share.version', level: 2 }])
-    const set = {
-      'share.auto.offset.reset': 'earliest',
-      'errors.deadletterqueue.topic.name': 'dlq.t',
-      'errors.deadletterqueue.copy.record.enable': 'true',
-    }
-    expect(await cluster.configure({ type: 'group', name: 'g', set })).toBe('')
-    const consumer = new ShareConsumer({ ...cluster.client, groupId: 'g' })
-    consumer.subscribe(['t'])
-    cluster.bucket.faults = { refuse: 1 }
-    expect(await consumer.poll(15_000)).toEqual([])
-    cluster.bucket.faults = {}
-    const offsets: number[] = []
-    for (
-      let polled = await consumer.poll(10_000);
-      polled.length > 0;
-      polled = await consumer.poll(3000)
-    ) {
-      offsets.push(...polled.map(({ offset }) => offset))
-      for (const record of polled)
-        void consumer.acknowledge([record], record.offset === 2 ? 'reject' : 'accept')
-    }
-    await consumer.close()
-    expect(offsets).toEqual(range(0, 21))
-    expect(await cluster.consume('dlq.t')).toEqual(['2'])
-  }))

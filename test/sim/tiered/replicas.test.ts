@@ -139,30 +139,84 @@ test('an only replica that lost its log starts from the tier, aborts what has no
     ])
   }))
 
-test('a broker without tiering keeps its records, cannot start from the tier, and refuses its next start', () =>
+test('an only replica that lost its last segments gets the copied ones back', thorough, () =>
   inTieredCluster(['b2'], async (cluster) => {
-    await cluster.fill('first')
-    await cluster.admin.deleteTopic('first')
+    await cluster.createTopic('t', [[2]], { ...TIERED, 'local.retention.bytes': '-2' })
+    await cluster.produce('t', range(0, 21))
     await cluster.until(
-      'the objects are gone',
-      () => ![...cluster.bucket.objects.keys()].some((key) => key.startsWith('first')),
-    )
-    for (const name of ['b3', 'b4']) await cluster.boot(name, NO_TIERING)
-    await cluster.fill('t', [[2, 3]])
-    expect(await cluster.describe(3, 't')).toMatchObject({
-      tier: { localLogStartOffset: 0 },
-      problems: [expect.stringMatching(/^t is tiered, but/)],
-    })
-    await cluster.admin.alterPartitionReassignments([{ ...PARTITION, replicas: [2, 3, 4] }])
-    await cluster.sleep(10_000)
-    expect((await cluster.admin.describeTopic('t')).partitions[0]!.inSyncReplicas).toEqual([2, 3])
-    await cluster.stop('b4')
-    await expect(cluster.boot('b4', NO_TIERING)).rejects.toThrow(
-      /^You have to delete all topics .* These are t\./,
+      'all is copied',
+      async () => (await cluster.offset('t', 'latestTiered')) === 19,
     )
     await cluster.stop('b2')
-    expect(await cluster.consume('t')).toEqual(labels(0, 21))
-  }))
+    const { disk } = cluster.simulation.host('b2').restart()
+    for (const base of [16, 20])
+      await disk.unlink(`${DATA}/t-0/${String(base).padStart(20, '0')}.log`)
+    await cluster.boot('b2')
+    const producer = new Producer(cluster.client)
+    await cluster.produce('t', ['new'], { producer })
+    await producer.close()
+    expect(await cluster.consume('t')).toEqual([...labels(0, 20), 'new'])
+    expect((await cluster.describe(2, 't')).problems[0]).toMatch(
+      /^records are lost: offsets 20 to 20 of t-0/,
+    )
+  }),
+)
+
+test(
+  'a follower that lost a local segment starts again from the tier, with the state of its producers',
+  thorough,
+  () =>
+    inTieredCluster(['b2', 'b3'], async (cluster) => {
+      await cluster.createTopic('t', [[2, 3]], { ...TIERED, 'local.retention.bytes': '3000' })
+      const producer = new Producer(cluster.client)
+      await cluster.produce('t', [0], { producer })
+      await producer.close()
+      await cluster.produce('t', range(1, 29))
+      await cluster.untilMoved('t', 16)
+      await cluster.stop('b3')
+      await cluster.simulation
+        .host('b3')
+        .restart()
+        .disk.unlink(`${DATA}/t-0/${'20'.padStart(20, '0')}.log`)
+      await cluster.boot('b3')
+      await cluster.untilInSync('t', 3)
+      await moveTo(cluster, [3])
+      expect(await cluster.consume('t')).toEqual(labels(0, 29))
+      expect(await cluster.admin.describeProducers([PARTITION])).toMatchObject([
+        { value: { length: 2 } },
+      ])
+      expect((await cluster.describe(3, 't')).problems).toEqual([])
+    }),
+)
+
+test(
+  'a broker without tiering keeps its records, cannot start from the tier, and refuses its next start',
+  thorough,
+  () =>
+    inTieredCluster(['b2'], async (cluster) => {
+      await cluster.fill('first')
+      await cluster.admin.deleteTopic('first')
+      await cluster.until(
+        'the objects are gone',
+        () => ![...cluster.bucket.objects.keys()].some((key) => key.startsWith('first')),
+      )
+      for (const name of ['b3', 'b4']) await cluster.boot(name, NO_TIERING)
+      await cluster.fill('t', [[2, 3]])
+      expect(await cluster.describe(3, 't')).toMatchObject({
+        tier: { localLogStartOffset: 0 },
+        problems: [expect.stringMatching(/^t is tiered, but/)],
+      })
+      await cluster.admin.alterPartitionReassignments([{ ...PARTITION, replicas: [2, 3, 4] }])
+      await cluster.sleep(10_000)
+      expect((await cluster.admin.describeTopic('t')).partitions[0]!.inSyncReplicas).toEqual([2, 3])
+      await cluster.stop('b4')
+      await expect(cluster.boot('b4', NO_TIERING)).rejects.toThrow(
+        /^You have to delete all topics .* These are t\./,
+      )
+      await cluster.stop('b2')
+      expect(await cluster.consume('t')).toEqual(labels(0, 21))
+    }),
+)
 
 test('configs that would lose remote records are rejected, or do not end the tiering', () =>
   inTieredCluster(['b2'], async (cluster) => {

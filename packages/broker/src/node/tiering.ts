@@ -121,6 +121,7 @@ export class Tiering implements MetadataPublisher {
       throw asConfigError(error)
     }
     this.#isStarted = true
+    this.#emptyLeaders.isStarted = true
     this.#noteRemovedTopics(metadata.reader.image())
   }
 

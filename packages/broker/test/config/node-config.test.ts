@@ -155,6 +155,9 @@ test("topic defaults match Kafka's", () => {
     isCompacted: false,
     leaderThrottled: null,
     followerThrottled: null,
+    remoteCopyLagMs: 0,
+    remoteCopyLagBytes: -1,
+    deletesRemoteOnDisable: false,
     minInsyncReplicas: 1,
     uncleanLeaderElectionEnabled: false,
   })

@@ -332,6 +332,18 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'ssl.allow.san.changes': certificates,
   'ssl.principal.mapping.rules': 'test/e2e/tls.test.ts',
   'unclean.leader.election.interval.ms': duties,
+  'remote.log.manager.copy.quota.window.size.seconds': 'test/sim/remote-tasks/world.ts',
+  'remote.log.manager.fetch.quota.window.size.seconds': 'test/sim/tiered/settings.test.ts',
+  'remote.log.manager.task.interval.ms': 'test/sim/remote-tasks/world.ts',
+  'remote.log.manager.task.retry.backoff.max.ms': 'test/sim/remote-tasks/world.ts',
+  'remote.log.manager.task.retry.backoff.ms': 'test/sim/remote-tasks/world.ts',
+  'remote.log.metadata.custom.metadata.max.bytes': 'test/sim/remote-tasks/world.ts',
+  'remote.log.metadata.manager.class.name': 'packages/config/test/static-validation.test.ts',
+  'remote.log.metadata.manager.impl.prefix': 'packages/config/test/secrets.test.ts',
+  'remote.log.metadata.manager.listener.name': 'test/sim/tiered/settings.test.ts',
+  'remote.log.storage.manager.class.name': 'packages/remote/test/store-config.test.ts',
+  'remote.log.storage.manager.impl.prefix': 'packages/config/test/secrets.test.ts',
+  'remote.log.storage.system.enable': 'test/sim/tiered/replicas.test.ts',
 }
 
 test('every used static key is covered by a test', () => {

@@ -235,9 +235,11 @@ class Tier implements NodeTier {
 
   hasLaterRecords(log: PartitionLog): boolean | undefined {
     const newest = this.#manager?.index.newestSegment(log)
-    return newest === undefined
-      ? undefined
-      : newest !== null && newest.endOffset >= log.logEndOffset
+    if (newest === undefined) return undefined
+    if (newest === null || newest.endOffset < log.logEndOffset) return false
+    const last = offset(log.logEndOffset - 1)
+    if (last < log.logStartOffset) return true
+    return this.restartPoints(log, log.epochForOffset(last), last).length > 0
   }
 
   async loadSaved(log: PartitionLog): Promise<SavedPartition | undefined> {
@@ -262,6 +264,7 @@ class Tier implements NodeTier {
       const leaderEpochCheckpoint = bytesOf(await file.index('leaderEpoch'))
       const producerSnapshot = bytesOf(await file.index('producerSnapshot'))
       checkEpochs(segment, leaderEpochCheckpoint)
+      report.noteSuccess(log, segment.endOffset, segment.endOffset + 1)
       return { nextOffset: offset(segment.endOffset + 1), leaderEpochCheckpoint, producerSnapshot }
     } catch (error) {
       report.count(log, 'startErrors')

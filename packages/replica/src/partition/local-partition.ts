@@ -516,7 +516,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     if (this.#leaderToFollow() === undefined) this.#hold.release()
     this.errorCode = this.#computeErrorCode()
     const { tiering } = this.#environment
-    if (tiering?.emptyLeaders.holdsBack(this, this.errorCode === ErrorCode.NONE) === true)
+    if (
+      tiering?.emptyLeaders.holdsBack(this, this.errorCode === ErrorCode.NONE && !wasLeading) ===
+      true
+    )
       this.errorCode = ErrorCode.REPLICA_NOT_AVAILABLE
     if (this.hosted.config.log.isTiered && (isNewEpoch || this.errorCode !== before))
       tiering?.noteChange()

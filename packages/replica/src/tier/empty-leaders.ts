@@ -1,12 +1,5 @@
-import {
-  backoffMs,
-  type Clock,
-  type Logger,
-  type Offset,
-  type Timer,
-  type Wheel,
-} from '@samsa/base'
-import type { LogManager, PartitionLog } from '@samsa/log'
+import { backoffMs, type Clock, type Logger, type Timer, type Wheel } from '@samsa/base'
+import type { ActiveProducer, LogManager, PartitionLog } from '@samsa/log'
 import { type BatchTools, buildEndMarker, ErrorCode, errorName } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { RemoteTier, SavedPartition } from './remote-tier.ts'
@@ -22,26 +15,28 @@ export interface EmptyLeadersOptions {
   readonly logger: Logger
   readonly tools: BatchTools
   readonly tier: RemoteTier
-  readonly lostRecords: Pick<LogManager['lostRecords'], 'update'>
+  readonly lostRecords: Pick<LogManager['lostRecords'], 'unrepaired' | 'update'>
 }
 
 interface Held {
   readonly sinceMs: number
   phase: 'waiting' | 'loading' | 'writing'
   failures: number
-  lastError: string | undefined
-  retry: Timer | undefined
+  lastError?: string
+  retry?: Timer | undefined
 }
 
 /**
- * Starts a leader whose disk was lost after the newest segment in remote storage. If it took appends at offset 0
- * instead, the remote segments would belong to another history and be deleted. So a tiered log without any leader
- * epoch does not lead an older partition until the remote metadata is known.
+ * Starts a leader that has lost its log, or the end of its only copy, after the newest segment in remote storage. If it
+ * took appends instead, the later remote segments would belong to another history and never be read again. So such a
+ * replica does not lead until the remote metadata is known.
  */
 export class EmptyLeaders {
+  /** Set once the node has opened its logs. A partition that is in its first leader epoch after that is new. */
+  isStarted = false
   readonly #options: EmptyLeadersOptions
   readonly #held = new Map<LocalPartition, Held>()
-  readonly #losses = new WeakMap<LocalPartition, string>()
+  readonly #losses = new WeakMap<LocalPartition, string[]>()
 
   constructor(options: EmptyLeadersOptions) {
     this.#options = options
@@ -56,27 +51,23 @@ export class EmptyLeaders {
     return this.#held.get(partition)?.phase === 'writing'
   }
 
-  /** Decides after each change of a replica whether it must not lead yet. `mayLead` says whether it otherwise would. */
-  holdsBack(partition: LocalPartition, mayLead: boolean): boolean {
+  /** Decides after each change of a replica whether it must not lead yet. `begins` says whether it otherwise would. */
+  holdsBack(partition: LocalPartition, begins: boolean): boolean {
     const known = this.#held.get(partition)
-    if (known?.phase === 'writing') return mayLead
-    const hasLater =
-      mayLead && isBlank(partition) && this.#options.tier.hasLaterRecords(partition.log)
-    if (hasLater === false) {
+    if (known?.phase === 'writing') return begins
+    const hasWork = begins && partition.log.config.isTiered && this.#hasWork(partition)
+    if (hasWork === false) {
       known?.retry?.cancel()
       this.#held.delete(partition)
       return false
     }
-    const sinceMs = this.#options.clock.monotonicMs()
-    const held = known ?? {
-      sinceMs,
+    const held: Held = known ?? {
+      sinceMs: this.#options.clock.monotonicMs(),
       phase: 'waiting',
       failures: 0,
-      lastError: undefined,
-      retry: undefined,
     }
     this.#held.set(partition, held)
-    if (hasLater === true && held.phase === 'waiting' && held.retry === undefined)
+    if (hasWork === true && held.phase === 'waiting' && held.retry === undefined)
       void this.#start(partition, held)
     return true
   }
@@ -84,28 +75,47 @@ export class EmptyLeaders {
   /** Describes why a partition is not served, or what it has lost. */
   problemOf(partition: LocalPartition): string | undefined {
     const held = this.#held.get(partition)
-    if (held === undefined) return this.#losses.get(partition)
+    if (held === undefined)
+      return this.#losses
+        .get(partition)
+        ?.concat('Restart the broker to clear this problem')
+        .join('. ')
     const isLate = this.#options.clock.monotonicMs() - held.sinceMs >= PATIENCE_MS
     if (held.lastError === undefined && !isLate) return undefined
     const cause = held.lastError ?? '__remote_log_metadata or the bucket has not responded'
-    return `${partition.name} is not served, because its log is empty and it cannot start from remote storage: ${cause}`
+    return `${partition.name} is not served, because its log may lack records that are in remote storage: ${cause}`
+  }
+
+  /** Returns undefined while the remote metadata is loading. */
+  #hasWork(partition: LocalPartition): boolean | undefined {
+    const isBehind = this.#isBehind(partition)
+    return isBehind === false ? findUndecided(partition.log).length > 0 : isBehind
+  }
+
+  #isBehind(partition: LocalPartition): boolean | undefined {
+    const { lostRecords, tier } = this.#options
+    const { hasFollowers, leaderEpoch, log, name } = partition
+    const isNew = leaderEpoch === 0 && this.isStarted && !this.#held.has(partition)
+    // A log that has led or fetched before has an epoch or records.
+    const isBlank = log.logEndOffset === log.logStartOffset && log.latestLeaderEpoch < 0
+    const hasLostEnd = lostRecords.unrepaired(name).some(({ from }) => from >= log.logEndOffset)
+    return ((isBlank && !isNew) || (hasLostEnd && !hasFollowers)) && tier.hasLaterRecords(log)
   }
 
   async #start(partition: LocalPartition, held: Held): Promise<void> {
     const { clock, logger, tier, wheel } = this.#options
     held.phase = 'loading'
     try {
-      const saved = await tier.loadSaved(partition.log)
+      const saved = await (this.#isBehind(partition) ? tier.loadSaved(partition.log) : undefined)
       if (this.#held.get(partition) !== held || wheel.isClosed) return
       held.phase = 'writing'
       if (saved !== undefined) await this.#restart(partition, saved)
+      await this.#abortUndecided(partition)
     } catch (error) {
       const { message } = error as Error
+      const fields = { partition: partition.name, error }
       if (message !== held.lastError)
-        logger.log('error', 'cannot start an empty leader from remote storage', {
-          partition: partition.name,
-          error,
-        })
+        logger.log('error', 'cannot start a leader from remote storage', fields)
       held.lastError = message
     }
     held.phase = 'waiting'
@@ -119,60 +129,59 @@ export class EmptyLeaders {
   }
 
   async #restart(partition: LocalPartition, saved: SavedPartition): Promise<void> {
-    const { logger, lostRecords } = this.#options
     const { log, name } = partition
     const { highWatermark, nextOffset } = saved
     await log.tier.restart(saved)
-    const aborted = await this.#abortOpenTransactions(partition)
-    await lostRecords.update(name, (range) =>
+    const known = highWatermark > nextOffset ? `, at least up to offset ${highWatermark - 1}` : ''
+    this.#report(
+      partition,
+      `${name} lacked records, and was started from remote storage. Any records from offset ${nextOffset} on are ` +
+        `lost${known}, and their offsets are used again`,
+    )
+    await this.#options.lostRecords.update(name, (range) =>
       range.to <= nextOffset ? undefined : { ...range, from: Math.max(range.from, nextOffset) },
     )
-    const known = highWatermark > nextOffset ? `, at least up to offset ${highWatermark - 1}` : ''
-    const transactions =
-      aborted.length === 0
-        ? ''
-        : ` The transactions that begin at offsets ${aborted.join(', ')} lost their outcome, and were aborted.`
-    const loss =
-      `${name} had an empty log, and was started from remote storage. Any records from offset ${nextOffset} on are ` +
-      `lost${known}, and their offsets are used again.${transactions}`
-    this.#losses.set(partition, `${loss} Restart the broker to clear this problem`)
-    logger.log('error', loss)
   }
 
-  /**
-   * A segment is copied only once its transactions have ended, so the markers of those that are open at its end are
-   * lost. Without a marker, the producer's next one would decide them.
-   */
-  async #abortOpenTransactions({ leaderEpoch, log }: LocalPartition): Promise<Offset[]> {
+  /** Without a marker, the producer's next one would decide such a transaction. */
+  async #abortUndecided(partition: LocalPartition): Promise<void> {
     const { clock, tools } = this.#options
-    const open = log.activeProducers().filter((it) => it.currentTransactionFirstOffset >= 0)
-    const firstOffsets = open.map((it) => it.currentTransactionFirstOffset)
-    for (const { coordinatorEpoch, producerEpoch, producerId } of open) {
-      const fields = { producerId, producerEpoch }
-      const bytes = buildEndMarker(
-        tools,
-        'abort',
-        Math.max(coordinatorEpoch, 0),
-        clock.wallMs(),
-        fields,
-      )
-      const errorCode = await new Promise<number>((resolve) => {
-        log.append({ origin: 'coordinator', leaderEpoch, bytes }, (it) => resolve(it.errorCode))
-      })
-      if (errorCode !== ErrorCode.NONE) await startOver(log, errorCode)
-    }
-    if (open.length > 0) await log.flush('flush')
-    return firstOffsets
+    const { leaderEpoch, log, name } = partition
+    const undecided = findUndecided(log)
+    if (undecided.length === 0) return
+    const offsets = undecided.map((it) => it.currentTransactionFirstOffset).join(', ')
+    const markers = undecided.map(({ coordinatorEpoch, producerEpoch, producerId }) =>
+      buildEndMarker(tools, 'abort', Math.max(coordinatorEpoch, 0), clock.wallMs(), {
+        producerId,
+        producerEpoch,
+      }),
+    )
+    // One append writes all markers, because after the first the log no longer shows that the others are missing.
+    const entry = { origin: 'coordinator', leaderEpoch, bytes: Buffer.concat(markers) } as const
+    const errorCode = await new Promise<number>((resolve) => {
+      log.append(entry, (outcome) => resolve(outcome.errorCode))
+    })
+    if (errorCode !== ErrorCode.NONE)
+      throw new Error(`abort markers were rejected with ${errorName(errorCode)}`)
+    await log.flush('flush')
+    this.#report(
+      partition,
+      `The transactions that begin at offsets ${offsets} of ${name} lost their outcome, and were aborted`,
+    )
+  }
+
+  #report(partition: LocalPartition, loss: string): void {
+    this.#losses.set(partition, [...(this.#losses.get(partition) ?? []), loss])
+    this.#options.logger.log('error', loss)
   }
 }
 
-async function startOver(log: PartitionLog, errorCode: number): Promise<never> {
-  await log.truncateFullyAndStartAt(log.logStartOffset)
-  throw new Error(`an abort marker was rejected with ${errorName(errorCode)}`)
-}
-
-/** A partition in its first leader epoch is new, and a log that has led or fetched before has an epoch or records. */
-function isBlank({ leaderEpoch, log }: LocalPartition): boolean {
-  const isEmpty = log.logEndOffset === log.logStartOffset && log.latestLeaderEpoch < 0
-  return log.config.isTiered && leaderEpoch > 0 && isEmpty
+/**
+ * Returns the producers whose transactions are open at the end of a log that has only remote records. A segment is copied
+ * only once its transactions have ended, so their markers are lost.
+ */
+function findUndecided(log: PartitionLog): readonly ActiveProducer[] {
+  const { localLogStartOffset, logEndOffset, logStartOffset } = log
+  if (localLogStartOffset < logEndOffset || logStartOffset === logEndOffset) return []
+  return log.activeProducers().filter((it) => it.currentTransactionFirstOffset >= 0)
 }

@@ -80,7 +80,7 @@ export interface RemoteTier {
   ): Promise<RemoteLookup>
   /** Lists the segments in which `at` has this epoch, earliest end first. The list is empty while loading. */
   restartPoints(log: PartitionLog, epoch: LeaderEpoch, at: Offset): readonly RestartPoint[]
-  /** Whether the partition has segments at or beyond the log's end, in any epoch; undefined while loading. */
+  /** Whether remote storage has records beyond the log's end, and the log's last record too; undefined while loading. */
   hasLaterRecords(log: PartitionLog): boolean | undefined
   /** Downloads the state after the newest segment. Resolves with undefined if there is none, or while loading. */
   loadSaved(log: PartitionLog): Promise<SavedPartition | undefined>

@@ -1,0 +1,234 @@
+import { createMemoryPool, leaderEpoch, nodeId, offset, silentLogger, ZERO_UUID } from '@samsa/base'
+import type { PartitionLog } from '@samsa/log'
+import { SimulatedBucket } from '@samsa/object-store/simulated'
+import { buildBatch, createChecksum, createCompression, ErrorCode } from '@samsa/protocol'
+import { Prng, Simulation } from '@samsa/testkit'
+import { expect, test } from 'vitest'
+import { type RemoteSegment, SegmentState } from '../src/metadata/types.ts'
+import type { ReadContext } from '../src/read/context.ts'
+import { FetchQuota } from '../src/read/fetch-quota.ts'
+import { ObjectCache } from '../src/read/object-cache.ts'
+import { ReadMemory } from '../src/read/read-memory.ts'
+import { ReadReport } from '../src/read/read-report.ts'
+import { RemoteReads } from '../src/read/remote-reads.ts'
+import { TimeSearch } from '../src/read/timestamps.ts'
+import { createSegmentStore } from '../src/segments/index.ts'
+
+const MIB = 1_048_576
+const END = offset(1_000_000)
+const NONE = new Uint8Array(0)
+const tools = {
+  checksum: createChecksum({ native: undefined }),
+  compression: createCompression({ lz4WasmBytes: undefined, reuseContexts: false }),
+}
+
+/** One segment that every partition has. A batch has two records, whose timestamps are their offsets. */
+class Shelf {
+  readonly simulation = new Simulation({ seed: 1 })
+  readonly bucket = new SimulatedBucket(new Prng(1))
+  readonly pool = createMemoryPool({ poison: true })
+  readonly context: ReadContext
+  readonly reads: RemoteReads
+  batches: Buffer[] = []
+  segment!: RemoteSegment
+  #leaderEpoch = 0
+
+  constructor(halfBytes = 64 * MIB) {
+    const { clock, random } = this.simulation.host('node').doors
+    const span = () => ({ ...this.segment, segment: this.segment })
+    this.context = {
+      ...tools,
+      clock,
+      store: createSegmentStore(this.bucket.connect(clock), { clock, random }),
+      cache: new ObjectCache(clock, { bytesMax: () => halfBytes, downloadsMax: () => 40 }),
+      memory: new ReadMemory(clock, this.pool, () => halfBytes),
+      report: new ReadReport(clock, silentLogger),
+      index: { locate: () => ({ kind: 'segment', span: span() }), spansFrom: () => [span()] },
+    }
+    this.reads = new RemoteReads(
+      this.context,
+      new FetchQuota(clock, () => 2 ** 53, 1),
+      () => halfBytes,
+    )
+  }
+
+  async upload(baseOffsets: readonly number[], valueBytes: number): Promise<void> {
+    const [offsetIndex, timeIndex] = [8, 12].map((bytes) =>
+      Buffer.alloc(bytes * baseOffsets.length),
+    )
+    let position = 0
+    this.batches = baseOffsets.map((base, entry) => {
+      const records = [base, base + 1].map((timestamp) => ({
+        key: null,
+        value: Buffer.alloc(valueBytes, base),
+        timestamp,
+      }))
+      const batch = Buffer.from(buildBatch(tools, {}, records))
+      batch.writeBigInt64BE(BigInt(base))
+      batch.writeInt32BE(3, 12)
+      offsetIndex!.writeInt32BE(base + 1, entry * 8)
+      offsetIndex!.writeInt32BE(position, entry * 8 + 4)
+      timeIndex!.writeBigInt64BE(BigInt(base + 1), entry * 12)
+      timeIndex!.writeInt32BE(base + 1, entry * 12 + 8)
+      position += batch.length
+      return batch
+    })
+    const last = baseOffsets.at(-1)! + 1
+    this.segment = {
+      ...{ topic: 't', topicId: ZERO_UUID, partition: 0, brokerId: nodeId(1), eventTimestampMs: 0 },
+      segmentId: this.simulation.host('node').doors.random.uuid(),
+      ...{
+        startOffset: offset(0),
+        endOffset: offset(last),
+        maxTimestampMs: last,
+        sizeBytes: position,
+      },
+      leaderEpochs: [{ epoch: leaderEpoch(3), startOffset: offset(0) }],
+      ...{ customMetadata: null, isTransactionIndexEmpty: true, state: SegmentState.COPY_FINISHED },
+    }
+    const bytes = Buffer.concat(this.batches)
+    await this.context.store.upload(this.segment, {
+      ...{ sizeBytes: position, offsetIndex: offsetIndex!, timeIndex: timeIndex! },
+      ...{ producerSnapshot: NONE, leaderEpochCheckpoint: NONE, transactionIndex: undefined },
+      read: async (at, into) => into.set(bytes.subarray(at, at + into.length)),
+    })
+  }
+
+  objectOf(suffix: string): Uint8Array {
+    return [...this.bucket.objects].find(([key]) => key.endsWith(suffix))![1]
+  }
+
+  /** A partition with a number of its own knows nothing of earlier reads. */
+  logOf(partition: number): PartitionLog {
+    const offsets = { logStartOffset: 0, localLogStartOffset: this.segment.endOffset + 1 }
+    return { topic: 't', topicId: ZERO_UUID, partition, ...offsets } as PartitionLog
+  }
+
+  /** Reads to the segment's end or the first error. */
+  async read(
+    partition: number,
+    from: number,
+    maxBytes: number,
+    onBytes: (bytes: Uint8Array) => void,
+  ): Promise<number> {
+    const replica = { log: this.logOf(partition), leaderEpoch: leaderEpoch(this.#leaderEpoch++) }
+    const options = {
+      maxBytes,
+      nextBytes: maxBytes,
+      upTo: END,
+      minOneBatch: true,
+      isCommitted: false,
+    }
+    for (let at = offset(from); at <= this.segment.endOffset;) {
+      const ready = Promise.withResolvers<void>()
+      const read = this.reads.poll(replica, at, options, ready.resolve)
+      if (read === undefined) await ready.promise
+      else if (read.errorCode !== ErrorCode.NONE) return read.errorCode
+      read?.pieces.forEach(onBytes)
+      read?.release()
+      at = read?.nextOffset ?? at
+    }
+    return ErrorCode.NONE
+  }
+
+  run(play: () => Promise<void>): Promise<void> {
+    return this.simulation.complete(async () => {
+      await play()
+      this.reads.close()
+      await new Promise<void>((resolve) => this.simulation.after(1000, resolve))
+      expect(this.pool.leasedBytes).toBe(0)
+    })
+  }
+}
+
+test.for(['.log', '.indexes'])(
+  'no flipped bit in the %s object changes or skips a record',
+  (suffix) => {
+    const shelf = new Shelf()
+    return shelf.run(async () => {
+      await shelf.upload([0, 2, 4, 6], 1)
+      const object = shelf.objectOf(suffix)
+      const wrong: string[] = []
+      let errors = 0
+      for (
+        let bit = 0;
+        bit < object.length * 8;
+        bit += process.env['SAMSA_TEST_THOROUGH'] ? 1 : 23
+      ) {
+        object[bit >> 3]! ^= 1 << (bit & 7)
+        shelf.context.cache.drop('')
+        for (const from of [0, 3, 4, 7]) {
+          const pieces: Buffer[] = []
+          const errorCode = await shelf.read(bit * 8 + from, from, 1000, (it) =>
+            pieces.push(Buffer.from(it)),
+          )
+          const [read, all] = [Buffer.concat(pieces), Buffer.concat(shelf.batches.slice(from >> 1))]
+          const expected = errorCode === ErrorCode.NONE ? all : all.subarray(0, read.length)
+          if (!read.equals(expected)) wrong.push(`bit ${bit}, offset ${from}`)
+          const search = new TimeSearch(shelf.context, shelf.logOf(0), END, () => false)
+          const found = await search.run(
+            (spans) => search.findFirst(spans, from),
+            async () => {},
+          )
+          if (found === null || ('offset' in found && found.offset !== from))
+            wrong.push(`bit ${bit}, time ${from}`)
+          errors += Number(errorCode !== ErrorCode.NONE)
+        }
+        object[bit >> 3]! ^= 1 << (bit & 7)
+      }
+      expect(wrong).toEqual([])
+      expect(errors > 0).toBe(suffix === '.log')
+    })
+  },
+)
+
+test('a segment with the gaps of an earlier compaction, and batches larger than a read, is read from any offset', () => {
+  const shelf = new Shelf()
+  return shelf.run(async () => {
+    await shelf.upload([5, 7, 20, 40], 20_000)
+    for (const [from, first] of [
+      [0, 0],
+      [8, 1],
+      [9, 2],
+      [22, 3],
+      [41, 3],
+    ] as const) {
+      const pieces: Buffer[] = []
+      expect(await shelf.read(from, from, 100, (it) => pieces.push(Buffer.from(it)))).toBe(
+        ErrorCode.NONE,
+      )
+      expect(Buffer.concat(pieces).equals(Buffer.concat(shelf.batches.slice(first)))).toBe(true)
+    }
+  })
+})
+
+test(
+  'one reader downloads each chunk once and ahead, and a hundred stay within the budget',
+  { tags: 'thorough' },
+  () => {
+    const shelf = new Shelf(8 * MIB)
+    const { cache, memory } = shelf.context
+    return shelf.run(async () => {
+      await shelf.upload(
+        Array.from({ length: 400 }, (_, index) => index * 2),
+        50_000,
+      )
+      shelf.bucket.delayMs = [100, 100]
+      const startMs = shelf.simulation.nowMs
+      await shelf.read(0, 0, MIB, () => {})
+      expect(cache.downloadedBytes).toBeLessThan(shelf.segment.sizeBytes + 10_000)
+      expect(shelf.simulation.nowMs - startMs).toBeLessThan(40 * 100 * 0.6)
+      let [bytesMax, readBytes] = [0, 0]
+      const note = ({ length }: Uint8Array): void => {
+        bytesMax = Math.max(bytesMax, cache.bytes + memory.bytes)
+        readBytes += length
+      }
+      const readers = Array.from({ length: 100 }, (_, index) =>
+        shelf.read(index + 1, 600 + 2 * index, MIB, note),
+      )
+      expect(new Set(await Promise.all(readers))).toEqual(new Set([ErrorCode.NONE]))
+      expect(readBytes).toBe(5050 * shelf.batches[0]!.length)
+      expect(bytesMax).toBeLessThanOrEqual(16 * MIB)
+    })
+  },
+)

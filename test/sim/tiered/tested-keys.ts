@@ -1,0 +1,23 @@
+/** The tests that cover the dynamic configs of tiered storage. */
+export const tieringTests: Readonly<Record<string, string>> = {
+  'follower.fetch.last.tiered.offset.enable': 'test/sim/tiered/replicas.test.ts',
+  'local.retention.bytes': 'test/sim/tiered/settings.test.ts',
+  'local.retention.ms': 'test/sim/tiered/settings.test.ts',
+  'log.local.retention.bytes': 'test/sim/tiered/settings.test.ts',
+  'log.local.retention.ms': 'test/sim/tiered/settings.test.ts',
+  'log.remote.copy.lag.bytes': 'test/sim/tiered/settings.test.ts',
+  'log.remote.copy.lag.ms': 'test/sim/tiered/settings.test.ts',
+  'remote.copy.lag.bytes': 'test/sim/tiered/settings.test.ts',
+  'remote.copy.lag.ms': 'test/sim/tiered/settings.test.ts',
+  'remote.fetch.max.wait.ms': 'test/sim/tiered/settings.test.ts',
+  'remote.list.offsets.request.timeout.ms': 'test/sim/tiered/settings.test.ts',
+  'remote.log.copy.disable': 'test/sim/tiered/settings.test.ts',
+  'remote.log.delete.on.disable': 'test/sim/tiered/replicas.test.ts',
+  'remote.log.manager.copier.thread.pool.size': 'test/sim/remote-tasks/world.ts',
+  'remote.log.manager.copy.max.bytes.per.second': 'test/sim/tiered/settings.test.ts',
+  'remote.log.manager.expiration.thread.pool.size': 'test/sim/remote-tasks/world.ts',
+  'remote.log.manager.fetch.max.bytes.per.second': 'test/sim/tiered/settings.test.ts',
+  'remote.log.reader.threads': 'test/sim/tiered/settings.test.ts',
+  'remote.storage.enable': 'test/sim/tiered/replicas.test.ts',
+  'samsa.remote.read.memory.bytes.max': 'test/sim/tiered/settings.test.ts',
+}
