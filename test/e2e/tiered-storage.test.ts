@@ -25,7 +25,8 @@ const valueAt = (offset: number): string => String(offset).padEnd(2000, '.')
 const propertiesOf = (place: string): string[] =>
   [...storePropertiesOf(place)].map(([key, value]) => `${key}=${value}`)
 
-async function readFromTheStart(store: readonly string[]): Promise<void> {
+/** Returns the number of records that kcat has read, all of them checked. */
+async function writeAndRead(store: readonly string[]): Promise<number> {
   const running = await startInProcessNode([
     ...tieringProperties(1),
     ...store,
@@ -73,7 +74,6 @@ async function readFromTheStart(store: readonly string[]): Promise<void> {
     timeout: 60_000,
   })
   const lines = stdout.trimEnd().split('\n')
-  expect(lines.length).toBe(RECORDS)
   expect(lines.findIndex((line, offset) => line !== valueAt(offset))).toBe(-1)
 
   const metrics = await (
@@ -85,6 +85,7 @@ async function readFromTheStart(store: readonly string[]): Promise<void> {
   expect(metrics).toMatch(/^samsa_remote_problems 0$/m)
   await running.node.stop()
   expect(running.memory.leasedBytes).toBe(0)
+  return lines.length
 }
 
 test.runIf(hasKcat)(
@@ -93,7 +94,7 @@ test.runIf(hasKcat)(
   async () => {
     const folder = await mkdtemp(join(tmpdir(), 'samsa-tier-'))
     onTestFinished(() => rm(folder, { recursive: true }))
-    await readFromTheStart(propertiesOf(folder))
+    expect(await writeAndRead(propertiesOf(folder))).toBe(RECORDS)
   },
 )
 
@@ -108,11 +109,12 @@ test.runIf(hasKcat)(
     await bucket.createBucket()
     // SeaweedFS can fail the first write to a bucket, while it creates volumes.
     await vi.waitFor(() => bucket.putObject('ready', 'x'), 120_000)
-    await readFromTheStart([
+    const store = [
       ...propertiesOf(`s3://tier/cluster?endpoint=${url}&region=${region}`),
       `rsm.config.storage.aws.access.key.id=${accessKeyId}`,
       `rsm.config.storage.aws.secret.access.key=${secretAccessKey}`,
-    ])
+    ]
+    expect(await writeAndRead(store)).toBe(RECORDS)
   },
 )
 

@@ -1,4 +1,12 @@
-import { createMemoryPool, leaderEpoch, nodeId, offset, silentLogger, ZERO_UUID } from '@samsa/base'
+import {
+  assert,
+  createMemoryPool,
+  leaderEpoch,
+  nodeId,
+  offset,
+  silentLogger,
+  ZERO_UUID,
+} from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 import { SimulatedBucket } from '@samsa/object-store/simulated'
 import { buildBatch, createChecksum, createCompression, ErrorCode } from '@samsa/protocol'
@@ -136,7 +144,7 @@ class Shelf {
       await play()
       this.reads.close()
       await new Promise<void>((resolve) => this.simulation.after(1000, resolve))
-      expect(this.pool.leasedBytes).toBe(0)
+      assert(this.pool.leasedBytes === 0, 'every buffer must be released')
     })
   }
 }

@@ -105,9 +105,9 @@ test('while the metadata is loading, a fetch is held and then gets a retriable e
     await cluster.stop('b2')
     await cluster.boot('b2')
     await cluster.produce('t', [21])
-    const held = cluster.fetch('b2', [['t', 0]])
-    const [{ error }] = (await held) as [{ error: string }]
-    expect(error).toBe('REPLICA_NOT_AVAILABLE')
+    expect(await cluster.fetch('b2', [['t', 0]])).toMatchObject([
+      { error: 'REPLICA_NOT_AVAILABLE' },
+    ])
     expect(await cluster.timeOf(cluster.fetch('b2', [['t', 0]]))).toBeGreaterThanOrEqual(500)
     expect(await cluster.lookUp('b2', 't', 1, 2000)).toBe('REQUEST_TIMED_OUT')
     const waiting = cluster.lookUp('b2', 't', 1, 50_000)

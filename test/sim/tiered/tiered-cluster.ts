@@ -46,6 +46,12 @@ const COMMON = [
   'share.coordinator.state.topic.min.isr=1',
 ]
 
+export interface WriteOptions {
+  readonly partition?: number
+  readonly producer?: Producer
+  readonly timestampOf?: (label: number) => number
+}
+
 export interface Fetched {
   readonly error: string
   /** The base offsets of the batches. */
@@ -98,14 +104,10 @@ export class TieredCluster extends RoleCluster {
   async produce(
     topic: string,
     labels: readonly (number | string)[],
-    {
-      partition = 0,
-      producer = this.#producer,
-      timestampOf = (_label: number): number | undefined => undefined,
-    } = {},
+    { partition = 0, producer = this.#producer, timestampOf }: WriteOptions = {},
   ): Promise<void> {
     for (const label of labels) {
-      const timestamp = timestampOf(Number(label))
+      const timestamp = timestampOf?.(Number(label))
       await producer.send({
         topic,
         partition,

@@ -46,7 +46,7 @@ import {
 import { LeaderWatch } from '../quorum/leader-watch.ts'
 import { FailureLatch } from './failure-latch.ts'
 import { levelsAtLogEnd } from './levels-at-log-end.ts'
-import { NodeMetadata } from './node-metadata.ts'
+import { NodeMetadata, type NodeMetadataParts } from './node-metadata.ts'
 
 export interface OpenMetadataOptions {
   readonly doors: Pick<Doors, 'clock' | 'random' | 'disk' | 'net'>
@@ -100,25 +100,7 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
   const { doors, logger, quorum } = options
   const failure = new FailureLatch((error) => options.onFailure(error))
   const onFailure = (error: Error): void => failure.fail(error)
-  const uncleanElections = new UncleanElections(quorum.self.id)
-  const removedTopics =
-    options.startup.given.get(TIERING_KEY)?.trim().toLowerCase() === 'true'
-      ? new RemovedTopics()
-      : undefined
-  const loader = new MetadataLoader({
-    clock: doors.clock,
-    onFailure,
-    observer: {
-      replay(record) {
-        uncleanElections.replay(record)
-        removedTopics?.replay(record)
-      },
-      loadSnapshot(image) {
-        uncleanElections.loadSnapshot(image)
-        removedTopics?.loadSnapshot(image)
-      },
-    },
-  })
+  const { loader, removedTopics, uncleanElections } = createLoader(options, onFailure)
   const leaders = new LeaderWatch()
   const storedVoters = await readStoredVoters(doors.disk, options.log.path)
   const raft = openQuorum(options, staticVotersOf(options, storedVoters), onFailure)
@@ -176,6 +158,31 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
     removedTopics,
     failure,
   })
+}
+
+/** Creates the loader, and the observers that need to see each record. */
+function createLoader(
+  { doors, quorum, startup }: OpenMetadataOptions,
+  onFailure: (error: Error) => void,
+): Pick<NodeMetadataParts, 'loader' | 'removedTopics' | 'uncleanElections'> {
+  const uncleanElections = new UncleanElections(quorum.self.id)
+  const isTiered = startup.given.get(TIERING_KEY)?.trim().toLowerCase() === 'true'
+  const removedTopics = isTiered ? new RemovedTopics() : undefined
+  const loader = new MetadataLoader({
+    clock: doors.clock,
+    onFailure,
+    observer: {
+      replay(record) {
+        uncleanElections.replay(record)
+        removedTopics?.replay(record)
+      },
+      loadSnapshot(image) {
+        uncleanElections.loadSnapshot(image)
+        removedTopics?.loadSnapshot(image)
+      },
+    },
+  })
+  return { loader, removedTopics, uncleanElections }
 }
 
 /**

@@ -69,7 +69,10 @@ export class RemoteReads {
   ): LogRead | undefined {
     const { log } = replica
     if (this.#isClosed) return emptyRead(log, from, ErrorCode.REPLICA_NOT_AVAILABLE)
-    if (this.#quota.waitMs() > 0) return void this.waitForChange(onReady)
+    if (this.#quota.waitMs() > 0) {
+      this.waitForChange(onReady)
+      return undefined
+    }
     let job = this.#jobs.get(keyOf(replica, from, options))
     if (job === undefined) {
       const location = this.#context.index.locate(log, from)

@@ -19,7 +19,7 @@ import {
   type FetchResponseTopicPartition,
 } from '@samsa/protocol'
 import type { Truncator } from '../recovery/truncator.ts'
-import type { RemoteTier } from '../tier/remote-tier.ts'
+import type { RemoteTier, TierStart } from '../tier/remote-tier.ts'
 import {
   FETCHING,
   FINDING,
@@ -43,7 +43,6 @@ import type { TombstoneWindow } from './core/tombstone-window.ts'
 import type { LeaderRange } from './core/truncation.ts'
 import type { FollowedPartition } from './followers.ts'
 import type { LogUse } from './log-use.ts'
-import type { TierStart } from './tier-start.ts'
 
 const MISSED_TOMBSTONES = 'the leader may have removed tombstones that this replica has not fetched'
 const LOST_SUCCESSORS =

@@ -1,4 +1,4 @@
-import { leaderEpoch, type NodeId, offset, type Offset, partitionName } from '@samsa/base'
+import { leaderEpoch, type NodeId, offset, partitionName } from '@samsa/base'
 import type { ClientConnection } from '@samsa/client/connection'
 import {
   type EpochEndOffset,
@@ -22,11 +22,6 @@ const NO_TIERING =
   "The leader has the next records only in remote storage: set remote.log.storage.system.enable=true and the store's keys on this broker."
 const NO_SEGMENT =
   'The leader has the next records only in remote storage, and this broker has not found their segment in __remote_log_metadata.'
-
-export interface TierStart {
-  readonly logStartOffset: Offset
-  readonly point: RestartPoint
-}
 
 /** Asks the leader where an epoch of a partition ends. Resolves with undefined after an error. */
 type FindEpochEnd = (epoch: number) => Promise<EpochEndOffset | undefined>

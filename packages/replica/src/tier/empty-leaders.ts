@@ -1,8 +1,7 @@
 import { backoffMs, type Clock, type Logger, type Timer, type Wheel } from '@samsa/base'
 import type { ActiveProducer, LogManager, PartitionLog } from '@samsa/log'
 import { type BatchTools, buildEndMarker, ErrorCode, errorName } from '@samsa/protocol'
-import type { LocalPartition } from '../partition/local-partition.ts'
-import type { RemoteTier, SavedPartition } from './remote-tier.ts'
+import type { RemoteReplica, RemoteTier, SavedPartition } from './remote-tier.ts'
 
 const RETRY_MS_MIN = 200
 const RETRY_MS_MAX = 10_000
@@ -16,6 +15,13 @@ export interface EmptyLeadersOptions {
   readonly tools: BatchTools
   readonly tier: RemoteTier
   readonly lostRecords: Pick<LogManager['lostRecords'], 'unrepaired' | 'update'>
+}
+
+export interface NewLeader extends RemoteReplica {
+  readonly name: string
+  readonly hasFollowers: boolean
+  /** Makes the replica call `holdsBack` again. */
+  onTierChange(): void
 }
 
 interface Held {
@@ -35,8 +41,8 @@ export class EmptyLeaders {
   /** Set once the node has opened its logs. A partition that is in its first leader epoch after that is new. */
   isStarted = false
   readonly #options: EmptyLeadersOptions
-  readonly #held = new Map<LocalPartition, Held>()
-  readonly #losses = new WeakMap<LocalPartition, string[]>()
+  readonly #held = new Map<NewLeader, Held>()
+  readonly #losses = new WeakMap<NewLeader, string[]>()
 
   constructor(options: EmptyLeadersOptions) {
     this.#options = options
@@ -47,12 +53,12 @@ export class EmptyLeaders {
   }
 
   /** Whether the log is being written, so that it can neither lead nor follow. */
-  isWriting(partition: LocalPartition): boolean {
+  isWriting(partition: NewLeader): boolean {
     return this.#held.get(partition)?.phase === 'writing'
   }
 
   /** Decides after each change of a replica whether it must not lead yet. `begins` says whether it otherwise would. */
-  holdsBack(partition: LocalPartition, begins: boolean): boolean {
+  holdsBack(partition: NewLeader, begins: boolean): boolean {
     const known = this.#held.get(partition)
     if (known?.phase === 'writing') return begins
     const hasWork = begins && partition.log.config.isTiered && this.#hasWork(partition)
@@ -73,7 +79,7 @@ export class EmptyLeaders {
   }
 
   /** Describes why a partition is not served, or what it has lost. */
-  problemOf(partition: LocalPartition): string | undefined {
+  problemOf(partition: NewLeader): string | undefined {
     const held = this.#held.get(partition)
     if (held === undefined)
       return this.#losses
@@ -87,12 +93,12 @@ export class EmptyLeaders {
   }
 
   /** Returns undefined while the remote metadata is loading. */
-  #hasWork(partition: LocalPartition): boolean | undefined {
+  #hasWork(partition: NewLeader): boolean | undefined {
     const isBehind = this.#isBehind(partition)
     return isBehind === false ? findUndecided(partition.log).length > 0 : isBehind
   }
 
-  #isBehind(partition: LocalPartition): boolean | undefined {
+  #isBehind(partition: NewLeader): boolean | undefined {
     const { lostRecords, tier } = this.#options
     const { hasFollowers, leaderEpoch, log, name } = partition
     const isNew = leaderEpoch === 0 && this.isStarted && !this.#held.has(partition)
@@ -102,7 +108,7 @@ export class EmptyLeaders {
     return ((isBlank && !isNew) || (hasLostEnd && !hasFollowers)) && tier.hasLaterRecords(log)
   }
 
-  async #start(partition: LocalPartition, held: Held): Promise<void> {
+  async #start(partition: NewLeader, held: Held): Promise<void> {
     const { clock, logger, tier, wheel } = this.#options
     held.phase = 'loading'
     try {
@@ -128,7 +134,7 @@ export class EmptyLeaders {
     partition.onTierChange()
   }
 
-  async #restart(partition: LocalPartition, saved: SavedPartition): Promise<void> {
+  async #restart(partition: NewLeader, saved: SavedPartition): Promise<void> {
     const { log, name } = partition
     const { highWatermark, nextOffset } = saved
     await log.tier.restart(saved)
@@ -144,7 +150,7 @@ export class EmptyLeaders {
   }
 
   /** Without a marker, the producer's next one would decide such a transaction. */
-  async #abortUndecided(partition: LocalPartition): Promise<void> {
+  async #abortUndecided(partition: NewLeader): Promise<void> {
     const { clock, tools } = this.#options
     const { leaderEpoch, log, name } = partition
     const undecided = findUndecided(log)
@@ -170,7 +176,7 @@ export class EmptyLeaders {
     )
   }
 
-  #report(partition: LocalPartition, loss: string): void {
+  #report(partition: NewLeader, loss: string): void {
     this.#losses.set(partition, [...(this.#losses.get(partition) ?? []), loss])
     this.#options.logger.log('error', loss)
   }

@@ -25,6 +25,12 @@ export interface RestartPoint {
   load(): Promise<Omit<TierRestart, 'logStartOffset'>>
 }
 
+/** Where a follower continues. */
+export interface TierStart {
+  readonly logStartOffset: Offset
+  readonly point: RestartPoint
+}
+
 /** What the bucket has of a partition whose log is empty. */
 export interface SavedPartition extends TierRestart {
   /** The last high watermark that the bucket knows; −1 if it knows none. */

@@ -5,13 +5,7 @@ import { type MetricFamily, type MetricsSection, section, unlabeledSection } fro
 
 type Status = ReturnType<Tiering['status']>
 
-const statuses = new WeakMap<Scrape, Status>()
-
-function statusOf(scrape: Scrape): Status | undefined {
-  const status = statuses.get(scrape) ?? scrape.node.serving?.tiering?.status()
-  if (status !== undefined) statuses.set(scrape, status)
-  return status
-}
+const statusOf = ({ node }: Scrape): Status | undefined => node.serving?.tiering?.status()
 
 interface TopicRow {
   /** Topic name, or '' for the total of all topics. */
