@@ -19,9 +19,9 @@ beforeAll(async () => {
   )
   await using producer = new Producer(node.client)
   for (let at = 0; at < 13; at++) await producer.send({ topic: 't', value: String(at).padEnd(200) })
-  const partitions = [{ startOffset: 0, tier: { localStartOffset: 12, backlogBytes: 0 } }]
-  await vi.waitFor(
-    async () => expect(await node.json('topic describe t')).toMatchObject([{ partitions }]),
+  await vi.waitUntil(
+    async () =>
+      (await node.samsa('topic describe t -o json')).stdout.includes('"localStartOffset": 12'),
     { timeout: 30_000, interval: 200 },
   )
 })
@@ -32,6 +32,8 @@ afterAll(async () => {
 })
 
 test('describe and status show the remote size and the backlog', async () => {
+  const partitions = [{ startOffset: 0, tier: { localStartOffset: 12, backlogBytes: 0 } }]
+  expect(await node.json('topic describe t')).toMatchObject([{ partitions }])
   expect((await node.samsa('topic describe t')).stdout).toMatch(
     /^remote +3\.\d+ KiB, upload backlog 0 B$[^]*LOCAL-START/m,
   )
@@ -91,4 +93,10 @@ test('damage fails the check and stops a restore, and topics of one name need an
       code: 1,
       stdout: expect.not.stringContaining('at '),
     })
+})
+
+test('a pattern does not trim the metadata of tiered storage', async () => {
+  const { stdout } = await node.samsa('topic trim --regex .* --to-latest --dry-run')
+  expect(stdout).toContain('t-0')
+  expect(stdout).not.toContain('__remote_log_metadata')
 })

@@ -1,6 +1,7 @@
 import { formatCount, partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, OffsetAt } from '@samsa/client'
 import { failedWith } from '@samsa/client/checks'
+import { holdsBrokerState } from '@samsa/client/health'
 import { choosePartitions } from '../admin/choose-partitions.ts'
 import { confirmationOptions, confirmOnTerminal } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
@@ -84,7 +85,7 @@ The topic's cleanup.policy must include delete. Offsets of the remaining records
     const trims = await withAdmin(terminal, options, async (admin) => {
       const topics = await resolveTopics(admin, words.topics, options.regex, failures)
       // A pattern such as `.*` must not delete the offsets of groups or the state of transactions.
-      const named = topics.filter(({ isInternal }) => !options.regex || !isInternal)
+      const named = topics.filter((topic) => !options.regex || !holdsBrokerState(topic))
       const partitions = choosePartitions(named, options.partition, failures)
       const planned = await planTrims(admin, partitions, target, failures)
       // Delete nothing if any part of the request is wrong, because the rest may be a mistake too.

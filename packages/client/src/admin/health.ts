@@ -11,7 +11,13 @@ import type { PartitionDescription, TopicDescription } from './topics.ts'
 import { isRecent } from './transaction-age.ts'
 
 export { describeOldestRecord, isStuck } from './stuck-share-partition.ts'
-export { findTierUse, sumTierUse, type TierSum, type TierUse } from './tier-use.ts'
+export {
+  findTierUse,
+  holdsBrokerState,
+  sumTierUse,
+  type TierSum,
+  type TierUse,
+} from './tier-use.ts'
 export { isRecent }
 
 /**

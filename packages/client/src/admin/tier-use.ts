@@ -50,3 +50,11 @@ export function sumTierUse(partitions: readonly TierSum[]): TierSum {
       : partitions.reduce((sum, it) => sum + it[field]!, 0)
   return { remoteBytes: sumOf('remoteBytes'), backlogBytes: sumOf('backlogBytes') }
 }
+
+/** As in Apache Kafka, Metadata does not mark the topic of the remote segments as internal. */
+export function holdsBrokerState({
+  isInternal,
+  name,
+}: Pick<TopicDescription, 'isInternal' | 'name'>): boolean {
+  return isInternal || name === '__remote_log_metadata'
+}

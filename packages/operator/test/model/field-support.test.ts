@@ -95,6 +95,7 @@ const ELSEWHERE: readonly (readonly [RegExp, where: string])[] = [
   [/\.authorization\.(type|authorizerClass)$/, 'there is one authorizer'],
   [/\.cruiseControl\.(apiUsers|autoRebalance)/, 'rebalances/'],
   [/\.cruiseControl\.metricsConfig/, 'the balancer always serves its metrics'],
+  [/\.tieredStorage\./, 'tiered-storage.test.ts'],
   [/\.logging\.(type|valueFrom)$/, 'external-logging.test.ts'],
   [/\.storage\.kraftMetadata$/, 'the only volume has the metadata anyway'],
 ]

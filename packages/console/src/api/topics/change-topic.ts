@@ -1,6 +1,7 @@
 import { formatCount } from '@samsa/base'
 import { type Admin, type TopicDescription, valueOf } from '@samsa/client'
 import { failedWith } from '@samsa/client/checks'
+import { holdsBrokerState } from '@samsa/client/health'
 import type { Operation } from '../frame/operation.ts'
 import { ProblemError } from '../frame/problem.ts'
 import { dictionary, int64, integer, list, object, optional, text } from '../frame/shape.ts'
@@ -115,7 +116,7 @@ async function findShownTopic(
 }
 
 function rejectSystemTopic({ isInternal, name }: TopicDescription): void {
-  if (isInternal)
+  if (holdsBrokerState({ isInternal, name }))
     throw new ProblemError(
       'invalid',
       `The brokers keep their own state in ${name}, so the console does not change its partitions or records.`,

@@ -1,7 +1,7 @@
 import { partitionName, type TopicPartition } from '@samsa/base'
 import { type Admin, type OffsetAt, type TopicDescription, valueOf } from '@samsa/client'
 import { failedWith } from '@samsa/client/checks'
-import { findTierUse, sumTierUse } from '@samsa/client/health'
+import { findTierUse, holdsBrokerState, sumTierUse } from '@samsa/client/health'
 import type { Operation, OperationContext } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
 import { ProblemError } from '../frame/problem.ts'
@@ -115,7 +115,7 @@ export const getTopic: Operation<TopicContract['topics.get']> = {
     return {
       topic,
       topicId: described.topicId,
-      isSystem: described.isInternal,
+      isSystem: holdsBrokerState(described),
       partitions,
       recordsMax: sumAll(partitions.map(({ recordsMax }) => recordsMax)),
       endOffsetSum: sumAll(partitions.map(({ endOffset }) => endOffset)),
