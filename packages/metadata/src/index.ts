@@ -179,7 +179,7 @@ export {
 export { surveyStorage } from './image/storage-survey.ts'
 export { SortedTopicsImage } from './image/topics-image.ts'
 export { RemovedTopics } from './image/removed-topics.ts'
-export { UncleanElections } from './image/unclean-elections.ts'
+export { RECOVERING, UncleanElections } from './image/unclean-elections.ts'
 export { imageRecords } from './snapshot/image-records.ts'
 export { SnapshotGenerator, type SnapshotLimits } from './snapshot/snapshot-generator.ts'
 export { describeClientQuotas } from './quotas/describe-quotas.ts'

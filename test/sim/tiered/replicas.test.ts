@@ -1,6 +1,6 @@
 import { Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
-import { removeRecursively } from '../cluster/cluster-node.ts'
+import { copy, removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'
 import { inTieredCluster, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
@@ -67,33 +67,72 @@ test("a consumer in a follower's rack reads remote records from that follower", 
   ),
 )
 
-test(
-  'after an unclean election, the old leader follows the new history, and no consumer sees the old one',
+/** Leaves offsets 0 to 5 on b3, 0 to 19 in the bucket, and the remote metadata on b4. */
+async function leaveB3Behind(cluster: TieredCluster, later: readonly string[]): Promise<void> {
+  for (const name of ['b2', 'b3']) await cluster.boot(name)
+  await cluster.admin
+    .createTopic({
+      name: '__remote_log_metadata',
+      assignment: [[4]],
+      configs: { 'retention.ms': '-1' },
+    })
+    .catch(() => undefined)
+  await cluster.createTopic('t', [[2, 3]])
+  await cluster.produce('t', range(0, 6))
+  await cluster.stop('b3')
+  await cluster.produce('t', later)
+  await cluster.until(
+    'all is copied',
+    async () => (await cluster.offset('t', 'latestTiered')) === 19,
+  )
+}
+
+test.for([0, 12])(
+  'an uncleanly elected leader continues after the copied records, which start at offset %i',
   thorough,
-  () =>
+  (start) =>
     inTieredCluster(['b4'], async (cluster) => {
-      for (const name of ['b2', 'b3']) await cluster.boot(name)
-      await cluster.admin
-        .createTopic({
-          name: '__remote_log_metadata',
-          assignment: [[4]],
-          configs: { 'retention.ms': '-1' },
-        })
-        .catch(() => undefined)
-      await cluster.createTopic('t', [[2, 3]])
-      await cluster.produce('t', range(0, 6))
-      await cluster.stop('b3')
-      await cluster.produce(
-        't',
-        range(6, 21).map(() => 'old'),
-      )
-      await cluster.untilMoved('t', 16)
+      await leaveB3Behind(cluster, labels(6, 21))
+      await cluster.admin.deleteRecords([{ ...PARTITION, beforeOffset: start }])
+      await cluster.sleep(25_000)
       await cluster.stop('b2')
       await cluster.boot('b3')
       await cluster.admin.electUncleanLeaders([PARTITION])
-      await cluster.produce('t', range(6, 30))
+      await cluster.produce('t', ['new'])
+      await cluster.boot('b2')
+      await cluster.untilInSync('t', 2)
+      expect((await cluster.describe(3, 't')).tier!.problems).toEqual([
+        expect.stringMatching(/from offset 20 on are lost/),
+      ])
+      await cluster.stop('b3')
+      expect(await cluster.consume('t')).toEqual([...labels(start, 20), 'new'])
+    }),
+)
+
+test(
+  'an unclean leader without the remote metadata starts a new history, hides the old one, and reports it',
+  thorough,
+  () =>
+    inTieredCluster(['b4'], async (cluster) => {
+      await leaveB3Behind(
+        cluster,
+        range(6, 21).map(() => 'old'),
+      )
+      const oldKey = cluster.keyOf(16, 'log')
+      for (const name of ['b2', 'b4']) await cluster.stop(name)
+      await cluster.boot('b3')
+      await cluster.admin.electUncleanLeaders([PARTITION])
+      const producer = new Producer(cluster.client)
+      await cluster.produce('t', [6], { producer })
+      await cluster.boot('b4')
+      await cluster.produce('t', range(7, 30), { producer })
+      await producer.close()
       await cluster.untilMoved('t', 24)
       expect(await cluster.consume('t')).toEqual(labels(0, 30))
+      expect((await cluster.describe(3, 't')).tier!.problems).toEqual([
+        expect.stringMatching(/^Offsets 6 to 19 of t-0 are used again/),
+      ])
+      expect(cluster.bucket.objects.has(oldKey)).toBe(true)
       await cluster.boot('b2')
       await cluster.untilInSync('t', 2)
       await cluster.stop('b3')
@@ -138,6 +177,31 @@ test('an only replica that lost its log starts from the tier, aborts what has no
       expect.stringMatching(/from offset 16 on are lost.*begin at offsets 15 .* aborted/),
     ])
   }))
+
+test('an only replica from a backup continues after the copied records', thorough, () =>
+  inTieredCluster(['b4'], async (cluster) => {
+    await cluster.boot('b2')
+    await cluster.createTopic('t', [[2]])
+    await cluster.produce('t', range(0, 6))
+    await cluster.stop('b2')
+    await copy(cluster.simulation.host('b2').restart().disk, DATA, '/backup')
+    await cluster.boot('b2')
+    await cluster.produce('t', range(6, 21))
+    await cluster.untilMoved('t', 20)
+    await cluster.stop('b2')
+    const { disk } = cluster.simulation.host('b2').restart()
+    await removeRecursively(disk, DATA)
+    await copy(disk, '/backup', DATA)
+    await cluster.boot('b2')
+    const producer = new Producer(cluster.client)
+    await cluster.produce('t', ['new'], { producer })
+    await producer.close()
+    expect(await cluster.consume('t')).toEqual([...labels(0, 20), 'new'])
+    expect((await cluster.describe(2, 't')).problems).toEqual([
+      expect.stringMatching(/from offset 20 on are lost/),
+    ])
+  }),
+)
 
 test('an only replica that lost its last segments gets the copied ones back', thorough, () =>
   inTieredCluster(['b2'], async (cluster) => {

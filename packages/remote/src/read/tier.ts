@@ -11,7 +11,7 @@ import type {
   SavedPartition,
 } from '@samsa/replica'
 import { epochAt } from '../metadata/spans.ts'
-import type { RemoteSegment } from '../metadata/types.ts'
+import { METADATA_TOPIC, type RemoteSegment } from '../metadata/types.ts'
 import { startRemoteLogManager } from '../tasks/manager.ts'
 import type {
   DeletedTopic,
@@ -21,6 +21,7 @@ import type {
   TierProblem,
   TierStatus,
 } from '../tasks/types.ts'
+import { TierError } from '../work/problems.ts'
 import type { ReadContext } from './context.ts'
 import { corruptError } from './failure.ts'
 import { FetchQuota } from './fetch-quota.ts'
@@ -234,20 +235,46 @@ class Tier implements NodeTier {
   }
 
   hasLaterRecords(log: PartitionLog): boolean | undefined {
-    const newest = this.#manager?.index.newestSegment(log)
-    if (newest === undefined) return undefined
-    if (newest === null || newest.endOffset < log.logEndOffset) return false
+    const newest = this.#findLater(log)
+    return newest === undefined ? undefined : newest !== null
+  }
+
+  /** Returns the newest segment if the log is behind it, and undefined while loading. */
+  #findLater(log: PartitionLog): RemoteSegment | null | undefined {
+    if (this.#manager === undefined) return undefined
+    if (!this.#hasMetadata) return null
+    const { index } = this.#manager
+    const newest = index.newestSegment(log)
+    if (newest === undefined || newest === null) return newest
+    if (newest.endOffset < log.logEndOffset) return null
+    if (this.#isCopied(log)) return newest
+    // Otherwise a log with a later epoch is the newer history, and the segment is left over from a lost one.
+    if (epochAt(newest.leaderEpochs, newest.endOffset) < log.latestLeaderEpoch) return null
+    const isEmpty = log.logEndOffset === log.logStartOffset
+    return isEmpty || index.firstOffset(log) >= log.logEndOffset ? newest : null
+  }
+
+  get #hasMetadata(): boolean {
+    return this.#host.image().topics.byName(METADATA_TOPIC) !== undefined
+  }
+
+  /** Whether a segment has the log's last record. */
+  #isCopied(log: PartitionLog): boolean {
     const last = offset(log.logEndOffset - 1)
-    if (last < log.logStartOffset) return true
+    if (last < log.logStartOffset) return false
     return this.restartPoints(log, log.epochForOffset(last), last).length > 0
   }
 
   async loadSaved(log: PartitionLog): Promise<SavedPartition | undefined> {
-    const newest = this.#manager?.index.newestSegment(log) ?? undefined
-    if (newest === undefined) return undefined
+    if (this.#hasMetadata) await this.#manager?.catchUp(log)
+    const newest = this.#findLater(log)
+    if (newest === undefined) throw new TierError(`${METADATA_TOPIC} is being read again.`)
+    if (newest === null) return undefined
+    const isCopied = this.#isCopied(log)
     const saved = await this.#manager!.readSavedOffsets(log)
-    const end = await this.#loadEnd(log, newest)
     const start = Math.max(log.logStartOffset, saved?.logStartOffset ?? 0)
+    if (!isCopied && start < log.logEndOffset) return undefined
+    const end = await this.#loadEnd(log, newest)
     const logStartOffset = offset(Math.min(start, end.nextOffset))
     return { ...end, logStartOffset, highWatermark: saved?.highWatermark ?? NO_OFFSET }
   }

@@ -12,6 +12,7 @@ import { deleteSegments, STEP_SEGMENTS } from './delete-segments.ts'
 import {
   bytesOf,
   findCopiedEnd,
+  findLostHistory,
   isCopyDue,
   planDeletion,
   planLogStart,
@@ -19,6 +20,9 @@ import {
 } from './plans.ts'
 import { shapeOf, type Term } from './term.ts'
 import type { TieredPartitionStatus } from './types.ts'
+
+/** How long lost records stay in the health report after their offsets were copied again. */
+const LOSS_REPORT_MS = 7 * 86_400_000
 
 const sizeOf = (segments: readonly { readonly sizeBytes: number }[]): number =>
   segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
@@ -44,6 +48,7 @@ export class LeaderTasks {
   readonly #onUncommitted: () => void
   readonly #jobs: Readonly<Record<'prepare' | 'copy' | 'expire' | 'delete', Job>>
   readonly #reportGaps: Report
+  readonly #reportLoss: Report
   readonly #copying = new Set<Uuid>()
   /** When each segment that is not finished was first seen in its state. */
   #unfinishedSinceMs = new Map<string, number>()
@@ -66,7 +71,11 @@ export class LeaderTasks {
     this.#onPrepared = listener.onPrepared
     this.#onUncommitted = listener.onUncommitted
     this.#reportGaps = problems.reporter('segments-missing', name)
-    term.signal.addEventListener('abort', () => this.#reportGaps(undefined))
+    this.#reportLoss = problems.reporter('records-lost', name)
+    term.signal.addEventListener('abort', () => {
+      this.#reportGaps(undefined)
+      this.#reportLoss(undefined)
+    })
     const unknownText = `${name} is not copied or expired, because its remote segments are not known`
     this.#jobs = {
       prepare: job('metadata-unavailable', unknownText, () => this.#prepare()),
@@ -106,6 +115,7 @@ export class LeaderTasks {
     const chain = chainOf(spans, log.logStartOffset)
     const gaps = gapsIn(chain, { from: log.logStartOffset, to: log.localLogStartOffset })
     this.#measure(segments, chain)
+    this.#reportLoss(this.#describeLoss(segments, chain))
     if (!this.areChecked(gaps)) {
       this.#jobs.prepare.request()
       return false
@@ -142,6 +152,19 @@ export class LeaderTasks {
       localRetentionPercent: percentOf(log.sizeBytes, config.localRetentionBytes),
       sizeComputationMs: sizes?.computationMs ?? 0,
     }
+  }
+
+  #describeLoss(segments: PartitionSegments, chain: readonly SegmentSpan[]): string | undefined {
+    const { context, log, partition } = this.#term
+    const { clock, store } = context.host
+    const sinceMs = clock.wallMs() - LOSS_REPORT_MS
+    const lost = findLostHistory(segments.finished(), chain, shapeOf(log), sinceMs)
+    return (
+      lost &&
+      `Offsets ${lost.from} to ${lost.to - 1} of ${partitionNameOf(log)} are used again, because a leader lacked their ` +
+        `records. The earlier records are not served. Their segments stay in ${store.directoryOf(partition)} in ` +
+        `${store.objects.location} until the log start offset passes them: copy them if you need them.`
+    )
   }
 
   #measure(segments: PartitionSegments, chain: readonly SegmentSpan[]): void {

@@ -103,6 +103,10 @@ class Manager implements RemoteLogManager {
     if (!this.#stop.signal.aborted) this.#deletedTopics.note(topic)
   }
 
+  async catchUp(partition: RemotePartition): Promise<void> {
+    await this.#context.metadata.catchUp(partition)
+  }
+
   readSavedOffsets(partition: RemotePartition): Promise<SavedOffsets | undefined> {
     return readIntactPartitionObject(this.#context.host.store, partition, this.#stop.signal)
   }

@@ -1,7 +1,16 @@
 import { type LeaderEpoch, NO_LEADER_EPOCH, NO_OFFSET, offset, type Offset } from '@samsa/base'
 import type { ClosedSegment, LogConfig } from '@samsa/log'
-import type { PartitionSegments } from '../metadata/partition-segments.ts'
-import { chainOf, epochAt, gapsIn, isWhole, type LogShape, spansOf } from '../metadata/spans.ts'
+import { floorIndex, type PartitionSegments } from '../metadata/partition-segments.ts'
+import {
+  chainOf,
+  epochAt,
+  gapsIn,
+  isWhole,
+  type LogShape,
+  type OffsetRange,
+  spanOf,
+  spansOf,
+} from '../metadata/spans.ts'
 import {
   DeletionState,
   type RemoteSegment,
@@ -36,6 +45,29 @@ export function findCopiedEnd(
   }
   if (last === undefined) return { offset: NO_OFFSET, epoch: NO_LEADER_EPOCH }
   return { offset: last.endOffset, epoch: epochAt(last.segment.leaderEpochs, last.endOffset) }
+}
+
+/**
+ * Returns the range of the copied records that the log lacks or has replaced. Only committed records are copied, so they
+ * were acknowledged. Those whose replacements were copied before `sinceMs` no longer count.
+ */
+export function findLostHistory(
+  finished: readonly RemoteSegment[],
+  chain: readonly SegmentSpan[],
+  log: LogShape,
+  sinceMs: number,
+): OffsetRange | undefined {
+  const start = Math.max(log.logStartOffset, log.leaderEpochs[0]?.startOffset ?? Infinity)
+  let [from, to] = [Infinity, -1]
+  for (const segment of finished) {
+    const first = Math.max(start, segment.startOffset, (spanOf(segment, log)?.endOffset ?? -1) + 1)
+    if (first > segment.endOffset) continue
+    const other = chain[floorIndex(chain, first)]
+    if (other && other.endOffset >= first && other.segment.eventTimestampMs < sinceMs) continue
+    from = Math.min(from, first)
+    to = Math.max(to, segment.endOffset + 1)
+  }
+  return from < to ? { from: offset(from), to: offset(to) } : undefined
 }
 
 export interface CopyLag {

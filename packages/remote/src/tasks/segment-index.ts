@@ -1,4 +1,4 @@
-import { type LeaderEpoch, offset, type Offset } from '@samsa/base'
+import { type LeaderEpoch, NO_OFFSET, offset, type Offset } from '@samsa/base'
 import type { MetadataTopic } from '../metadata/metadata-topic.ts'
 import { betterSpan, chainOf, epochAt, gapsIn, spansOf } from '../metadata/spans.ts'
 import type { RemoteSegment, SegmentSpan } from '../metadata/types.ts'
@@ -75,6 +75,10 @@ export class SegmentIndex implements RemoteSegmentIndex {
       (one, other) => lastEpochOf(one) - lastEpochOf(other) || one.endOffset - other.endOffset,
     )
     return sorted.at(-1) ?? null
+  }
+
+  firstOffset(partition: RemotePartition): Offset {
+    return this.#metadata.segmentsOf(partition)?.finished()[0]?.startOffset ?? NO_OFFSET
   }
 
   onChange(listener: () => void): () => void {

@@ -122,6 +122,8 @@ export interface RemoteSegmentIndex {
   ): readonly RemoteSegment[] | undefined
   /** The segment with the highest last epoch, then the highest end, of any history. Undefined while loading. */
   newestSegment(partition: RemotePartition): RemoteSegment | null | undefined
+  /** The lowest offset of any finished segment; −1 if none is known. */
+  firstOffset(partition: RemotePartition): Offset
   /** Calls the listener whenever an answer may have changed. Returns a function that removes it. */
   onChange(listener: () => void): () => void
 }
@@ -188,6 +190,8 @@ export interface RemoteLogManager {
    * merely lacks. Only this lets a topic's objects be deleted.
    */
   noteDeletedTopic(topic: DeletedTopic): void
+  /** Resolves once the index has every change of the partition that was committed before the call. */
+  catchUp(partition: RemotePartition): Promise<void>
   /** Reads what the last leader saved in the bucket. Undefined if nothing intact is there; rejects if the store fails. */
   readSavedOffsets(partition: RemotePartition): Promise<SavedOffsets | undefined>
   /** Cheap enough for each scrape. */

@@ -8,6 +8,7 @@ export interface TierProblem {
     | 'copy'
     | 'delete'
     | 'segments-missing'
+    | 'records-lost'
     | 'unknown-topic'
   /** The partition's name, unless the problem concerns the node. */
   readonly partition: string | undefined

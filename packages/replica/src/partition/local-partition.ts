@@ -11,7 +11,7 @@ import type { BrokerError, LeaderEpoch, NodeId, Offset, Timer, Uuid } from '@sam
 import type { AppendOutcome, LogListener, PartitionLog } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { TopicConfig } from '@samsa/config'
-import type { PartitionImage } from '@samsa/metadata'
+import { type PartitionImage, RECOVERING } from '@samsa/metadata'
 import type { FollowedPartition } from '../follower/followers.ts'
 import { TransactionGate } from '../produce/transaction-gate.ts'
 import type { RemoteTier } from '../tier/remote-tier.ts'
@@ -67,6 +67,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   readonly name: string
   errorCode: number
   isStopped: boolean
+  /** Whether the partition's leader was elected uncleanly, and has not changed the ISR since. */
+  isElectedUncleanly = false
   highWatermark: Offset
   /**
    * The last stable offset. It advances with the high watermark and the log start offset, and never exceeds the
@@ -260,7 +262,9 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   /** Applies the partition's committed metadata, unless a newer state is already known. */
   apply(image: PartitionImage): void {
     const { leaderEpoch } = this
-    if (this.#replicas.apply(image)) this.#changed(image.leaderEpoch > leaderEpoch)
+    if (!this.#replicas.apply(image)) return
+    this.isElectedUncleanly = image.leaderRecoveryState === RECOVERING
+    this.#changed(image.leaderEpoch > leaderEpoch)
   }
 
   /**
@@ -516,10 +520,9 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     if (this.#leaderToFollow() === undefined) this.#hold.release()
     this.errorCode = this.#computeErrorCode()
     const { tiering } = this.#environment
-    if (
-      tiering?.emptyLeaders.holdsBack(this, this.errorCode === ErrorCode.NONE && !wasLeading) ===
-      true
-    )
+    // One metadata delta can span another broker's whole leadership.
+    const isElected = !wasLeading || (isNewEpoch && this.isElectedUncleanly)
+    if (tiering?.emptyLeaders.holdsBack(this, this.errorCode === ErrorCode.NONE && isElected))
       this.errorCode = ErrorCode.REPLICA_NOT_AVAILABLE
     if (this.hosted.config.log.isTiered && (isNewEpoch || this.errorCode !== before))
       tiering?.noteChange()

@@ -7,6 +7,8 @@ const RETRY_MS_MIN = 200
 const RETRY_MS_MAX = 10_000
 /** A wait for the metadata becomes a problem after this long. */
 const PATIENCE_MS = 30_000
+/** A leader with no sign of a loss waits this long for the metadata. Its tasks report a loss that turns up later. */
+const DOUBT_MS_MAX = 60_000
 
 export interface EmptyLeadersOptions {
   readonly clock: Clock
@@ -19,6 +21,8 @@ export interface EmptyLeadersOptions {
 
 export interface NewLeader extends RemoteReplica {
   readonly name: string
+  readonly isLeader: boolean
+  readonly isElectedUncleanly: boolean
   readonly hasFollowers: boolean
   /** Makes the replica call `holdsBack` again. */
   onTierChange(): void
@@ -30,18 +34,23 @@ interface Held {
   failures: number
   lastError?: string
   retry?: Timer | undefined
+  /** Runs for `DOUBT_MS_MAX`. */
+  deadline?: Timer | undefined
+  /** The leader epoch in which the log was found to have, or was given, all records of the bucket. */
+  checkedEpoch?: number
 }
 
 /**
- * Starts a leader that has lost its log, or the end of its only copy, after the newest segment in remote storage. If it
- * took appends instead, the later remote segments would belong to another history and never be read again. So such a
- * replica does not lead until the remote metadata is known.
+ * Starts a leader whose log ends before the newest segment in remote storage after that segment. If it took appends
+ * instead, the later remote segments would belong to another history and never be read again. So a replica that may be
+ * behind does not lead until the remote metadata is known.
  */
 export class EmptyLeaders {
   /** Set once the node has opened its logs. A partition that is in its first leader epoch after that is new. */
   isStarted = false
   readonly #options: EmptyLeadersOptions
   readonly #held = new Map<NewLeader, Held>()
+  readonly #hasLed = new WeakSet<NewLeader>()
   readonly #losses = new WeakMap<NewLeader, string[]>()
 
   constructor(options: EmptyLeadersOptions) {
@@ -64,15 +73,12 @@ export class EmptyLeaders {
     const hasWork = begins && partition.log.config.isTiered && this.#hasWork(partition)
     if (hasWork === false) {
       known?.retry?.cancel()
+      known?.deadline?.cancel()
       this.#held.delete(partition)
+      if (begins) this.#hasLed.add(partition)
       return false
     }
-    const held: Held = known ?? {
-      sinceMs: this.#options.clock.monotonicMs(),
-      phase: 'waiting',
-      failures: 0,
-    }
-    this.#held.set(partition, held)
+    const held = known ?? this.#hold(partition)
     if (hasWork === true && held.phase === 'waiting' && held.retry === undefined)
       void this.#start(partition, held)
     return true
@@ -92,31 +98,61 @@ export class EmptyLeaders {
     return `${partition.name} is not served, because its log may lack records that are in remote storage: ${cause}`
   }
 
-  /** Returns undefined while the remote metadata is loading. */
-  #hasWork(partition: NewLeader): boolean | undefined {
-    const isBehind = this.#isBehind(partition)
-    return isBehind === false ? findUndecided(partition.log).length > 0 : isBehind
+  #hold(partition: NewLeader): Held {
+    const { clock, wheel } = this.#options
+    const held: Held = { sinceMs: clock.monotonicMs(), phase: 'waiting', failures: 0 }
+    this.#held.set(partition, held)
+    if (wheel.isClosed) return held
+    held.deadline = wheel.schedule(held.sinceMs + DOUBT_MS_MAX, () => {
+      held.deadline = undefined
+      partition.onTierChange()
+    })
+    return held
   }
 
-  #isBehind(partition: NewLeader): boolean | undefined {
+  /** Returns undefined while the remote metadata is loading. */
+  #hasWork(partition: NewLeader): boolean | undefined {
+    const needsCheck = this.#needsCheck(partition)
+    return needsCheck === false ? findUndecided(partition.log).length > 0 : needsCheck
+  }
+
+  #needsCheck(partition: NewLeader): boolean | undefined {
     const { lostRecords, tier } = this.#options
-    const { hasFollowers, leaderEpoch, log, name } = partition
-    const isNew = leaderEpoch === 0 && this.isStarted && !this.#held.has(partition)
+    const { hasFollowers, isElectedUncleanly, leaderEpoch, log, name } = partition
+    const held = this.#held.get(partition)
+    const isNew = leaderEpoch === 0 && this.isStarted && held === undefined
+    if (held?.checkedEpoch === leaderEpoch) return false
     // A log that has led or fetched before has an epoch or records.
     const isBlank = log.logEndOffset === log.logStartOffset && log.latestLeaderEpoch < 0
     const hasLostEnd = lostRecords.unrepaired(name).some(({ from }) => from >= log.logEndOffset)
-    return ((isBlank && !isNew) || (hasLostEnd && !hasFollowers)) && tier.hasLaterRecords(log)
+    const hasLoss = (isBlank && !isNew) || (hasLostEnd && !hasFollowers)
+    // Nothing in an only replica shows that it is from a backup.
+    const mayBeRestored = !hasFollowers && !isNew && !this.#hasLed.has(partition)
+    if (!hasLoss && !mayBeRestored && !isElectedUncleanly) return false
+    const hasLater = tier.hasLaterRecords(log)
+    const isOverdue = held !== undefined && held.deadline === undefined
+    if (hasLater === undefined) return isOverdue && !hasLoss ? false : undefined
+    // A replica that was out of sync may also have missed the last records of the metadata.
+    return hasLater || (isElectedUncleanly && !isOverdue)
   }
 
   async #start(partition: NewLeader, held: Held): Promise<void> {
     const { clock, logger, tier, wheel } = this.#options
+    const { leaderEpoch, log } = partition
+    const { logEndOffset } = log
+    const isCurrent = (): boolean => partition.isLeader && partition.leaderEpoch === leaderEpoch
     held.phase = 'loading'
     try {
-      const saved = await (this.#isBehind(partition) ? tier.loadSaved(partition.log) : undefined)
+      const saved = await (this.#needsCheck(partition) ? tier.loadSaved(log) : undefined)
       if (this.#held.get(partition) !== held || wheel.isClosed) return
-      held.phase = 'writing'
-      if (saved !== undefined) await this.#restart(partition, saved)
-      await this.#abortUndecided(partition)
+      // Appends of an earlier leadership may still have been queued.
+      if (isCurrent() && log.logEndOffset === logEndOffset && log.appendQueueBytes === 0) {
+        held.phase = 'writing'
+        if (saved !== undefined) await this.#restart(partition, saved)
+        held.checkedEpoch = leaderEpoch
+        // A marker in another leader's epoch would pass for that leader's record, and never be truncated.
+        if (isCurrent()) await this.#abortUndecided(partition)
+      }
     } catch (error) {
       const { message } = error as Error
       const fields = { partition: partition.name, error }

@@ -31,7 +31,7 @@ export interface TierStart {
   readonly point: RestartPoint
 }
 
-/** What the bucket has of a partition whose log is empty. */
+/** What the bucket has of a partition whose log is behind. */
 export interface SavedPartition extends TierRestart {
   /** The last high watermark that the bucket knows; −1 if it knows none. */
   readonly highWatermark: Offset
@@ -86,9 +86,12 @@ export interface RemoteTier {
   ): Promise<RemoteLookup>
   /** Lists the segments in which `at` has this epoch, earliest end first. The list is empty while loading. */
   restartPoints(log: PartitionLog, epoch: LeaderEpoch, at: Offset): readonly RestartPoint[]
-  /** Whether remote storage has records beyond the log's end, and the log's last record too; undefined while loading. */
+  /** Whether the known segments continue the log beyond its end; undefined while loading. */
   hasLaterRecords(log: PartitionLog): boolean | undefined
-  /** Downloads the state after the newest segment. Resolves with undefined if there is none, or while loading. */
+  /**
+   * Reads the metadata to its end, and downloads the state after the newest segment. Resolves with undefined unless that
+   * is beyond the log's end, and the log's records are all copied or deleted.
+   */
   loadSaved(log: PartitionLog): Promise<SavedPartition | undefined>
   /** Calls the listener whenever the metadata has changed. Returns a function that removes it. */
   onChange(listener: () => void): () => void
