@@ -266,6 +266,24 @@ describe('the objects of a topic', () => {
     }),
   )
 
+  it(
+    'are not recorded again while their deletion may be on its way',
+    { tags: 'thorough' },
+    inTierWorld(async (world) => {
+      const first = await world.first.startWithRemote(1)
+      const isMarked = (): boolean => first.manager.index.newestSegment(first.replica) === null
+      Object.defineProperty(first, 'imageOffset', { get: () => (isMarked() ? 0 : Infinity) })
+      first.hasReplica = false
+      world.tiering = { ...world.tiering, isTiered: false, deletesOnDisable: true }
+      await world.until(isMarked)
+      first.hasReplica = true
+      world.tiering = { ...world.tiering, isTiered: true }
+      await world.pass(3000)
+      expect(kindAt(first, 0)).toBe('loading')
+      await world.until(() => kindAt(first, 0) === 'segment')
+    }),
+  )
+
   it.each([
     ['another cluster', 'names the cluster other'],
     ['a clone', 'another copy of this cluster'],

@@ -13,7 +13,7 @@ import {
 } from '../metadata/spans.ts'
 import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
 import type { ListedSegment } from '../segments/types.ts'
-import { codeOf } from '../work/problems.ts'
+import { codeOf, TierError } from '../work/problems.ts'
 import { updateOf } from './context.ts'
 import { STEP_SEGMENTS } from './delete-segments.ts'
 import { readIntactPartitionObject } from './own-objects.ts'
@@ -51,6 +51,7 @@ export async function closeGaps(term: Term): Promise<readonly CheckedGap[]> {
   await restoreEpochs(term)
   const searched = await currentGaps()
   if (searched.length === 0) return []
+  ensureNoDeletionRuns(term, searched)
   const found = await findUnrecorded(term, searched.at(-1)!.to)
   await recordAgain(term, found.segments, searched)
   const remaining = await currentGaps()
@@ -65,6 +66,17 @@ export async function closeGaps(term: Term): Promise<readonly CheckedGap[]> {
   if (gaps[0]?.isEmpty === true && gaps[0].from === log.logStartOffset)
     await raiseStart(term, gaps.shift()!.to)
   return gaps
+}
+
+/** A segment that is recorded again while its deletion is on its way would count as a copy, and have no objects. */
+function ensureNoDeletionRuns({ context, partition }: Term, gaps: readonly OffsetRange[]): void {
+  const nowMs = context.host.clock.wallMs()
+  const isRunning = (segment: RemoteSegment): boolean =>
+    segment.state === SegmentState.DELETE_STARTED &&
+    Math.abs(nowMs - segment.eventTimestampMs) < context.settleMs &&
+    gaps.some((gap) => overlaps(segment, gap))
+  if (context.metadata.segmentsOf(partition)?.all().some(isRunning))
+    throw new TierError('some of them were marked for deletion a moment ago.')
 }
 
 /** Never passes the local log start, so that no local record is deleted because of what the bucket says. */
