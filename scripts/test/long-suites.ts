@@ -103,6 +103,7 @@ export const longSuites: readonly LongSuite[] = [
   },
   { name: 'sim-mirror', kind: 'simulated', script: ['sim:mirror', '--seeds', '500'] },
   { name: 'sim-share', kind: 'simulated', script: ['sim:share', '--seeds', '200'] },
+  { name: 'sim-tiered', kind: 'simulated', script: ['sim:tiered', '--seeds', '200'] },
   { name: 'sim-operator', kind: 'simulated', script: ['sim:operator', '--seeds', '100'] },
   { name: 'sim-balancer', kind: 'simulated', script: ['sim:balancer', '--seeds', '10000'] },
   { name: 'mutants', kind: 'simulated', script: ['mutants'] },
@@ -150,6 +151,7 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'chaos-outage', kind: 'real', script: ['chaos:outage', '--rounds', '6'] },
   { name: 'chaos-transactions', kind: 'real', script: ['chaos:transactions'] },
   { name: 'chaos-queue', kind: 'real', script: ['chaos:queue'] },
+  { name: 'chaos-tiered', kind: 'real', script: ['chaos:tiered', '--minutes', '3'] },
   { name: 'chaos-registry', kind: 'real', script: ['chaos:registry'] },
   {
     name: 'chaos-reassignments',

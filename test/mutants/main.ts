@@ -1,7 +1,7 @@
 /**
  * `pnpm mutants [NAME…]`: injects each bug and runs the suites for its area until one of them fails, one mutant per
  * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `capture`, `controller`, `replication`,
- * `operations`, `recovery`, `transactions`, `groups`, `shares`, `connectors`, `worker`, `threads` and `mirror` select all mutants of that area.
+ * `operations`, `recovery`, `transactions`, `groups`, `shares`, `connectors`, `worker`, `threads`, `mirror` and `tiered` select all mutants of that area.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
@@ -20,6 +20,12 @@ import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { shareMutants } from './share-mutants.ts'
 import { streamsMutants } from './streams-mutants.ts'
+import {
+  REMOTE_TASKS,
+  TIERED_CLUSTERS,
+  TIERED_SIMULATION,
+  tieredMutants,
+} from './tiered-mutants.ts'
 import { MARKERS_SUITE, transactionMutants } from './transaction-mutants.ts'
 import { workerMutants } from './worker-mutants.ts'
 
@@ -30,6 +36,8 @@ const SUITE_MS_MAX = 300_000
 interface Suite {
   readonly name: string
   readonly args: readonly string[]
+  /** Whether the tests that are tagged `thorough` run too. */
+  readonly isThorough?: boolean
 }
 
 const vitest = (file: string): readonly string[] => [
@@ -139,6 +147,17 @@ const shareSuites: readonly Suite[] = [
   { name: 'share simulation', args: ['test/sim/share/main.ts', '--seeds', '20', '--bail'] },
 ]
 
+const tieredSuites: readonly Suite[] = [
+  { name: 'remote unit tests', args: vitest('packages/remote/test') },
+  { name: REMOTE_TASKS, args: vitest('test/sim/remote-tasks'), isThorough: true },
+  {
+    name: TIERED_CLUSTERS,
+    args: [...vitest('test/sim/tiered/reads.test.ts'), 'test/sim/tiered/replicas.test.ts'],
+    isThorough: true,
+  },
+  { name: TIERED_SIMULATION, args: ['test/sim/tiered/main.ts', '--seeds', '60', '--bail'] },
+]
+
 const threadSuites: readonly Suite[] = [
   {
     name: 'simulated network threads',
@@ -211,6 +230,7 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
   if (recoveryMutants.includes(mutant)) return recoverySuites
   if (networkThreadMutants.includes(mutant)) return threadSuites
   if (shareMutants.includes(mutant)) return shareSuites
+  if (tieredMutants.includes(mutant)) return tieredSuites
   if (streamsMutants.includes(mutant))
     return [{ name: 'streams groups', args: vitest('packages/coordinator/test/streams-group') }]
   if (mirrorMutants.includes(mutant)) return [simulatedMirror]
@@ -235,7 +255,7 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
 }
 
 /** Runs a test suite with a bug (mutant) injected. Returns the suite's failure message, or undefined if it passes. */
-async function runSuite({ args }: Suite, mutant: string): Promise<string | undefined> {
+async function runSuite({ args, isThorough }: Suite, mutant: string): Promise<string | undefined> {
   const { NODE_OPTIONS: options = '' } = process.env
   const execOptions = {
     cwd: root,
@@ -247,6 +267,7 @@ async function runSuite({ args }: Suite, mutant: string): Promise<string | undef
       ...process.env,
       NODE_OPTIONS: `${options} --import ${hook}`.trim(),
       SAMSA_MUTANT: mutant,
+      ...(isThorough === true && { SAMSA_TEST_THOROUGH: '1' }),
     },
   }
   const [status, stdout, stderr] = await new Promise<[number | null, string, string]>((resolve) => {
@@ -284,6 +305,7 @@ const parts = new Map([
   ['streams', streamsMutants],
   ['threads', networkThreadMutants],
   ['mirror', mirrorMutants],
+  ['tiered', tieredMutants],
 ])
 const wanted = process.argv
   .slice(2)
@@ -310,10 +332,11 @@ const baselineResults = new Map<string, Promise<string | undefined>>()
  * Whether a test suite also passes without the injected bug. If its failure message names a seed, only that seed is
  * rerun.
  */
-async function passesWithoutMutant({ name, args }: Suite, failure: string): Promise<boolean> {
+async function passesWithoutMutant(failed: Suite, failure: string): Promise<boolean> {
+  const { name, args } = failed
   const seed = /^seed (\d+)/.exec(failure)?.[1]
   const suite = {
-    name,
+    ...failed,
     args: seed === undefined ? args : [...args, '--seed', seed, '--seeds', '1'],
   }
   const key = suite.args.join(' ')

@@ -12,6 +12,7 @@ import { replicationMutants } from './replication-mutants.ts'
 import { storageMutants } from './storage-mutants.ts'
 import { shareMutants } from './share-mutants.ts'
 import { streamsMutants } from './streams-mutants.ts'
+import { tieredMutants } from './tiered-mutants.ts'
 import { transactionMutants } from './transaction-mutants.ts'
 import { workerMutants } from './worker-mutants.ts'
 
@@ -31,4 +32,5 @@ export const mutants: readonly Mutant[] = [
   ...streamsMutants,
   ...networkThreadMutants,
   ...mirrorMutants,
+  ...tieredMutants,
 ]

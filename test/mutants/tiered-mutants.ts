@@ -1,0 +1,217 @@
+import type { Mutant } from './mutant.ts'
+
+export const REMOTE_TASKS = 'remote tasks'
+export const TIERED_CLUSTERS = 'tiered clusters'
+export const TIERED_SIMULATION = 'tiered simulation'
+
+const log = 'packages/log/src/tier'
+const tasks = 'packages/remote/src/tasks'
+const metadata = 'packages/remote/src/metadata'
+const read = 'packages/remote/src/read'
+const replica = 'packages/replica/src/tier'
+const follower = 'packages/replica/src/follower'
+
+/** Deliberate bugs for mutation testing, in tiered storage. storage-mutants.ts has more for the tiered log. */
+export const tieredMutants: readonly Mutant[] = [
+  {
+    name: 'size-retention-ignores-the-limit',
+    file: `${log}/tiered-retention.ts`,
+    find: '(isBeyond(config.retentionBytes) ||',
+    replace: '(isBeyond(config.localRetentionBytes) ||',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'local-deletion-raises-the-log-start',
+    file: `${log}/tiered-retention.ts`,
+    find: 'core.config.isTiered ? plan.logStartOffset : baseOffset,',
+    replace: 'baseOffset,',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'remote-size-retention-goes-too-far',
+    file: `${tasks}/plans.ts`,
+    find: '&& laterBytes >= config.retentionBytes',
+    replace: '&& laterBytes + bytesOf(span) >= config.retentionBytes',
+  },
+  {
+    name: 'unlimited-remote-retention-expires',
+    file: `${tasks}/plans.ts`,
+    find: 'retentionMs >= 0 && segment.maxTimestampMs',
+    replace: 'segment.maxTimestampMs',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'copied-end-skips-a-gap',
+    file: `${tasks}/plans.ts`,
+    find: '(last?.endOffset ?? -1) + 1), span.startOffset)) break',
+    replace: '(last?.endOffset ?? -1) + 1), 0)) break',
+  },
+  {
+    name: 'segment-with-the-log-start-is-deleted',
+    file: `${tasks}/plans.ts`,
+    find: '|| endOffset < log.logStartOffset) return true',
+    replace: '|| startOffset < log.logStartOffset) return true',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'later-leaders-segment-is-deleted',
+    file: `${tasks}/plans.ts`,
+    find: 'if (lastEpoch > input.leaderEpoch) return false',
+    replace: '',
+  },
+  {
+    name: 'running-upload-is-deleted',
+    file: `${tasks}/plans.ts`,
+    find: 'if (state !== SegmentState.COPY_FINISHED && !input.isSettled(segment)) return false',
+    replace: '',
+  },
+  {
+    name: 'only-unfinished-copy-is-deleted',
+    file: `${tasks}/plans.ts`,
+    find: 'return gapsIn(copies, { from, to: offset(endOffset + 1) }).length === 0',
+    replace: 'return true',
+  },
+  {
+    name: 'unknown-topic-counts-as-deleted',
+    file: `${tasks}/plans.ts`,
+    find: "return count > 0 ? 'unknown' : 'none'",
+    replace: "return count > 0 ? 'deleted' : 'none'",
+  },
+  {
+    name: 'deletion-trusts-a-stale-image',
+    file: `${tasks}/delete-segments.ts`,
+    find: 'if (marks.length > 0) await confirmImage(context, signal)',
+    replace: '',
+    likeliestSuite: REMOTE_TASKS,
+  },
+  {
+    name: 'failed-deletion-counts-as-finished',
+    file: `${tasks}/delete-segments.ts`,
+    find: '[...failures.map(({ segment }) => segment), ...segments.filter(isRecent)]',
+    replace: 'segments.filter(isRecent)',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'recent-copy-is-deleted-only-once',
+    file: `${tasks}/delete-segments.ts`,
+    find: ', ...segments.filter(isRecent)]',
+    replace: ']',
+    likeliestSuite: REMOTE_TASKS,
+  },
+  {
+    name: 'topic-deletion-is-not-recorded',
+    file: `${tasks}/deleted-topics.ts`,
+    find: 'if (marks.length > 0) await metadata.append(marks)',
+    replace: '',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'emptied-folder-is-claimed-again',
+    file: `${tasks}/prefix-claim.ts`,
+    find: '    if (this.#wasSeen) {',
+    replace: '    if (false) {',
+    likeliestSuite: REMOTE_TASKS,
+  },
+  {
+    name: 'copy-claims-one-more-offset',
+    file: `${tasks}/copy-segment.ts`,
+    find: 'endOffset: offset(nextOffset - 1),',
+    replace: 'endOffset: nextOffset,',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'copy-hides-its-transaction-index',
+    file: `${tasks}/copy-segment.ts`,
+    find: 'isTransactionIndexEmpty: view.transactionIndex === undefined,',
+    replace: 'isTransactionIndexEmpty: true,',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'segment-of-a-lost-history-is-served',
+    file: `${metadata}/spans.ts`,
+    find: 'if (own[ownIndex]?.epoch !== known[knownIndex]!.epoch) break',
+    replace: '',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'diverging-segment-counts-as-a-copy',
+    file: `${metadata}/spans.ts`,
+    find: 'span.endOffset === span.segment.endOffset',
+    replace: 'span.endOffset <= span.segment.endOffset',
+  },
+  {
+    name: 'unfinished-copy-is-served',
+    file: `${metadata}/partition-segments.ts`,
+    find: '.filter(({ state }) => state === COPY_FINISHED)',
+    replace: '.filter(({ state }) => state !== DELETE_STARTED)',
+  },
+  {
+    name: 'deleted-segment-can-be-finished',
+    file: `${metadata}/partition-segments.ts`,
+    find: 'return from === COPY_STARTED || from === COPY_FINISHED',
+    replace: 'return true',
+  },
+  {
+    name: 'remote-read-passes-its-span',
+    file: `${read}/prepare-read.ts`,
+    find: 'offset(Math.min(plan.upTo, span.endOffset + 1))',
+    replace: 'plan.upTo',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'remote-read-ignores-local-aborts',
+    file: `${read}/aborted.ts`,
+    find: 'return aborted.concat(local.filter(({ lastOffset }) => lastOffset >= localLogStartOffset))',
+    replace: 'return aborted',
+    likeliestSuite: TIERED_CLUSTERS,
+  },
+  {
+    name: 'abort-search-ends-at-the-first-marker',
+    file: `${read}/aborted.ts`,
+    find: 'if (entry.lastStableOffset >= upTo) return aborted',
+    replace: 'return aborted',
+    likeliestSuite: TIERED_SIMULATION,
+  },
+  {
+    name: 'remote-batch-crc-is-ignored',
+    file: `${read}/batch-scanner.ts`,
+    find: "batch.isValid(this.#tools.checksum) ? 'valid' : 'corrupt'",
+    replace: "'valid'",
+    likeliestSuite: TIERED_CLUSTERS,
+  },
+  {
+    name: 'lookup-by-time-prefers-local-records',
+    file: `${replica}/search-tier.ts`,
+    find: 'return remote ?? (this.#isOver ? null : log.offsetForTimestamp(timestamp, upTo))',
+    replace: 'return (await log.offsetForTimestamp(timestamp, upTo)) ?? remote',
+    likeliestSuite: TIERED_CLUSTERS,
+  },
+  {
+    name: 'stale-leader-ignores-the-tier',
+    file: `${replica}/empty-leaders.ts`,
+    find: 'if (!hasLoss && !mayBeRestored && !isElectedUncleanly) return false',
+    replace: 'return false',
+    likeliestSuite: TIERED_CLUSTERS,
+  },
+  {
+    name: 'restarted-leader-forgets-the-log-start',
+    file: `${replica}/empty-leaders.ts`,
+    find: 'await log.tier.restart(saved)',
+    replace: 'await log.tier.restart({ ...saved, logStartOffset: 0 })',
+    likeliestSuite: TIERED_CLUSTERS,
+  },
+  {
+    name: 'lost-outcome-becomes-a-commit',
+    file: `${replica}/empty-leaders.ts`,
+    find: "buildEndMarker(tools, 'abort',",
+    replace: "buildEndMarker(tools, 'commit',",
+    likeliestSuite: TIERED_CLUSTERS,
+  },
+  {
+    name: 'follower-starts-the-log-at-its-local-start',
+    file: `${follower}/tier-start.ts`,
+    find: 'offset(Math.max(start.offset, log.logStartOffset))',
+    replace: 'offset(Math.max((local?.offset ?? 0) - 1, start.offset, log.logStartOffset))',
+    likeliestSuite: TIERED_CLUSTERS,
+  },
+]
