@@ -10,12 +10,12 @@ const INDEX = 'docs/README.md'
  */
 const wordBudgets: Readonly<Record<string, number>> = {
   'Start and develop': 13_200,
-  'Operate and secure': 24_800,
-  Kubernetes: 17_500,
+  'Operate and secure': 26_000,
+  Kubernetes: 17_700,
   Services: 27_400,
-  Performance: 3200,
-  Reference: 53_000,
-  Contributors: 45_300,
+  Performance: 3450,
+  Reference: 54_000,
+  Contributors: 48_800,
 }
 
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0

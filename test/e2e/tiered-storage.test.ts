@@ -88,20 +88,22 @@ async function writeAndRead(store: readonly string[]): Promise<number> {
   return lines.length
 }
 
-test.runIf(hasKcat)(
+test(
   'kcat reads a topic from offset 0 whose old segments are only in a folder',
   { tags: 'thorough' },
-  async () => {
+  async (context) => {
+    context.skip(!hasKcat, 'kcat is not installed')
     const folder = await mkdtemp(join(tmpdir(), 'samsa-tier-'))
     onTestFinished(() => rm(folder, { recursive: true }))
     expect(await writeAndRead(propertiesOf(folder))).toBe(RECORDS)
   },
 )
 
-test.runIf(hasKcat)(
+test(
   'kcat reads a topic from offset 0 whose old segments are only in S3',
   { tags: 'thorough' },
-  async () => {
+  async (context) => {
+    context.skip(!hasKcat, 'kcat is not installed')
     const s3 = await startPeer('s3')
     onTestFinished(() => s3.remove())
     const { accessKey: accessKeyId, secretKey: secretAccessKey, region, url } = s3

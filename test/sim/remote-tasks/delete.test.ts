@@ -43,6 +43,7 @@ describe('expiry of remote segments', () => {
       await first.replica.deleteRecordsBefore(offset(10))
       await world.until(() => world.stored.length === 0)
       world.bucket.objects.set(...late)
+      expect(world.stored).toHaveLength(1)
       await world.until(() => world.stored.length === 0)
     }),
   )

@@ -1,5 +1,5 @@
+import { formatSize } from '@samsa/base'
 import type { TierSum } from '@samsa/client/health'
-import { formatSize } from '../frame/text.ts'
 
 export const formatKnownSize = (bytes: number | null): string =>
   bytes === null ? 'unknown' : formatSize(bytes)

@@ -1,4 +1,4 @@
-import { escapeUnprintable, partitionNameOf } from '@samsa/base'
+import { escapeUnprintable, formatCount, formatSize, partitionNameOf } from '@samsa/base'
 import { checkStore } from '@samsa/remote/tools'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
@@ -8,7 +8,6 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, optionalWords } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { keepDocumented, list, nullable, number, object, string } from '../frame/shape.ts'
-import { formatCount, formatSize } from '../frame/text.ts'
 import { Progress } from '../tier/progress.ts'
 import { CREDENTIALS_NOTE, storeWord, withStore } from '../tier/with-store.ts'
 

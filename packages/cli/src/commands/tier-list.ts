@@ -1,10 +1,9 @@
-import { isoTime } from '@samsa/base'
+import { formatSize, isoTime } from '@samsa/base'
 import { listStoredTopics } from '@samsa/remote/tools'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { list, nullable, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
-import { formatSize } from '../frame/text.ts'
 import { CREDENTIALS_NOTE, storeWord, withStore } from '../tier/with-store.ts'
 
 const json = list(

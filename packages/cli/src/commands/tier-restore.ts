@@ -1,3 +1,4 @@
+import { formatCount, formatSize } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import {
   checkTarget,
@@ -19,7 +20,6 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, integer, text, texts, type ValuesOf, word } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { formatCount, formatSize } from '../frame/text.ts'
 import { Progress } from '../tier/progress.ts'
 import {
   buildReport,

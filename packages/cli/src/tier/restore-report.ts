@@ -1,4 +1,4 @@
-import { escapeUnprintable, partitionName } from '@samsa/base'
+import { escapeUnprintable, formatCount, formatSize, partitionName } from '@samsa/base'
 import type { NewRestoredTopic, RestorePlan, SourceTopic } from '@samsa/remote/tools'
 import {
   boolean,
@@ -11,7 +11,6 @@ import {
   string,
 } from '../frame/shape.ts'
 import { formatPairs, table } from '../frame/table.ts'
-import { formatCount, formatSize } from '../frame/text.ts'
 
 const shape = object('what was restored, or would be with --dry-run', {
   topic: string('the name in the new cluster', 'orders'),

@@ -44,7 +44,7 @@ test.each<[string, (node: TieredNode) => unknown]>([
   ['a role change', (node) => node.log.tier.forgetHighestRemoteOffset()],
   ['a restart', (node) => node.manager.close().then(() => node.open())],
   ['disabling', (node) => node.retain({ isTiered: false })],
-])('after %s, local retention waits to be told what is copied', async (_, change) => {
+])('after %s, local retention waits for the highest remote offset', async (_, change) => {
   await using node = await TieredNode.start()
   node.noteCopied(20)
   await change(node)

@@ -98,10 +98,10 @@ export class BatchScanner {
     while (!this.#isOver) {
       batch.position = this.#place!.position - bufferPosition
       if (bufferPosition + batch.position === this.#file.sizeBytes) break
-      const verdict = this.#judge(batch, this.#file.sizeBytes - bufferPosition)
-      if (verdict === 'partial' || (start >= 0 && verdict !== 'valid')) break
-      const isSkipped = verdict !== 'misplaced' && batch.nextOffset <= this.#from
-      if (verdict !== 'valid' && !isSkipped)
+      const state = this.#judge(batch, this.#file.sizeBytes - bufferPosition)
+      if (state === 'partial' || (start >= 0 && state !== 'valid')) break
+      const isSkipped = state !== 'misplaced' && batch.nextOffset <= this.#from
+      if (state !== 'valid' && !isSkipped)
         throw corruptError(
           this.#file.segment,
           `The batch at offset ${this.#place!.offset} is corrupt`,
@@ -114,8 +114,8 @@ export class BatchScanner {
       if (!isSkipped && start < 0) start = batch.position
       this.#restoreEpoch(batch)
       const position = bufferPosition + batch.endPosition
-      this.#place = { position, offset: batch.nextOffset, isAfterCorrupt: verdict !== 'valid' }
-      this.#isOver = verdict === 'valid' && batch.nextOffset === this.#upTo
+      this.#place = { position, offset: batch.nextOffset, isAfterCorrupt: state !== 'valid' }
+      this.#isOver = state === 'valid' && batch.nextOffset === this.#upTo
     }
     if (start < 0) return undefined
     const next = this.#place!

@@ -41,7 +41,7 @@ interface Trail {
   readonly streak: number
 }
 
-/** The remote reads of fetches. A fetch never waits inside: it takes finished records, or is told when to come back. */
+/** The remote reads of fetches. A fetch never waits inside: it takes finished records, or is woken when they are ready. */
 export class RemoteReads {
   readonly #context: ReadContext
   readonly #quota: FetchQuota

@@ -90,7 +90,7 @@ async function upload(term: Term, segment: RemoteSegment, view: SegmentView): Pr
   )
 }
 
-/** Marks a copy that can never be finished, so that whoever leads the partition deletes its objects. */
+/** Marks a copy that can never be finished, so that any leader of the partition deletes its objects. */
 async function abandon({ context, partition }: Term, segment: RemoteSegment): Promise<void> {
   const { metadata, host } = context
   try {

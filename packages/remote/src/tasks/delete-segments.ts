@@ -3,7 +3,7 @@ import type { RemotePartition } from '../segments/types.ts'
 import { TierError } from '../work/problems.ts'
 import { confirmImage, type TaskContext, updateOf } from './context.ts'
 
-/** The segments of one step, after which the caller decides anew. */
+/** The segments of one step, after which the caller decides again. */
 export const STEP_SEGMENTS = 300
 
 /**

@@ -94,7 +94,7 @@ export class Term {
   }
 
   /**
-   * Whoever copied a segment wrote the partition object first. If both are missing, this broker has another bucket,
+   * The broker that copied a segment wrote the partition object first. If both are missing, this broker has another bucket,
    * prefix or folder than that one, or it was emptied. Copies there would let all replicas delete their segments.
    */
   async #checkCopies(stored: PartitionObject | undefined): Promise<void> {

@@ -6,7 +6,7 @@ import type { RemoteReplica, RemoteTier, SavedPartition } from './remote-tier.ts
 const RETRY_MS_MIN = 200
 const RETRY_MS_MAX = 10_000
 /** A wait for the metadata becomes a problem after this long. */
-const PATIENCE_MS = 30_000
+const REPORT_AFTER_MS = 30_000
 /** A leader with no sign of a loss waits this long for the metadata. Its tasks report a loss that turns up later. */
 const DOUBT_MS_MAX = 60_000
 
@@ -92,7 +92,7 @@ export class EmptyLeaders {
         .get(partition)
         ?.concat('Restart the broker to clear this problem')
         .join('. ')
-    const isLate = this.#options.clock.monotonicMs() - held.sinceMs >= PATIENCE_MS
+    const isLate = this.#options.clock.monotonicMs() - held.sinceMs >= REPORT_AFTER_MS
     if (held.lastError === undefined && !isLate) return undefined
     const cause = held.lastError ?? '__remote_log_metadata or the bucket has not responded'
     return `${partition.name} is not served, because its log may lack records that are in remote storage: ${cause}`
