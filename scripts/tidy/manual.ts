@@ -14,7 +14,7 @@ const wordBudgets: Readonly<Record<string, number>> = {
   Kubernetes: 17_700,
   Services: 27_400,
   Performance: 3450,
-  Reference: 54_000,
+  Reference: 55_600,
   Contributors: 48_800,
 }
 
