@@ -20,6 +20,10 @@ export interface RunOptions {
   /** Directory that receives one output file per suite. */
   readonly logDirectory: string
   readonly report: (line: string) => void
+  /** The results from before an interruption. Their suites do not run again, even if they failed. */
+  readonly finished: readonly SuiteResult[]
+  /** Called after each suite, with all results so far. */
+  readonly save: (finished: readonly SuiteResult[]) => void
 }
 
 /** A name selects the suite of that name, or a family: `sim` selects `sim-raft`, `sim-cluster` and so on. */
@@ -42,17 +46,19 @@ export async function runLongSuites(
   suites: readonly LongSuite[],
   options: RunOptions,
 ): Promise<SuiteResult[]> {
-  const results = new Map<LongSuite, SuiteResult>()
+  const results = new Map(options.finished.map((result) => [result.name, result]))
   async function runAll(kind: LongSuite['kind']): Promise<void> {
     for (const suite of suites.filter((candidate) => candidate.kind === kind)) {
+      if (results.has(suite.name)) continue
       const result = await runSuite(suite, options)
-      results.set(suite, result)
+      results.set(suite.name, result)
+      options.save([...results.values()])
       options.report(`[${results.size}/${suites.length}] ${suite.name} ${result.status}`)
     }
   }
   await Promise.all([runAll('real'), runAll('simulated')])
   await runAll('latency')
-  return suites.map((suite) => results.get(suite)!)
+  return suites.map(({ name }) => results.get(name)!)
 }
 
 async function runSuite(suite: LongSuite, options: RunOptions): Promise<SuiteResult> {

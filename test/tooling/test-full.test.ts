@@ -1,19 +1,23 @@
 import { spawnSync } from 'node:child_process'
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { plant, repository } from './support/planted-tree.ts'
+
+function runFullIn(root: string, ...args: readonly string[]) {
+  return spawnSync('node', ['scripts/test-full.ts', ...args], {
+    cwd: root,
+    encoding: 'utf8',
+    // Maven fails without a JDK, so the suites that need Apache Kafka are skipped on every machine.
+    env: { ...process.env, JAVA_HOME: join(root, 'no-jdk') },
+  })
+}
 
 /** Runs the `pnpm test:full` script in a temporary project whose package.json defines only the given scripts. */
 function runFull(scripts: Readonly<Record<string, string>>, ...args: readonly string[]) {
   const { root, remove } = plant({ 'package.json': JSON.stringify({ type: 'module', scripts }) })
   try {
-    const { status, stdout, stderr } = spawnSync('node', ['scripts/test-full.ts', ...args], {
-      cwd: root,
-      encoding: 'utf8',
-      // Maven fails without a JDK, so the suites that need Apache Kafka are skipped on every machine.
-      env: { ...process.env, JAVA_HOME: join(root, 'no-jdk') },
-    })
+    const { status, stdout, stderr } = runFullIn(root, ...args)
     const logFiles = stdout.match(/(?<=output in ).+/g) ?? []
     const logs = logFiles.map((file) => readFileSync(file, 'utf8'))
     if (logFiles[0] !== undefined) rmSync(dirname(logFiles[0]), { recursive: true })
@@ -57,6 +61,34 @@ test('a suite that measures latency starts only after all others have finished',
     'chaos',
     '[3/3]',
   ])
+})
+
+test('an interrupted run continues with its remaining suites, and only with the same sources', () => {
+  const scripts = {
+    'chaos:kill': 'echo kill >> runs.log; exit 1; :',
+    // The first time, this suite kills the whole run.
+    'chaos:compact':
+      'echo compact >> runs.log; [ -e killed.log ] || { touch killed.log; kill -9 $(cat pid.log); }; :',
+  }
+  const { root, remove } = plant({
+    'package.json': JSON.stringify({ type: 'module', scripts }),
+    '.gitignore': '*.log',
+  })
+  onTestFinished(remove)
+  const commit = 'git init -q && git add . && git -c user.name=T -c user.email=t@t commit -qm first'
+  const start = 'echo $$ > pid.log && exec node scripts/test-full.ts chaos-kill chaos-compaction'
+  const first = spawnSync('sh', ['-c', `${commit} && ${start}`], { cwd: root, encoding: 'utf8' })
+  expect(first.signal).toBe('SIGKILL')
+  const directory = /--resume (.+)/.exec(first.stdout)![1]!
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+
+  writeFileSync(join(root, 'new.ts'), '')
+  expect(runFullIn(root, '--resume', directory).stderr).toMatch(
+    /with changes \w+\. Start a new run/,
+  )
+  rmSync(join(root, 'new.ts'))
+  expect(runFullIn(root, '--resume', directory).stdout).toMatch(/1 passed, 1 failed, 0 skipped\n$/)
+  expect(readFileSync(join(root, 'runs.log'), 'utf8')).toBe('kill\ncompact\ncompact\n')
 })
 
 test('a run in which every suite is skipped fails', () => {
