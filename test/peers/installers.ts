@@ -3,7 +3,7 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { runProgram } from './run-program.ts'
 
-/** Copies the jars of `group:artifact:version` coordinates, and of their dependencies outside `excludedGroups`. */
+/** Copies the jars of `group:artifact:version[:classifier]`, and of their dependencies outside `excludedGroups`. */
 export async function installJars(
   directory: string,
   coordinates: readonly string[],
@@ -31,9 +31,10 @@ function buildPom(coordinates: readonly string[], excludedGroups: readonly strin
     (group) => `<exclusion><groupId>${group}</groupId><artifactId>*</artifactId></exclusion>`,
   )
   const dependencies = coordinates.map((coordinate) => {
-    const [group, artifact, version] = coordinate.split(':')
+    const [group, artifact, version, classifier] = coordinate.split(':')
     return `<dependency>
       <groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version>
+      ${classifier === undefined ? '' : `<classifier>${classifier}</classifier>`}
       <exclusions>${exclusions.join('')}</exclusions>
     </dependency>`
   })

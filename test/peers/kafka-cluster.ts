@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { freePorts } from '../support/free-ports.ts'
 import { CLOSED, sendRequest } from '../support/schema-client.ts'
 import { installKafka, type JvmOptions, type KafkaRelease } from './kafka.ts'
+import { configureTier, installTieredKafka } from './kafka-tier.ts'
 import { PeerProcess } from './peer-process.ts'
 import { runProgram } from './run-program.ts'
 import { formatSettings, HOST, writeConfig } from './settings.ts'
@@ -19,6 +20,8 @@ export interface KafkaClusterOptions {
   /** Server properties as `KEY=VALUE`. `{node}` stands for the node ID, and an empty value removes the key. */
   readonly config?: readonly string[]
   readonly jvm?: JvmOptions
+  /** Enables tiered storage, into this folder. */
+  readonly tier?: string
 }
 
 export interface KafkaNode {
@@ -58,7 +61,7 @@ export class KafkaCluster {
 
   /** Resolves once every node lists all brokers. The cluster owns `directory`, and `remove` deletes it. */
   static async start(directory: string, options: KafkaClusterOptions = {}): Promise<KafkaCluster> {
-    const kafka = await installKafka()
+    const kafka = await (options.tier === undefined ? installKafka() : installTieredKafka())
     const ports = options.ports ?? (await freePorts(options.nodeCount ?? 1))
     const cluster = new KafkaCluster(kafka, directory, ports, options)
     try {
@@ -145,6 +148,7 @@ export class KafkaCluster {
       'share.coordinator.state.topic.replication.factor': replicas,
       'share.coordinator.state.topic.min.isr': minIsr,
       'group.initial.rebalance.delay.ms': 0,
+      ...(this.#options.tier === undefined ? {} : configureTier(this.#options.tier, replicas)),
       ...Object.fromEntries(overrides),
     })
   }

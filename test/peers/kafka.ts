@@ -47,13 +47,17 @@ export class KafkaRelease {
   readonly directory: string
   readonly classPath: string
 
-  constructor(version: string, directory: string) {
+  /** The jars of `plugIns` come last, so that a class data sharing archive of the release stays valid. */
+  constructor(version: string, directory: string, plugIns: readonly string[] = []) {
     this.version = version
     this.directory = directory
-    const libs = join(directory, 'libs')
-    this.classPath = readdirSync(libs)
-      .sort()
-      .map((jar) => join(libs, jar))
+    this.classPath = [directory, ...plugIns]
+      .map((home) => join(home, 'libs'))
+      .flatMap((libs) =>
+        readdirSync(libs)
+          .sort()
+          .map((jar) => join(libs, jar)),
+      )
       .join(delimiter)
   }
 

@@ -1,8 +1,9 @@
 /** `pnpm peer`: installs peers ahead of their first use, or runs one of Apache Kafka's tools. */
 import { installKafka, installKafkaWithConnectors } from './kafka.ts'
+import { installTieredKafka } from './kafka-tier.ts'
 import { installPeer, type ReleaseName, releases } from './releases.ts'
 
-const names = ['kafka', ...Object.keys(releases)]
+const names = ['kafka', 'kafka-tier', ...Object.keys(releases)]
 
 const USAGE = `usage: pnpm peer install [NAME…]   install these peers, or all: ${names.join(', ')}
        pnpm peer tool NAME [ARG…]  run a tool of Apache Kafka, such as kafka-topics
@@ -14,7 +15,9 @@ function reportFailure(error: Error): void {
 }
 
 async function install(name: string): Promise<void> {
-  await (name === 'kafka' ? installKafka() : installPeer(name as ReleaseName))
+  if (name === 'kafka') await installKafka()
+  else if (name === 'kafka-tier') await installTieredKafka()
+  else await installPeer(name as ReleaseName)
 }
 
 /** Replaces this process with the tool, so that signals reach the JVM. `env` finds `java` on the PATH. */

@@ -89,10 +89,12 @@ export class ApacheKafka {
     directory: string,
     port: number,
     config: readonly string[],
+    tier?: string,
   ): Promise<ApacheKafka> {
     const classes = await ServerClasses.find()
     const cluster = await KafkaCluster.start(directory, {
       ports: [port],
+      ...(tier === undefined ? {} : { tier }),
       // Clear the min.insync.replicas value that `KafkaCluster` sets by default.
       config: ['min.insync.replicas=', ...config],
       jvm: { heap: ['-Xms512m', '-Xmx512m'], options: classes.serverOptions, logLevel: 'WARN' },
