@@ -2,6 +2,7 @@ import { type Address, type Disk, type Logger, nodeId, uuid } from '@samsa/base'
 import {
   formatNode,
   loadStaticConfig,
+  type OpenTier,
   type RunningNode,
   startNode,
   type StaticConfig,
@@ -78,6 +79,8 @@ export class ClusterNode implements OperatedNode {
    * write metadata.
    */
   mayFail: boolean
+  /** Supplies the store if tiered storage is enabled. */
+  openTier: OpenTier | undefined = undefined
   readonly #configOf: (id: number) => StaticConfig
   readonly #logger: Logger
   readonly #onFailure: (node: ClusterNode, error: Error) => void
@@ -161,7 +164,7 @@ export class ClusterNode implements OperatedNode {
     const options = { config: this.#configOf(this.id), doors, tools }
     const start = async (): Promise<RunningNode> => {
       if (formats) await formatNode({ ...options, clusterId: CLUSTER_ID, ignoresFormatted: true })
-      return startNode({ ...options, logger: this.#logger, signal })
+      return startNode({ ...options, logger: this.#logger, signal, openTier: this.openTier })
     }
     const done = start().then(
       (running) => {

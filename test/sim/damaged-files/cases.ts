@@ -34,13 +34,20 @@ export interface RunnableCase {
 }
 
 /** Lists every damage to every kind of file of node 1. Throws if the node has a file of no known kind. */
-export function listCases(cluster: StoppedCluster, seed: number): DamageCase[] {
+export function listCases(
+  cluster: StoppedCluster,
+  seed: number,
+  kinds: readonly FileKind[] = fileKinds,
+): DamageCase[] {
   const paths = [...cluster.files.keys()]
   const unknown = paths.filter(
-    (path) => !fileKinds.some((kind) => kind.isCombination !== true && kind.pattern.test(path)),
+    (path) =>
+      ![...fileKinds, ...kinds].some(
+        (kind) => kind.isCombination !== true && kind.pattern.test(path),
+      ),
   )
   if (unknown.length > 0) throw new Error(`add a file kind for ${unknown.join(', ')}`)
-  return fileKinds.flatMap((kind) => {
+  return kinds.flatMap((kind) => {
     if (kind.isAfterLoss !== cluster.isAfterLoss) return []
     const matching = paths.filter((path) => kind.pattern.test(path))
     return [...Map.groupBy(matching, (path) => posix.dirname(path)).values()].flatMap((group) =>
@@ -68,7 +75,7 @@ function listDamages(
     bytes === undefined || !files.has(path) || Buffer.compare(bytes, files.get(path)!) !== 0
   const simulation = new Simulation({ seed })
   return damages.flatMap((damage) => {
-    if (kind.damages?.includes(damage.name) === false) return []
+    if (!(kind.damages?.includes(damage.name) ?? damage.isOptional !== true)) return []
     const name = `${role} ${stop} ${posix.basename(directory)} ${kind.name} ${damage.name}`
     const random = simulation.random(name)
     const changes = damage.changes({ units, files, backup, random }).filter(isChange)

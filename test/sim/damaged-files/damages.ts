@@ -16,6 +16,8 @@ export interface DamageInput {
 /** One column of the sweep. It does not apply to files for which it changes nothing. */
 export interface Damage {
   readonly name: string
+  /** Whether it applies only to the kinds that list it. */
+  readonly isOptional?: boolean
   changes(input: DamageInput): readonly Change[]
 }
 
@@ -29,9 +31,11 @@ const choices = {
   all: (units) => (units.length > 1 ? units.flat() : []),
 } satisfies Record<string, Choice>
 
-function each(verb: string, edit: Edit, ...which: (keyof typeof choices)[]): Damage[] {
-  return which.map((choice) => ({
+/** Lists an edit for every choice of files. Those that `usual` lacks are optional. */
+function each(verb: string, edit: Edit, ...usual: (keyof typeof choices)[]): Damage[] {
+  return (['first', 'middle', 'last', 'all'] as const).map((choice) => ({
     name: `${verb} ${choice}`,
+    isOptional: !usual.includes(choice),
     changes: ({ units, files, random }) =>
       choices[choice](units).map((path) => [path, edit(files.get(path)!, random)]),
   }))

@@ -14,6 +14,6 @@ export interface FileKind {
   readonly isAfterLoss?: boolean
   /** Whether deleting the file accepts a reported loss, so that only aborted records are checked. */
   readonly acceptsLoss?: boolean
-  /** The names of the damages that apply; all by default. */
+  /** The names of the damages that apply; by default all that are not optional. */
   readonly damages?: readonly string[]
 }

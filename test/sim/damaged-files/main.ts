@@ -1,7 +1,8 @@
 /**
  * `pnpm sweep:files [--only REGEX] [--stride N] [--seed S] [--trace]`: damages each kind of file of a stopped node in
  * each way, starts the cluster and checks it. Prints a table of file kind by damage. The seed chooses the flipped
- * bits, and the cases that a stride samples. `--only share` runs the cases of share groups. Exits with 1 if a case fails.
+ * bits, and the cases that a stride samples. `--only share` runs the cases of share groups, and `--only tiered` those of
+ * tiered storage. Exits with 1 if a case fails.
  */
 import { parseArgs } from 'node:util'
 import { prepareAfterLoss } from './after-loss.ts'
@@ -11,6 +12,8 @@ import { listMetadataCases, metadataSetups } from './metadata/cases.ts'
 import { runCase } from './run-case.ts'
 import { listShareCases } from './share/cases.ts'
 import { prepareCluster, roles, stops } from './stopped-cluster.ts'
+import { listTieredCases, tieredSetups } from './tiered/cases.ts'
+import { tieredKinds } from './tiered/kinds.table.ts'
 
 const { values } = parseArgs({
   args: process.argv.slice(2).filter((word) => word !== '--'),
@@ -28,7 +31,9 @@ const results: { kind: string; damage: string; outcome: keyof typeof letters }[]
 
 // A pattern that starts with a role or a whole setup needs no other cluster to be prepared.
 const setupPattern = `(${roles.join('|')})( (${stops.join('|')}))?`
-const wanted = new RegExp(`^(share( ${setupPattern})?|${setupPattern})`).exec(values.only)?.[0]
+const wanted = new RegExp(`^((share|tiered)( ${setupPattern})?|${setupPattern})`).exec(
+  values.only,
+)?.[0]
 const setups = roles.flatMap((role) => stops.map((stop) => ({ role, stop })))
 let count = seed
 for (const setup of setups) {
@@ -52,6 +57,11 @@ for (const setup of setups) {
     await runAll(await listShareCases(setup, seed))
 }
 
+for (const setup of tieredSetups) {
+  if (`tiered ${setup.role} ${setup.stop}`.startsWith(wanted ?? ''))
+    await runAll(await listTieredCases(setup, seed))
+}
+
 for (const setup of wanted === undefined ? metadataSetups : [])
   await runAll(await listMetadataCases(setup, seed))
 
@@ -72,11 +82,12 @@ function summarize(some: typeof results): string {
   return counts.map(([letter, { length }]) => `${length}${letter}`).join(' ')
 }
 
-say(`| file | ${damages.map(({ name }) => name).join(' | ')} |`)
-say(`|${' --- |'.repeat(damages.length + 1)}`)
-for (const kind of fileKinds) {
+const columns = damages.filter(({ name }) => results.some(({ damage }) => damage === name))
+say(`| file | ${columns.map(({ name }) => name).join(' | ')} |`)
+say(`|${' --- |'.repeat(columns.length + 1)}`)
+for (const kind of [...fileKinds, ...tieredKinds]) {
   const row = results.filter((result) => result.kind === kind.name)
-  const cells = damages.map(({ name }) => summarize(row.filter(({ damage }) => damage === name)))
+  const cells = columns.map(({ name }) => summarize(row.filter(({ damage }) => damage === name)))
   if (row.length > 0) say(`| ${kind.name} | ${cells.join(' | ')} |`)
 }
 say('\ni: intact; r: reported by samsa status; s: the node refuses to start; F: failed')

@@ -171,12 +171,15 @@ export async function fetchProblems({ admin, operator }: ClusterWorld): Promise<
   return listProblems(await fetchHealthReport(admin, nowMs), nowMs)
 }
 
-function checkReported(missing: readonly Missing[], problems: readonly string[]): void {
+export function checkReported(missing: readonly Missing[], problems: readonly string[]): void {
   for (const { partition, skippedOffset } of missing) {
     const isNamed = (problem: string): boolean => {
       // Without its coordinator's state, an open transaction blocks the consumers of other partitions.
       if (skippedOffset === undefined)
         return problem.includes(partition) || problem.includes('__transaction_state')
+      const aborted = /begin at offsets? ([\d, ]+) of ([\w-]+) lost their outcome/.exec(problem)
+      if (aborted?.[2] === partition && aborted[1]!.split(', ').includes(`${skippedOffset}`))
+        return true
       const ranges = problem.matchAll(/offsets (\d+) (?:to (\d+)|and later) of ([\w-]+)/g)
       return ranges.some(
         ([, from, to = 'Infinity', name]) =>

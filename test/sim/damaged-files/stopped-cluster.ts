@@ -17,6 +17,7 @@ export interface Setup {
   readonly isAfterLoss?: boolean
   /** Additional config lines for every node. */
   readonly properties?: readonly string[]
+  readonly seed?: number
 }
 
 export interface WrittenRecord {
@@ -52,7 +53,7 @@ const SMALL_SEGMENTS = {
 }
 
 export function createWorld(
-  { isAfterLoss, properties: additional = [], role }: Setup,
+  { isAfterLoss, properties: additional = [], role, seed: chosen }: Setup,
   atMs: number,
   say?: (line: string) => void,
 ): ClusterWorld {
@@ -73,7 +74,7 @@ export function createWorld(
   ]
   const settings = { startWallMs: defaultSettings.startWallMs + Math.ceil(atMs) }
   // With the seed of its previous run, a broker would draw the same incarnation ID.
-  const seed = isAfterLoss === true ? 2 : 1
+  const seed = chosen ?? (isAfterLoss === true ? 2 : 1)
   return new ClusterWorld({ seed, nodes, properties, settings, say })
 }
 

@@ -45,7 +45,7 @@ export async function listMetadataCases(setup: string, seed: number): Promise<Ru
     const units = [...Map.groupBy(paths, unitOf).values()]
     const backup = new Map([...stopped.backup].filter(([path]) => pattern.test(path)))
     const applying = damages.filter(
-      ({ name }) => units.length > 0 && wanted?.includes(name) !== false,
+      ({ isOptional, name }) => units.length > 0 && (wanted?.includes(name) ?? isOptional !== true),
     )
     return applying.flatMap((damage) =>
       orders.flatMap((order) => {
