@@ -191,8 +191,8 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'local-retention-without-snapshot',
     file: `${log}/tier/tiered-retention.ts`,
-    find: 'if (keepsRecords) await producerSnapshotAt(core, baseOffset)',
-    replace: '',
+    find: 'keepsRecords && (await producerSnapshotAt(core, baseOffset)) === undefined',
+    replace: 'false',
     likeliestSuite: 'tiered log tests',
   },
   {

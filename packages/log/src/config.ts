@@ -21,6 +21,8 @@ export interface LogConfig {
   readonly isTiered: boolean
   /** `remote.log.copy.disable`: remote records stay readable, but local retention does not apply. */
   readonly isRemoteCopyDisabled: boolean
+  /** `remote.log.delete.on.disable` */
+  readonly deletesRemoteOnDisable: boolean
   /** `local.retention.ms`, with −2 replaced by `retention.ms`; −1 for no time limit. */
   readonly localRetentionMs: number
   /** `local.retention.bytes`, with −2 replaced by `retention.bytes`; −1 for no size limit. */
@@ -59,6 +61,7 @@ export const defaultLogConfig: LogConfig = {
   retentionBytes: -1,
   isTiered: false,
   isRemoteCopyDisabled: false,
+  deletesRemoteOnDisable: false,
   localRetentionMs: 604_800_000,
   localRetentionBytes: -1,
   isDeleted: true,
@@ -72,4 +75,20 @@ export const defaultLogConfig: LogConfig = {
   flushMs: Number.MAX_SAFE_INTEGER,
   fileDeleteDelayMs: 60_000,
   producerIdExpirationMs: 86_400_000,
+}
+
+/**
+ * Returns the config of a log that has records only in remote storage. If tiering has ended without a request to delete
+ * them, the topic's config is from before it began, as after a restore of the controller. The log then stays tiered, and
+ * copies and removes nothing.
+ */
+export function keepTiering(config: LogConfig): LogConfig {
+  if (config.isTiered || config.deletesRemoteOnDisable) return config
+  return {
+    ...config,
+    isTiered: true,
+    isRemoteCopyDisabled: true,
+    isDeleted: false,
+    isCompacted: false,
+  }
 }

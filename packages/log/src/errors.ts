@@ -328,11 +328,16 @@ export class LogMarkersLostError extends BrokerError {
   override readonly name = 'LogMarkersLostError'
   readonly code = 'LOG_CORRUPT_BATCH'
 
-  constructor(path: string, endOffset: number) {
+  constructor(
+    path: string,
+    endOffset: number,
+    remedy: string = 'Restore the partition from another replica or a backup, or start the node, delete the records ' +
+      'before that offset, and repair the partition then.',
+  ) {
+    const where = endOffset === Infinity ? "at the log's end" : `before offset ${endOffset}`
     super(
-      `cannot repair ${path}: nothing shows which transactions ended in the lost batches before offset ${endOffset}, ` +
-        'so aborted records could be read as committed. Restore the partition from another replica or a backup, or ' +
-        'start the node, delete the records before that offset, and repair the partition then.',
+      `cannot repair ${path}: nothing shows which transactions ended in the lost batches ${where}, ` +
+        `so aborted records could be read as committed. ${remedy}`,
     )
   }
 }

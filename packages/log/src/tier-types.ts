@@ -44,6 +44,14 @@ export interface TierRestart {
   readonly producerSnapshot: Uint8Array
 }
 
+/** The files of a remote segment from which a lost producer snapshot is derived. */
+export interface RemoteProducers {
+  readonly baseOffset: Offset
+  readonly nextOffset: Offset
+  readonly producerSnapshot: Uint8Array
+  readonly transactionIndex: Uint8Array
+}
+
 /** The part of a log that tiered storage uses. The log itself knows nothing of object stores. */
 export interface LogTier {
   /** The leader epochs from the log start offset on. The first starts later only if earlier ones were lost. */
@@ -89,4 +97,17 @@ export interface LogTier {
    * segment that has the offset before it. Throws LOG_FILE_FORMAT.
    */
   restoreEarlierEpochs(leaderEpochCheckpoint: Uint8Array): void
+
+  /**
+   * Whether the producer snapshot at the local log start is lost, so that transactions which began in remote storage are
+   * unknown. The last stable offset then stays at the log start, and local retention pauses.
+   */
+  readonly lacksProducers: boolean
+  /**
+   * Ends `lacksProducers`, given the remote segment that has the offset before the local log start. Rejects with
+   * LOG_FILE_FORMAT, or with LOG_SEGMENT_DAMAGED if the local batches cannot be replayed.
+   */
+  restoreProducers(segment: RemoteProducers): Promise<void>
+  /** Returns the first offsets of the transactions that are open in a producer snapshot. Throws LOG_FILE_FORMAT. */
+  findOpenTransactions(producerSnapshot: Uint8Array): readonly number[]
 }

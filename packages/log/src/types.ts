@@ -143,6 +143,7 @@ export interface ActiveProducer {
  */
 export interface LogListener {
   onEndOffset?(log: PartitionLog): void
+  /** The log start offset has risen, or no longer holds back the last stable offset. */
   onStartOffset?(log: PartitionLog): void
   /** The log directory has failed. From now on, every call returns KAFKA_STORAGE_ERROR. */
   onOffline?(log: PartitionLog, error: BrokerError): void

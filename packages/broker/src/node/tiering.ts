@@ -174,11 +174,10 @@ export class Tiering implements MetadataPublisher {
       flag: (key) => nodeConfig.flag(key),
       image: () => metadata.reader.image(),
       tieringOf: (topic) => {
-        const { deletesRemoteOnDisable, log, remoteCopyLagBytes, remoteCopyLagMs } =
-          nodeConfig.topics.of(topic)
+        const { log, remoteCopyLagBytes, remoteCopyLagMs } = nodeConfig.topics.of(topic)
         return {
           isTiered: log.isTiered,
-          deletesOnDisable: deletesRemoteOnDisable,
+          deletesOnDisable: log.deletesRemoteOnDisable,
           copyLagMs: remoteCopyLagMs,
           copyLagBytes: remoteCopyLagBytes,
           overrides: metadata.reader.image().configs.of(resourceType.topic, topic),
@@ -189,10 +188,9 @@ export class Tiering implements MetadataPublisher {
   }
 
   *#tieredReplicas(): Generator<TieredReplica> {
-    for (const { config, partitions } of this.#replicas?.topics() ?? []) {
-      if (!config.log.isTiered) continue
+    for (const { partitions } of this.#replicas?.topics() ?? []) {
       for (const partition of partitions) {
-        if (partition?.isOpen !== true) continue
+        if (partition?.isOpen !== true || !partition.log.config.isTiered) continue
         if (!this.#views.has(partition)) this.#views.set(partition, viewOf(partition))
         yield this.#views.get(partition)!
       }

@@ -157,7 +157,6 @@ test("topic defaults match Kafka's", () => {
     followerThrottled: null,
     remoteCopyLagMs: 0,
     remoteCopyLagBytes: -1,
-    deletesRemoteOnDisable: false,
     minInsyncReplicas: 1,
     uncleanLeaderElectionEnabled: false,
   })

@@ -35,8 +35,6 @@ export interface TopicConfig extends ElectionConfig {
   /** `remote.copy.lag.ms` and `remote.copy.lag.bytes`; −1 stands for the local retention. */
   readonly remoteCopyLagMs: number
   readonly remoteCopyLagBytes: number
-  /** `remote.log.delete.on.disable` */
-  readonly deletesRemoteOnDisable: boolean
   /** The replicas that are throttled as leaders (`leader.replication.throttled.replicas`); null for none. */
   readonly leaderThrottled: ThrottledReplicas | null
   /** The replicas that are throttled as followers (`follower.replication.throttled.replicas`); null for none. */

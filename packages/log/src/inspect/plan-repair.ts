@@ -93,6 +93,7 @@ class RepairScan {
   readonly #open = new OpenTransactions()
   /** The unreadable parts since the last valid batch. */
   #unreadable: UnreadablePart[] = []
+  #lacksProducers = false
   #nextOffset = 0
   #leaderEpoch = -1
 
@@ -134,6 +135,7 @@ class RepairScan {
       manifest?.epochs.findLast(({ startOffset }) => startOffset < at)?.epoch ?? -1
     const snapshot = await readSnapshotAfter(this.#disk, this.#checksum, this.#survey, at)
     if (snapshot?.at === at) this.#open.load(snapshot.producers)
+    else this.#lacksProducers = manifest !== undefined
   }
 
   async #scanSegment(baseOffset: number, nextBase: number | undefined): Promise<void> {
@@ -212,6 +214,8 @@ class RepairScan {
       !this.#isKnownGap(to) &&
       (!isAtEnd || to - from <= part.offsetCount)
     const isHarmless = from <= this.#survey.logStartOffset || (isOneBatch && part.isData)
+    if (this.#lacksProducers && !isHarmless)
+      throw new LogMarkersLostError(this.#survey.path, to, RESTORE_FIRST)
     const suspects = isAtEnd ? undefined : this.#undecidedProducers(from, to)
     const open = (isHarmless ? [] : this.#open.interrupt()).filter(
       ({ producerId }) => suspects?.includes(producerId) ?? true,
@@ -261,3 +265,6 @@ function describeUnreadable({ batch, end, fault, position }: SegmentPart): Unrea
 const MARKER_BYTES_MAX = 96
 /** An offset index stores offsets as 32-bit distances from the segment's base offset. */
 const SEGMENT_OFFSETS_MAX = 0x7fffffff
+
+const RESTORE_FIRST =
+  'Start the node, which restores the first producer snapshot from remote storage, and repair the partition then.'

@@ -24,6 +24,7 @@ export function adoptFiles(core: LogCore, copy: LogCore): readonly Segment[] {
   core.snapshots = copy.snapshots
   core.producerState.snapshotOffset = copy.producerState.snapshotOffset
   core.pendingSnapshots = copy.pendingSnapshots
+  if (copy.lacksProducers || core.lacksProducers) core.noteNoSnapshot()
   core.sizeBytes = copy.sizeBytes
   core.recoveryPoint = copy.recoveryPoint
   core.isDirectoryDirty = true

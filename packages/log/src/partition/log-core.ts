@@ -9,7 +9,7 @@ import {
 } from '@samsa/base'
 import { TailChunks } from '../cache/tail-chunks.ts'
 import { CorruptBatches } from '../check/corrupt-batches.ts'
-import type { LogConfig } from '../config.ts'
+import { keepTiering, type LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import { LogCorruptBatchError, LogOfflineError, LogPostponedError } from '../errors.ts'
@@ -61,6 +61,8 @@ export interface LoadedLog {
   readonly producers: ProducerState
   readonly snapshots: ProducerSnapshots
   readonly pendingSnapshots: readonly PendingSnapshot[]
+  /** Whether records precede the first segment, and the snapshot at its base offset is missing or corrupt. */
+  readonly lacksFirstSnapshot: boolean
   /** Whether recovery ran and may have changed files, so that everything must be synced again. */
   readonly isRecovered: boolean
   readonly logStartOffset: Offset
@@ -82,7 +84,9 @@ export interface PendingSnapshot {
 export class LogCore implements AppendState {
   readonly environment: LogEnvironment
   readonly identity: LogIdentity
+  /** Differs from `topicConfig` only as `keepTiering` describes. */
   config: LogConfig
+  topicConfig: LogConfig
   bounds: AppendBounds
   readonly segments: SegmentList
   readonly epochs: LeaderEpochCache
@@ -93,6 +97,8 @@ export class LogCore implements AppendState {
   tieredBaseOffset: Offset
   /** See `LogTier.highestRemoteOffset`. */
   highestRemoteOffset: Offset | undefined
+  /** The base offset of a first segment whose snapshot is lost; otherwise −1. */
+  unknownProducersAt: Offset
   logEndOffset: Offset
   recoveryPoint: Offset
   /** The high watermark from the checkpoint at startup; −1 if there was none. */
@@ -156,8 +162,11 @@ export class LogCore implements AppendState {
   ) {
     this.environment = environment
     this.identity = identity
-    this.config = config
-    this.bounds = boundsOf(config, environment)
+    const { baseOffset } = loaded.segments.first
+    this.topicConfig = config
+    this.config = loaded.logStartOffset < baseOffset ? keepTiering(config) : config
+    this.bounds = boundsOf(this.config, environment)
+    this.unknownProducersAt = loaded.lacksFirstSnapshot ? baseOffset : NO_OFFSET
     this.segments = loaded.segments
     this.epochs = loaded.epochs
     this.producerState = loaded.producers
@@ -203,6 +212,16 @@ export class LogCore implements AppendState {
     return this.logStartOffset < this.tieredBaseOffset
   }
 
+  /** See `LogTier.lacksProducers`. */
+  get lacksProducers(): boolean {
+    return this.logStartOffset < this.unknownProducersAt
+  }
+
+  /** Call if the producer state is needed, and no intact snapshot precedes it. */
+  noteNoSnapshot(): void {
+    if (this.hasRemoteOnlyRecords) this.unknownProducersAt = this.tieredBaseOffset
+  }
+
   /**
    * Call after the first segment or the config has changed. The offset is kept in a field, because reads need it even
    * while a full truncation has left the log without a segment.
@@ -236,6 +255,7 @@ export class LogCore implements AppendState {
 
   lastStableOffset(highWatermark: Offset): Offset {
     const { producerState, logStartOffset } = this
+    if (this.lacksProducers) return offset(Math.min(highWatermark, logStartOffset))
     const stable = producerState.transactions.lastStableOffset(highWatermark, logStartOffset)
     if (this.undecided.length === 0) return stable
     let heldAt = Infinity
@@ -265,7 +285,9 @@ export class LogCore implements AppendState {
     this.tailChunks.clear()
   }
 
-  setConfig(config: LogConfig): void {
+  setConfig(topicConfig: LogConfig): void {
+    const config = this.hasRemoteOnlyRecords ? keepTiering(topicConfig) : topicConfig
+    this.topicConfig = topicConfig
     if (config.isTiered !== this.config.isTiered) {
       this.highestRemoteOffset = undefined
       this.isManifestStale = true

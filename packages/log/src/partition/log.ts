@@ -8,7 +8,7 @@ import {
   type SyncClass,
   type Uuid,
 } from '@samsa/base'
-import type { LogConfig } from '../config.ts'
+import { keepTiering, type LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import { LogRepair } from '../repair/log-repair.ts'
@@ -104,6 +104,8 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
       core: this.core,
       flusher: this.#flusher,
       runSerially: (work) => this.#serial.run(work),
+      runExclusively: (work) => this.#withBothLocks(work),
+      onStableOffset: () => this.#listener?.onStartOffset?.(this),
       truncateFully: (work) => this.#truncate(0, work),
       lostRanges: () => this.#owner.lostRecords?.unrepaired(this.name) ?? [],
     })
@@ -328,7 +330,7 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   setConfig(config: LogConfig): void {
     const { core } = this
     // Disabling tiered storage deletes the remote records. If this is not made durable, the next load repeats it.
-    if (!config.isTiered && core.hasRemoteOnlyRecords) {
+    if (!keepTiering(config).isTiered && core.hasRemoteOnlyRecords) {
       this.deleteRecordsBefore(core.localLogStartOffset).catch(() => undefined)
     }
     core.setConfig(config)
@@ -347,6 +349,8 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
     const { core } = this
     if (core.isOffline || this.isBeingCleaned) return false
     const { count, isAll } = await this.#serial.run(() => {
+      // A log that was kept tiered may no longer have remote records.
+      if (core.config !== core.topicConfig) core.setConfig(core.topicConfig)
       const deleteDue = core.config.isTiered ? deleteDueTieredSegments : deleteDueSegments
       return deleteDue(core, this.#flusher, highWatermark, nowMs, () =>
         this.#listener?.onStartOffset?.(this),

@@ -1,4 +1,4 @@
-import { offset, type Offset } from '@samsa/base'
+import { NO_OFFSET, offset, type Offset } from '@samsa/base'
 import { writeLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
 import type { EpochEntry } from '../epoch/leader-epoch-cache.ts'
 import { isFullDisk } from '../files/disk-faults.ts'
@@ -100,6 +100,7 @@ async function rewindProducers(core: LogCore, to: Offset): Promise<void> {
   const loaded = await snapshots.loadNewest(to, (error) => {
     environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
   })
+  if (loaded === undefined) core.noteNoSnapshot()
   producerState.reset(loaded?.at ?? segments.first.baseOffset, to)
   producerState.load(loaded?.producers ?? [])
   await replayProducers(environment, segments, config, producerState, to)
@@ -188,6 +189,7 @@ async function startAt(core: LogCore, restart: LogRestart): Promise<void> {
   core.epochs.replace(restart.epochs)
   core.epochs.truncateFromStart(core.logStartOffset)
   core.pendingSnapshots = []
+  core.unknownProducersAt = NO_OFFSET
   core.producerState.reset(nextOffset)
   core.producerState.load(restart.snapshot?.producers ?? [])
 }

@@ -3,9 +3,56 @@ import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { type EpochEntry, LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import { LogFileFormatError } from '../errors.ts'
+import { LEADER_EPOCH_FILE } from '../files/names.ts'
+import type { SegmentComparison } from '../manifest/compare-segments.ts'
 import type { HeaderCursor } from '../segment/header-cursor.ts'
 import { cursorFrom } from '../segment/locate.ts'
 import type { Segment } from '../segment/segment.ts'
+import type { LoadingLog } from './loading-log.ts'
+import { firstToRecover } from './recover-log.ts'
+
+/** Loads the leader epochs from the manifest if there is one, because only that copy has a checksum. */
+export async function loadEpochs(
+  log: LoadingLog,
+  names: readonly string[],
+  { gaps, isBehind }: SegmentComparison,
+): Promise<LeaderEpochCache> {
+  const { config, environment, hints, segments } = log
+  const hasFile = names.includes(LEADER_EPOCH_FILE)
+  const stored = hasFile ? await readStoredEpochs(environment, log.path) : undefined
+  const entries = log.manifest?.epochs ?? stored
+  if (entries !== undefined && !isBehind) {
+    const epochs = new LeaderEpochCache(entries)
+    epochs.noteWritten(stored ?? [])
+    return epochs
+  }
+  // After a crash, skip the segments from the recovery point on, because recovery rebuilds their leader epochs anyway.
+  const scanned = segments.all.slice(0, hints.isCleanStop ? Infinity : firstToRecover(log))
+  const firstBase = segments.at(0)?.baseOffset ?? 0
+  if (!config.isTiered || hints.logStartOffset >= firstBase)
+    return rebuildEpochs(environment, scanned, config)
+  // The offsets of a gap may be in remote storage too, with epochs that no local batch shows.
+  const from = Math.max(firstBase, gaps.at(-1)?.to ?? 0)
+  const later = scanned.filter(({ baseOffset }) => baseOffset >= from)
+  const epochs = await rebuildEpochs(environment, later, config)
+  epochs.replace([...findEpochsBelow(from, log, stored, epochs), ...epochs.entries])
+  return epochs
+}
+
+/**
+ * A file from before the log reached this offset may lack epochs, so it counts only if it has the one that follows.
+ * Otherwise they are restored from remote storage.
+ */
+function findEpochsBelow(
+  at: number,
+  { manifest }: LoadingLog,
+  stored: readonly EpochEntry[] | undefined,
+  { entries: [next] }: LeaderEpochCache,
+): readonly EpochEntry[] {
+  const current = stored?.some(({ epoch }) => epoch === next?.epoch) ? stored : undefined
+  const listed = manifest !== undefined && manifest.logEndOffset >= at ? manifest.epochs : current
+  return listed?.filter(({ startOffset }) => startOffset < at) ?? []
+}
 
 /** Reads a partition's `leader-epoch-checkpoint`; undefined if it is malformed. Rejects with `DiskError`. */
 export async function readStoredEpochs(

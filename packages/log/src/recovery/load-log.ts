@@ -1,10 +1,9 @@
 import { offset } from '@samsa/base'
-import type { LogConfig } from '../config.ts'
+import { keepTiering, type LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
-import { type EpochEntry, LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
+import type { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import {
   INDEX_SUFFIX,
-  LEADER_EPOCH_FILE,
   LOG_SUFFIX,
   MANIFEST_FILE,
   offsetFileName,
@@ -25,10 +24,10 @@ import { ProducerSnapshots } from '../producer/snapshots.ts'
 import { SegmentList } from '../segment/list.ts'
 import { cursorFrom } from '../segment/locate.ts'
 import { Segment } from '../segment/segment.ts'
-import { readStoredEpochs, rebuildEpochs } from './load-epochs.ts'
+import { loadEpochs } from './load-epochs.ts'
 import { type LoadHints, type LoadingLog, loadProducers, removeSegments } from './loading-log.ts'
 import { readTail } from './read-tail.ts'
-import { firstToRecover, recoverLog } from './recover-log.ts'
+import { recoverLog } from './recover-log.ts'
 import { rebuildIndexes } from './recover-segment.ts'
 import { tidyDirectory } from './tidy-directory.ts'
 import { TransactionIndexes } from './transaction-indexes.ts'
@@ -42,7 +41,7 @@ import { removeUnusedSegments } from './unused-segments.ts'
 export async function loadLog(
   environment: LogEnvironment,
   path: string,
-  config: LogConfig,
+  topicConfig: LogConfig,
   hints: LoadHints,
 ): Promise<LoadedLog> {
   const { disk, logger } = environment
@@ -59,6 +58,7 @@ export async function loadLog(
   // checkpoint is behind.
   const syncedTo = hints.isOnlyReplica === true ? manifest?.segments.at(-1)?.baseOffset : undefined
   const recoveryPoint = offset(Math.max(hints.recoveryPoint, syncedTo ?? 0))
+  const config = manifest?.isTiered === true ? keepTiering(topicConfig) : topicConfig
   const segments = new SegmentList()
   const log: LoadingLog = {
     environment,
@@ -127,6 +127,7 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
     producers,
     snapshots,
     pendingSnapshots: log.pendingSnapshots,
+    lacksFirstSnapshot: await lacksFirstSnapshot(log, snapshots, logStartOffset),
     isRecovered,
     logStartOffset: offset(logStartOffset),
     logEndOffset: offset(logEndOffset),
@@ -142,6 +143,19 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
         : logEndOffset,
     ),
   }
+}
+
+async function lacksFirstSnapshot(
+  { environment, segments }: LoadingLog,
+  snapshots: ProducerSnapshots,
+  logStartOffset: number,
+): Promise<boolean> {
+  const { baseOffset } = segments.first
+  if (logStartOffset >= baseOffset) return false
+  const loaded = await snapshots.loadNewest(baseOffset, (error) => {
+    environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
+  })
+  return loaded?.at !== baseOffset
 }
 
 async function compareWithManifest(
@@ -289,43 +303,6 @@ async function createSegment(log: LoadingLog, at: number): Promise<Segment> {
   segment.initialise()
   log.segments.add(segment)
   return segment
-}
-
-/** Loads the leader epochs from the manifest if there is one, because only that copy has a checksum. */
-async function loadEpochs(
-  log: LoadingLog,
-  names: readonly string[],
-  { isBehind }: SegmentComparison,
-): Promise<LeaderEpochCache> {
-  const hasFile = names.includes(LEADER_EPOCH_FILE)
-  const stored = hasFile ? await readStoredEpochs(log.environment, log.path) : undefined
-  const entries = log.manifest?.epochs ?? stored
-  if (entries === undefined || isBehind) {
-    // After a crash, skip the segments from the recovery point on, because recovery rebuilds their leader epochs
-    // anyway.
-    const count = log.hints.isCleanStop ? Infinity : firstToRecover(log)
-    const rebuilt = await rebuildEpochs(
-      log.environment,
-      log.segments.all.slice(0, count),
-      log.config,
-    )
-    if (log.config.isTiered) rebuilt.replace([...findRemoteEpochs(log, stored), ...rebuilt.entries])
-    return rebuilt
-  }
-  const epochs = new LeaderEpochCache(entries)
-  epochs.noteWritten(stored ?? [])
-  return epochs
-}
-
-/** Returns the leader epochs below the first segment, which no local batch shows. */
-function findRemoteEpochs(
-  { manifest, segments }: LoadingLog,
-  stored: readonly EpochEntry[] | undefined,
-): readonly EpochEntry[] {
-  const baseOffset = segments.at(0)?.baseOffset ?? 0
-  const listed =
-    manifest !== undefined && manifest.logEndOffset >= baseOffset ? manifest.epochs : stored
-  return listed?.filter(({ startOffset }) => startOffset < baseOffset) ?? []
 }
 
 async function restart(

@@ -45,6 +45,10 @@ async function findOpenAcross(core: LogCore, { from, to }: OffsetRange): Promise
   const state = new ProducerState(loaded?.at ?? segments.first.baseOffset)
   state.load(loaded?.producers ?? [])
   await replayProducers(environment, segments, config, state, offset(to))
+  return findOpenBefore(state, from)
+}
+
+export function findOpenBefore(state: ProducerState, from: number): ProducerEntry[] {
   return [...state.producers.values()].filter(
     ({ currentTransactionFirstOffset: at }) => at !== NO_OFFSET && at < from,
   )

@@ -9,15 +9,21 @@ import { replayProducers } from '../recovery/replay-producers.ts'
 
 /**
  * Returns the producer snapshot at a segment's base offset. If it is missing or corrupt, it is rebuilt from the one
- * before it, and the next flush writes it. Rejects with `DiskError`.
+ * before it, and the next flush writes it. Returns undefined if the log lacks its producers. Rejects with `DiskError`.
  */
-export async function producerSnapshotAt(core: LogCore, at: Offset): Promise<Uint8Array> {
+export async function producerSnapshotAt(
+  core: LogCore,
+  at: Offset,
+): Promise<Uint8Array | undefined> {
+  if (core.lacksProducers) return undefined
   const { config, environment, segments, snapshots } = core
   const pending = core.pendingSnapshots.findLast((snapshot) => snapshot.at === at)
   if (pending !== undefined) return pending.bytes
   const loaded = await snapshots.loadNewest(at, (error) => {
     environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
   })
+  if (loaded === undefined) core.noteNoSnapshot()
+  if (core.lacksProducers) return undefined
   if (loaded?.at === at) return encodeProducerSnapshot(loaded.producers, environment.checksum)
   const state = new ProducerState(loaded?.at ?? segments.first.baseOffset)
   state.load(loaded?.producers ?? [])

@@ -8,8 +8,17 @@ import type { Flusher } from '../partition/flusher.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { largestTimestampOf } from '../partition/retention.ts'
 import { type LogRestart, restartTieredLog } from '../partition/truncate.ts'
+import type { ProducerEntry } from '../producer/producer-entry.ts'
 import { decodeProducerSnapshot } from '../producer/snapshot-format.ts'
-import type { ClosedSegment, LogTier, SegmentView, TierRestart } from '../tier-types.ts'
+import { firstOffsetsOf } from '../recovery/undecided-gaps.ts'
+import type {
+  ClosedSegment,
+  LogTier,
+  RemoteProducers,
+  SegmentView,
+  TierRestart,
+} from '../tier-types.ts'
+import { restoreProducers, rewindSnapshot } from './restore-producers.ts'
 import { flushBoundary, producerSnapshotAt } from './segment-boundary.ts'
 import { SegmentReader } from './segment-reader.ts'
 
@@ -18,6 +27,10 @@ export interface TierHost {
   readonly core: LogCore
   readonly flusher: Flusher
   runSerially<Value>(work: () => Promise<Value>): Promise<Value>
+  /** Like `runSerially`, and appends wait too. */
+  runExclusively(work: () => Promise<void>): Promise<void>
+  /** The last stable offset may have risen without an append. */
+  onStableOffset(): void
   /** Runs work that empties the log, with the locks and checkpoints of a truncation. */
   truncateFully(work: () => Promise<void>): Promise<void>
   /** Returns the losses that are neither restored nor accepted. */
@@ -112,7 +125,7 @@ export class TieredLog implements LogTier {
     const { segment, nextOffset } = reader
     const { baseOffset, sizeBytes } = segment
     const maxTimestampMs = await largestTimestampOf(core, segment)
-    const producerSnapshot = await producerSnapshotAt(core, nextOffset)
+    const producerSnapshot = await this.#snapshotAt(nextOffset)
     await flushBoundary(core, this.#host.flusher, nextOffset)
     const earlier = this.#epochsBelow(nextOffset)
     const own = new LeaderEpochCache(earlier)
@@ -135,6 +148,13 @@ export class TieredLog implements LogTier {
     }
   }
 
+  async #snapshotAt(at: Offset): Promise<Uint8Array> {
+    const bytes = await producerSnapshotAt(this.#core, at)
+    if (bytes !== undefined) return bytes
+    const what = 'its producers must be restored from remote storage'
+    throw new LogSegmentChangedError(this.#core.identity.name, what)
+  }
+
   #epochsBelow(at: Offset): readonly EpochEntry[] {
     return this.leaderEpochs.filter(({ startOffset }) => startOffset < at)
   }
@@ -145,7 +165,7 @@ export class TieredLog implements LogTier {
     return this.#host.runSerially(async () => {
       core.ensureOnline()
       const nextOffset = core.segments.first.baseOffset
-      const producerSnapshot = await producerSnapshotAt(core, nextOffset)
+      const producerSnapshot = await this.#snapshotAt(nextOffset)
       return {
         logStartOffset: offset(Math.min(core.logStartOffset, nextOffset)),
         nextOffset,
@@ -164,8 +184,7 @@ export class TieredLog implements LogTier {
     const epochs = new LeaderEpochCache(this.#parseEpochs(state.leaderEpochCheckpoint))
     epochs.truncateFromEnd(nextOffset)
     epochs.truncateFromStart(logStartOffset)
-    const source = `the remote producer snapshot of ${name} at offset ${nextOffset}`
-    const producers = decodeProducerSnapshot(bytes, core.environment.checksum, source)
+    const producers = this.#parseProducers(bytes)
     const restart: LogRestart = {
       logStartOffset,
       nextOffset,
@@ -185,6 +204,48 @@ export class TieredLog implements LogTier {
     epochs.replace([...earlier, ...epochs.entries])
     epochs.truncateFromStart(logStartOffset)
     this.#host.flusher.flushInBackground()
+  }
+
+  get lacksProducers(): boolean {
+    return this.#core.lacksProducers
+  }
+
+  async restoreProducers(remote: RemoteProducers): Promise<void> {
+    const core = this.#core
+    const at = core.localLogStartOffset
+    if (remote.baseOffset >= at || remote.nextOffset < at) return
+    const later = this.#parseProducers(remote.producerSnapshot)
+    const producers = rewindSnapshot(later, remote.transactionIndex, at)
+    // The transaction indexes are rebuilt then, and would lose the entry of a corrupt marker.
+    if (firstOffsetsOf(producers).length > 0)
+      for (const { baseOffset } of this.closedSegments(at)) await this.#checkBatches(baseOffset)
+    await this.#host.runExclusively(async () => {
+      core.ensureOnline()
+      if (!core.lacksProducers || core.localLogStartOffset !== at) return
+      const gaps = this.#host.lostRanges().filter(({ isGap }) => isGap)
+      await core
+        .withRetries(() => restoreProducers(core, producers, gaps))
+        .catch((error: unknown) => {
+          throw core.failOrPostpone('restore of the producer state', error)
+        })
+    })
+    this.#host.onStableOffset()
+    this.#host.flusher.flushInBackground()
+  }
+
+  async #checkBatches(baseOffset: Offset): Promise<void> {
+    const open = async (): Promise<SegmentReader> => new SegmentReader(this.#core, baseOffset)
+    await (await this.#host.runSerially(open)).checkBatches()
+  }
+
+  findOpenTransactions(producerSnapshot: Uint8Array): readonly number[] {
+    return firstOffsetsOf(this.#parseProducers(producerSnapshot))
+  }
+
+  #parseProducers(bytes: Uint8Array): readonly ProducerEntry[] {
+    const { environment, identity } = this.#core
+    const source = `a remote producer snapshot of ${identity.name}`
+    return decodeProducerSnapshot(bytes, environment.checksum, source)
   }
 
   #parseEpochs(bytes: Uint8Array): readonly EpochEntry[] {

@@ -57,7 +57,8 @@ async function planAndFlush(
   if (plan.count === 0) return plan
   const { baseOffset } = core.segments.at(plan.count)!
   const keepsRecords = plan.logStartOffset < baseOffset
-  if (keepsRecords) await producerSnapshotAt(core, baseOffset)
+  if (keepsRecords && (await producerSnapshotAt(core, baseOffset)) === undefined)
+    return planRetention(core, NO_OFFSET, nowMs)
   try {
     await flushBoundary(core, flusher, baseOffset)
     return plan
@@ -120,6 +121,8 @@ async function planRetention(core: LogCore, upTo: number, nowMs: number): Promis
 }
 
 /** A transaction whose marker may be lost stays local, because `samsa log repair` needs its batches. */
-function findCopiedEnd({ highestRemoteOffset = NO_OFFSET, undecidedGaps }: LogCore): number {
+function findCopiedEnd(core: LogCore): number {
+  const { highestRemoteOffset = NO_OFFSET, lacksProducers, undecidedGaps } = core
+  if (lacksProducers) return 0
   return Math.min(highestRemoteOffset + 1, ...undecidedGaps.map(({ stableOffset }) => stableOffset))
 }

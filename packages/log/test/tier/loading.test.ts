@@ -96,6 +96,37 @@ test('an older manifest does not turn offloaded segments into a loss', async () 
   ])
 })
 
+test('an older manifest and epoch file do not give remote records an earlier epoch', async () => {
+  await using node = await TieredNode.start()
+  const paths = ['segment-manifest', 'leader-epoch-checkpoint'].map((name) => node.path(name))
+  const older = paths.map((path) => readFileSync(path))
+  for (const leaderEpoch of [4, 4]) {
+    await append(node.log, batchOf(), { leaderEpoch })
+    await node.log.roll()
+  }
+  await node.offload(41)
+  await node.manager.close()
+  for (const [index, path] of paths.entries()) writeFileSync(path, older[index]!)
+  await node.open()
+  expect([node.epochs, ...node.offsets]).toEqual(['4@41', 0, 41, 42])
+})
+
+test('an offloaded segment that is copied back with its manifest does not give later records its epoch', async () => {
+  await using node = await TieredNode.start()
+  await node.offload(30)
+  const paths = ['segment-manifest', 'leader-epoch-checkpoint', 30].map((name) => node.path(name))
+  const older = paths.map((path) => readFileSync(path))
+  for (const leaderEpoch of [4, 4]) {
+    await append(node.log, batchOf(), { leaderEpoch })
+    await node.log.roll()
+  }
+  await node.offload(41)
+  await node.manager.close()
+  for (const [index, path] of paths.entries()) writeFileSync(path, older[index]!)
+  await node.open()
+  expect([node.epochs, ...node.offsets, node.lost]).toEqual(['4@41', 0, 30, 42, [[40, 41]]])
+})
+
 test('a lost first local segment is reported, and the remote ones are not', async () => {
   await using node = await stoppedNode()
   rmSync(node.path(20))

@@ -116,21 +116,37 @@ test('DeleteRecords below and above the local start survives a crash', async () 
   expect([node.log.segmentCount, ...node.offsets]).toEqual([2, 35, 35, 40])
 })
 
+const disabled = { ...tiered, isTiered: false, deletesRemoteOnDisable: true }
+
 test('disabling raises the log start offset to the local one, also while the node is stopped', async () => {
   await using node = await TieredNode.start()
   await node.offload(10)
   await node.manager.close()
-  await node.open({ ...tiered, isTiered: false })
+  await node.open(disabled)
   expect([node.epochs, ...node.offsets]).toEqual(['1@10 2@20 3@30', 10, 10, 40])
   node.manager.updateConfig('t', tiered)
   await node.offload(20)
   const starts: number[] = []
   node.log.setListener({ onStartOffset: (log) => starts.push(log.logStartOffset) })
-  node.manager.updateConfig('t', { ...tiered, isTiered: false })
+  node.manager.updateConfig('t', disabled)
   expect(starts).toEqual([20])
   await node.manager.close()
   await node.open()
   expect([node.epochs, ...node.offsets]).toEqual(['2@20 3@30', 20, 20, 40])
+})
+
+test('a config that lacks tiering but asks for no deletion keeps all records while some are remote', async () => {
+  await using node = await TieredNode.start()
+  await node.offload(10)
+  const earlier = { ...tiered, isTiered: false, retentionBytes: 0 }
+  node.manager.updateConfig('t', earlier)
+  await node.manager.close()
+  await node.open(earlier)
+  await node.manager.runRetention()
+  expect(node.offsets).toEqual([0, 10, 40])
+  await node.log.deleteRecordsBefore(offset(10))
+  await node.manager.runRetention()
+  expect([node.log.config.isTiered, ...node.offsets]).toEqual([false, 40, 40, 40])
 })
 
 test('a missing producer snapshot is rebuilt before the segments that it replaces are deleted', async () => {

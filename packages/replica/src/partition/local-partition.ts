@@ -524,7 +524,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     const isElected = !wasLeading || (isNewEpoch && this.isElectedUncleanly)
     if (tiering?.emptyLeaders.holdsBack(this, this.errorCode === ErrorCode.NONE && isElected))
       this.errorCode = ErrorCode.REPLICA_NOT_AVAILABLE
-    if (this.hosted.config.log.isTiered && (isNewEpoch || this.errorCode !== before))
+    if (
+      (this.#log?.config ?? this.hosted.config.log).isTiered &&
+      (isNewEpoch || this.errorCode !== before)
+    )
       tiering?.noteChange()
     const isLeading = this.errorCode === ErrorCode.NONE
     const begins = isLeading && (!wasLeading || isNewEpoch)

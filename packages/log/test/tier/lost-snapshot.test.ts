@@ -1,0 +1,71 @@
+import { rmSync, writeFileSync } from 'node:fs'
+import { offset } from '@samsa/base'
+import { repairPartition } from '@samsa/log/inspect'
+import { expect, test } from 'vitest'
+import { batchOf } from '../support/batches.ts'
+import { append } from '../support/log-calls.ts'
+import { appendAsCoordinator, markerOf, transactional } from '../support/transactions.ts'
+import type { RemoteProducers } from '../../src/tier-types.ts'
+import { TieredNode } from './support.ts'
+
+/** Describes one remote segment for the first segments of `TieredNode.startWithAbort`, up to this offset. */
+async function remoteUpTo(nextOffset: number): Promise<RemoteProducers> {
+  await using node = await TieredNode.start('empty')
+  const batches = [transactional(9), batchOf(), markerOf(9, 'abort')]
+  for (const batch of batches.slice(0, nextOffset)) await appendAsCoordinator(node.log, batch)
+  await node.log.roll()
+  const view = await node.log.tier.viewSegment(offset(0))
+  return { ...view, transactionIndex: view.transactionIndex ?? new Uint8Array() }
+}
+
+const stableOffsetOf = ({ log }: TieredNode): number => log.lastStableOffset(log.logEndOffset)
+
+test.each([1, 2, 3])(
+  'a corrupt first snapshot holds back readers and retention until a segment that ends at %i restores it',
+  async (nextOffset) => {
+    await using node = await TieredNode.startWithAbort()
+    await node.manager.close()
+    for (const path of node.pathsEndingIn('.snapshot')) writeFileSync(path, 'corrupt')
+    rmSync(node.path(2, '.txnindex'))
+    await node.open()
+    await node.offload(3)
+    await node.manager.close()
+    await node.open()
+    expect([stableOffsetOf(node), ...node.offsets]).toEqual([0, 0, 1, 4])
+    await node.log.tier.restoreProducers(await remoteUpTo(nextOffset))
+    await node.log.flush('flush')
+    for (const _ of ['before a crash', 'after it']) {
+      expect(stableOffsetOf(node)).toBe(4)
+      expect(await node.log.abortedTransactions(offset(0), offset(1))).toMatchObject([
+        { producerId: 9, firstOffset: 0, lastOffset: 2 },
+      ])
+      await node.manager.abandon()
+      await node.open()
+    }
+  },
+)
+
+test('a snapshot that is lost while the log is open is noticed by a truncation, and not missed after DeleteRecords', async () => {
+  await using node = await TieredNode.startWithAbort()
+  for (const path of node.pathsEndingIn('.snapshot')) rmSync(path)
+  await node.log.truncateTo(offset(2))
+  await append(node.log, batchOf())
+  expect(stableOffsetOf(node)).toBe(0)
+  await node.log.deleteRecordsBefore(offset(1))
+  expect(stableOffsetOf(node)).toBe(3)
+})
+
+test('a marker that is lost with the first snapshot is repaired only after the snapshot is restored', async () => {
+  await using node = await TieredNode.startWithAbort()
+  const { fixture, paths } = node.directories
+  const repair = (): Promise<unknown> => repairPartition(fixture.dependencies, paths[0]!, 't-0')
+  await node.manager.close()
+  for (const path of [node.path(1, '.snapshot'), node.path(2), node.path(2, '.txnindex')])
+    rmSync(path)
+  await expect(repair()).rejects.toThrow(/Start the node, which restores/)
+  await node.open()
+  await node.log.tier.restoreProducers(await remoteUpTo(1))
+  expect(node.log.undecidedGaps).toMatchObject([{ stableOffset: 0, producerIds: [9] }])
+  await node.manager.close()
+  expect(await repair()).toMatchObject({ transactions: [{ producerId: 9, firstOffset: 0 }] })
+})
