@@ -1,4 +1,9 @@
-export { decodeEvent, type MetadataEvent, metadataPartitionOf } from './metadata/events.ts'
+export {
+  decodeEvent,
+  encodeEvent,
+  type MetadataEvent,
+  metadataPartitionOf,
+} from './metadata/events.ts'
 export { Shard } from './metadata/shard.ts'
 export { chainOf, gapsIn, type LogShape, spansOf } from './metadata/spans.ts'
 export * from './metadata/types.ts'

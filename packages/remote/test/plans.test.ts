@@ -68,6 +68,14 @@ describe('remote.copy.lag', () => {
       expect(lag === undefined || isCopyDue(lag, ageMs, bytes)).toBe(isDue)
     },
   )
+
+  it('is never due if neither limit applies, as in Apache Kafka', () => {
+    const lag = resolveCopyLag(
+      { copyLagMs: -1, copyLagBytes: -1 },
+      { localRetentionMs: -1, localRetentionBytes: -1 },
+    )
+    expect(lag === undefined || isCopyDue(lag, 1e12, 1e12)).toBe(false)
+  })
 })
 
 describe('total retention', () => {

@@ -2,9 +2,11 @@ import { offset } from '@samsa/base'
 import { Producer, valueOf } from '@samsa/client'
 import {
   CLUSTER_OBJECT,
+  encodeEvent,
   METADATA_TOPIC,
   PARTITION_OBJECT,
   readPartitionObject,
+  SegmentState,
   writePartitionObject,
 } from '@samsa/remote'
 import { describe, expect, it } from 'vitest'
@@ -59,6 +61,44 @@ describe('expiry of remote segments', () => {
       await second.start()
       await world.pass()
       expect([second.replica.logStartOffset, world.stored]).toEqual([10, [10, 20, 30]])
+    }),
+  )
+
+  it(
+    'neither serves nor counts the segments that a crash left half copied or half deleted',
+    { tags: 'thorough' },
+    inTierWorld(async (world) => {
+      const first = await world.first.startWithRemote(2)
+      const { manager, replica } = first
+      const copied = manager.index.newestSegment(replica)!
+      await first.stop()
+      const [started, deleted] = [0, 1].map(() => ({
+        ...copied,
+        segmentId: world.client.host.doors.random.uuid(),
+        endOffset: offset(29),
+        sizeBytes: 100 * SEGMENT_BYTES,
+        state: SegmentState.COPY_STARTED,
+      }))
+      const producer = new Producer(world.client.options())
+      for (const event of [
+        { type: 'segment', value: started! },
+        { type: 'segment', value: deleted! },
+        { type: 'update', value: { ...deleted!, state: SegmentState.COPY_FINISHED } },
+        { type: 'update', value: { ...deleted!, state: SegmentState.DELETE_STARTED } },
+      ] as const)
+        await producer.send({ topic: METADATA_TOPIC, value: encodeEvent(event) })
+      await producer.close()
+      await first.disk.unlink(SNAPSHOT)
+      replica.config = { ...replica.config, retentionBytes: 3 * SEGMENT_BYTES }
+      replica.fill(1)
+      await first.start()
+      await world.until(() => kindAt(first, 10) === 'segment')
+      expect(first.manager.index.locate(replica, offset(10))).toMatchObject({
+        span: { segment: { segmentId: copied.segmentId } },
+      })
+      await world.pass()
+      expect([replica.logStartOffset, world.stored]).toEqual([0, [0, 10, 20]])
+      expect(first.manager.status().partitions).toMatchObject([{ remoteSegments: 3 }])
     }),
   )
 
@@ -145,6 +185,78 @@ describe('a damaged metadata topic', () => {
         /lost its records below offset 3.*Offsets 0 to 9 of t-0 cannot be read/,
       )
       expect(world.stored).toEqual([0, 10])
+    }),
+  )
+
+  it(
+    'does not raise the log start offset if the prefix is wrong too',
+    { tags: 'thorough' },
+    inTierWorld(async (world) => {
+      const { second, bucket } = world
+      await (await world.first.startWithRemote(2)).stop()
+      await world.client.admin.deleteTopic(METADATA_TOPIC)
+      await world.refresh()
+      const right = new Map(bucket.objects)
+      bucket.objects.clear()
+      second.replica.fill(2)
+      second.replica.segments = []
+      await second.start()
+      await world.pass(1000)
+      await world.pass()
+      expect([second.replica.logStartOffset, kindAt(second, 0)]).toEqual([0, 'loading'])
+      expect(second.problems.join()).toMatch(/offsets 0 to 19 .*rsm.config.key.prefix/)
+      await second.stop()
+      for (const [key, bytes] of right) bucket.objects.set(key, bytes)
+      await second.start()
+      await world.until(() => kindAt(second, 0) === 'segment')
+      expect(world.stored).toEqual([0, 10])
+    }),
+  )
+
+  it.each([
+    ['gap', []],
+    ['loading', [offset(5)]],
+  ])(
+    'gives "%s" for a segment whose objects are lost too, if transactions are open from %j',
+    { tags: 'thorough' },
+    (kind, open) =>
+      inTierWorld(async (world) => {
+        const first = await world.first.startWithRemote(3)
+        first.replica.openInSnapshots = open
+        for (const key of world.bucket.objects.keys())
+          if (key.includes(`${'0'.repeat(18)}10-`)) world.bucket.objects.delete(key)
+        await world.client.admin.deleteTopic(METADATA_TOPIC)
+        await world.pass(1000)
+        await world.pass()
+        expect([kindAt(first, 0), kindAt(first, 10)]).toEqual(['segment', kind])
+        expect(first.problems.join().includes('transaction may have ended')).toBe(open.length > 0)
+      })(),
+  )
+
+  it(
+    'is filled with the later of two histories that have the same leader epochs',
+    { tags: 'thorough' },
+    inTierWorld(async (world) => {
+      const { second, bucket } = world
+      await (await world.first.startWithRemote(2)).stop()
+      const earlier = new Map(bucket.objects)
+      bucket.objects.clear()
+      await world.client.admin.deleteTopic(METADATA_TOPIC)
+      await world.refresh()
+      second.replica.fill(2)
+      second.replica.segments = [
+        { baseOffset: offset(0), nextOffset: offset(5), sizeBytes: SEGMENT_BYTES },
+        { baseOffset: offset(5), nextOffset: offset(20), sizeBytes: SEGMENT_BYTES },
+      ]
+      await second.start()
+      await world.until(() => second.replica.highest === 19)
+      second.replica.dropCopied()
+      for (const [key, bytes] of earlier) if (!key.endsWith('.json')) bucket.objects.set(key, bytes)
+      await world.client.admin.deleteTopic(METADATA_TOPIC)
+      await world.pass(1000)
+      await world.pass()
+      const spans = second.manager.index.spansFrom(second.replica, offset(0))!
+      expect(spans.map(({ endOffset }) => endOffset)).toEqual([4, 19])
     }),
   )
 

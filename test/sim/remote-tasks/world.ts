@@ -49,6 +49,8 @@ export class FakeReplica implements TieredReplica, TieredLog {
   logStartOffset: Offset = offset(0)
   logEndOffset: Offset = offset(0)
   openTransaction: number = Infinity
+  /** The first offsets of the transactions that are open in every producer snapshot. */
+  openInSnapshots: Offset[] = []
   timestampMs = 0
   highest: Offset | undefined = undefined
   onRoll: (() => void) | undefined = undefined
@@ -106,6 +108,9 @@ export class FakeReplica implements TieredReplica, TieredLog {
         }
       },
       setRollListener: (listener) => (this.onRoll = listener),
+      lacksProducers: false,
+      restoreProducers: () => Promise.reject(new Error('not used')),
+      findOpenTransactions: () => this.openInSnapshots,
       restart: () => Promise.reject(new Error('not used')),
       restoreEarlierEpochs: (file) => (this.epochs = JSON.parse(Buffer.from(file).toString())),
     }

@@ -209,3 +209,32 @@ test(
       expect(await cluster.consume('dlq.t')).toEqual(['2'])
     }),
 )
+
+test(
+  'read_committed and lookups by time download nothing of the segments that their metadata rules out',
+  { tags: 'thorough' },
+  () =>
+    alone(async (cluster) => {
+      const nowMs = cluster.client.clock.wallMs()
+      const producer = new Producer({ ...cluster.client, transactionalId: 'a' })
+      await cluster.createTopic('t', [[2]])
+      await producer.initTransactions()
+      producer.beginTransaction()
+      await cluster.produce('t', ['aborted'], { producer })
+      await cluster.produce('t', range(1, 21), { timestampOf: (at) => nowMs + 100_000 + at })
+      await producer.abortTransaction()
+      await producer.close()
+      await cluster.untilMoved('t', 20)
+      const bases = new Set<number>()
+      cluster.bucket.onRequest = ({ key }) => {
+        const base = /\/(\d{20})-/.exec(key)?.[1]
+        if (base !== undefined) bases.add(Number(base))
+      }
+      expect(await cluster.fetch('b2', [['t', 0]], { isolationLevel: 1 })).toMatchObject([
+        { offsets: [0, 1, 2, 3] },
+      ])
+      expect(await cluster.lookUp('b2', 't', nowMs + 100_017, 5000)).toBe(17)
+      // The fetch reads ahead into the two segments after its own.
+      expect([...bases].filter((base) => base > 8)).toEqual([16])
+    }),
+)

@@ -329,3 +329,25 @@ test('configs that would lose remote records are rejected, or do not end the tie
     )
     expect(await cluster.offset('t', 'earliest')).toBeGreaterThanOrEqual(16)
   }))
+
+test(
+  'a blank in-sync follower that becomes the leader does not adopt a lost history',
+  thorough,
+  () =>
+    inTieredCluster(['b4'], async (cluster) => {
+      await leaveB3Behind(cluster, labels(6, 21))
+      for (const name of ['b2', 'b4']) await cluster.stop(name)
+      await cluster.boot('b3')
+      await cluster.admin.electUncleanLeaders([PARTITION])
+      const producer = new Producer(cluster.client)
+      await cluster.produce('t', [6, 7, 8], { producer })
+      await cluster.boot('b4')
+      await cluster.admin.deleteRecords([{ ...PARTITION, beforeOffset: 9 }])
+      await cluster.sleep(25_000)
+      await moveTo(cluster, [3, 4])
+      await moveTo(cluster, [4])
+      await cluster.produce('t', ['new'], { producer })
+      await producer.close()
+      expect(await cluster.consume('t')).toEqual(['new'])
+    }),
+)

@@ -274,6 +274,10 @@ class Tier implements NodeTier {
     const saved = await this.#manager!.readSavedOffsets(log)
     const start = Math.max(log.logStartOffset, saved?.logStartOffset ?? 0)
     if (!isCopied && start < log.logEndOffset) return undefined
+    const lastEpoch = epochAt(newest.leaderEpochs, newest.endOffset)
+    // A blank log has no epoch of its own to show that the segment is left over from a lost history.
+    if (!isCopied && epochAt(saved?.leaderEpochs ?? [], log.logEndOffset) > lastEpoch)
+      return undefined
     const end = await this.#loadEnd(log, newest)
     const logStartOffset = offset(Math.min(start, end.nextOffset))
     return { ...end, logStartOffset, highWatermark: saved?.highWatermark ?? NO_OFFSET }

@@ -5,13 +5,14 @@ import {
   chainOf,
   epochAt,
   gapsIn,
+  isWhole,
   type LogShape,
   type OffsetRange,
   overlaps,
   spanOf,
   spansOf,
 } from '../metadata/spans.ts'
-import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
+import { METADATA_TOPIC, type RemoteSegment, SegmentState } from '../metadata/types.ts'
 import type { ListedSegment } from '../segments/types.ts'
 import { codeOf, TierError } from '../work/problems.ts'
 import { updateOf } from './context.ts'
@@ -23,8 +24,11 @@ const READS_AT_ONCE = 8
 
 /** Offsets below the local log start that no finished segment has, after a look into the bucket. */
 export interface CheckedGap extends OffsetRange {
-  /** Whether the bucket has nothing for it. Otherwise it has segments that are damaged or do not fit the log. */
-  readonly isEmpty: boolean
+  /**
+   * Readers skip only an `empty` gap, for which the bucket has nothing. For a `damaged` one it has segments that are corrupt
+   * or do not fit the log. An `undecided` one is empty too, but may have held the abort marker of earlier records.
+   */
+  readonly kind: 'empty' | 'damaged' | 'undecided'
 }
 
 export function findGaps(segments: PartitionSegments, log: LogShape): OffsetRange[] {
@@ -60,12 +64,52 @@ export async function closeGaps(term: Term): Promise<readonly CheckedGap[]> {
     ...found.damaged,
     ...(context.metadata.segmentsOf(partition)?.finished() ?? []),
   ]
-  const gaps = remaining
-    .filter((gap) => searched.some(({ from, to }) => from <= gap.from && gap.to <= to))
-    .map((gap) => ({ ...gap, isEmpty: !others.some((segment) => overlaps(segment, gap)) }))
-  if (gaps[0]?.isEmpty === true && gaps[0].from === log.logStartOffset)
-    await raiseStart(term, gaps.shift()!.to)
+  const gaps: CheckedGap[] = []
+  for (const gap of remaining) {
+    if (!searched.some(({ from, to }) => from <= gap.from && gap.to <= to)) continue
+    if (others.some((segment) => overlaps(segment, gap))) gaps.push({ ...gap, kind: 'damaged' })
+    else if (gap.from === log.logStartOffset) await dropFirstGap(term, gap, found.listed)
+    else gaps.push({ ...gap, kind: (await isOpenAt(term, gap.from)) ? 'undecided' : 'empty' })
+  }
   return gaps
+}
+
+/**
+ * Raises the log start offset past offsets that the bucket has nothing for. With lost metadata, a wrong prefix has nothing
+ * either, and the right one's segments would be deleted later. So there must be a sign that the records are really gone:
+ * the directory has later segments, or the metadata has recorded the deletion of all.
+ */
+async function dropFirstGap(
+  term: Term,
+  { from, to }: OffsetRange,
+  listed: readonly ListedSegment[],
+): Promise<void> {
+  const { context, partition } = term
+  const { store } = context.host
+  const segments = await context.metadata.catchUp(partition)
+  const isRightPlace = listed.some(
+    ({ segmentId }) => segments.get(segmentId)?.state === SegmentState.COPY_FINISHED,
+  )
+  const areAllDeleted =
+    context.metadata.knows(partition) &&
+    segments.all().every(({ state }) => state === SegmentState.DELETE_STARTED)
+  if (isRightPlace || areAllDeleted) return raiseStart(term, to)
+  throw new TierError(
+    `offsets ${from} to ${to - 1} are neither in ${METADATA_TOPIC} nor in ${store.directoryOf(partition)} in ` +
+      `${store.objects.location}. Give this broker the same bucket and rsm.config.key.prefix as before. If the ` +
+      `objects are lost, delete the records below offset ${to}.`,
+  )
+}
+
+/** Whether a transaction may be open after the segment that ends before this offset. */
+async function isOpenAt({ context, log, partition, signal }: Term, at: Offset): Promise<boolean> {
+  const { store } = context.host
+  const before = context.metadata.segmentsOf(partition)?.containing(offset(at - 1)) ?? []
+  const segment = spansOf(before, shapeOf(log)).find(isWhole)?.segment
+  if (segment === undefined) return true
+  const manifest = await store.readManifest(segment, signal)
+  const snapshot = await store.readIndex(segment, manifest, 'producerSnapshot', signal)
+  return log.tier.findOpenTransactions(snapshot).length > 0
 }
 
 /** A segment that is recorded again while its deletion is on its way would count as a copy, and have no objects. */
@@ -86,7 +130,7 @@ async function raiseStart(term: Term, to: Offset): Promise<void> {
   if (start > term.log.logStartOffset) await term.log.deleteRecordsBefore(start)
 }
 
-async function restoreEpochs(term: Term): Promise<void> {
+export async function restoreEpochs(term: Term): Promise<void> {
   const { context, log, signal } = term
   const { store } = context.host
   const known = log.tier.leaderEpochs[0]?.startOffset ?? log.localLogStartOffset
@@ -103,6 +147,8 @@ async function restoreEpochs(term: Term): Promise<void> {
 }
 
 interface Unrecorded {
+  /** All segments in the directory, recorded or not. */
+  readonly listed: readonly ListedSegment[]
   readonly segments: RemoteSegment[]
   readonly damaged: { readonly startOffset: Offset; readonly endOffset: Offset }[]
 }
@@ -112,7 +158,7 @@ async function findUnrecorded(term: Term, to: Offset): Promise<Unrecorded> {
   const { context, partition } = term
   const listing = (await context.host.store.listSegments(partition, term.signal)).segments
   const recorded = await context.metadata.catchUp(partition)
-  const found: Unrecorded = { segments: [], damaged: [] }
+  const found: Unrecorded = { listed: listing, segments: [], damaged: [] }
   const candidates = listing.filter(
     ({ manifest, startOffset, segmentId }) =>
       manifest !== undefined &&
@@ -156,17 +202,34 @@ async function readSegment(
   }
 }
 
+/**
+ * Fills the gaps with the segments that were uploaded last. A cluster that is restored from a backup uses leader epochs
+ * again, so only the time tells its segments from those of the history that it lost.
+ */
+function chooseNewest(
+  found: readonly RemoteSegment[],
+  gaps: readonly OffsetRange[],
+  log: LogShape,
+): RemoteSegment[] {
+  const chosen: RemoteSegment[] = []
+  let open = gaps
+  const byTime = found.toSorted((one, other) => one.eventTimestampMs - other.eventTimestampMs)
+  for (const segment of byTime.toReversed()) {
+    const span = spanOf(segment, log)
+    if (span === undefined || !open.some((gap) => overlaps(span, gap))) continue
+    chosen.push(segment)
+    open = open.flatMap((gap) => gapsIn([span], gap))
+  }
+  return chosen.toReversed()
+}
+
 async function recordAgain(
   term: Term,
   found: readonly RemoteSegment[],
   gaps: readonly OffsetRange[],
 ): Promise<void> {
   const { context, partition } = term
-  const log = shapeOf(term.log)
-  const needed = found.filter((segment) => {
-    const span = spanOf(segment, log)
-    return span !== undefined && gaps.some((gap) => overlaps(span, gap))
-  })
+  const needed = chooseNewest(found, gaps, shapeOf(term.log))
   for (let at = 0; at < needed.length; at += STEP_SEGMENTS) {
     term.ensureCurrent()
     // The first record ends a deletion that was started. It is ignored in any other state.

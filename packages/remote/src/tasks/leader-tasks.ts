@@ -120,13 +120,10 @@ export class LeaderTasks {
       this.#jobs.prepare.request()
       return false
     }
-    const damaged = gaps.find(({ from }) => !this.gapAt(from)!.isEmpty)
-    this.#reportGaps(
-      damaged &&
-        `Offsets ${damaged.from} to ${damaged.to - 1} of ${partitionNameOf(log)} cannot be read: their remote ` +
-          'segments are damaged or do not fit the leader epochs. Restore the objects and restart the broker, or ' +
-          `delete the records below offset ${damaged.to}.`,
-    )
+    const refused = gaps
+      .map((gap) => ({ ...gap, kind: this.gapAt(gap.from)!.kind }))
+      .find(({ kind }) => kind !== 'empty')
+    this.#reportGaps(refused && describeGap(partitionNameOf(log), refused))
     for (const name of ['expire', 'copy', 'delete'] as const) this.#jobs[name].request()
     return true
   }
@@ -325,3 +322,14 @@ export class LeaderTasks {
 }
 
 const stateKeyOf = ({ segmentId, state }: RemoteSegment): string => `${segmentId} ${state}`
+
+function describeGap(name: string, { from, kind, to }: CheckedGap): string {
+  const why =
+    kind === 'damaged'
+      ? 'their remote segments are damaged or do not fit the leader epochs'
+      : 'their remote segments are lost, and an aborted transaction may have ended in them'
+  return (
+    `Offsets ${from} to ${to - 1} of ${name} cannot be read: ${why}. Restore the objects and restart the broker, ` +
+    `or delete the records below offset ${to}.`
+  )
+}

@@ -1,8 +1,10 @@
-import { backoffMs, type Timer } from '@samsa/base'
+import { backoffMs, partitionNameOf, type Timer } from '@samsa/base'
 import { spansOf } from '../metadata/spans.ts'
+import { Job } from '../work/job.ts'
 import type { TaskContext } from './context.ts'
 import { LeaderTasks } from './leader-tasks.ts'
 import { findCopiedEnd } from './plans.ts'
+import { restoreProducers } from './restore-producers.ts'
 import { shapeOf, Term } from './term.ts'
 import type { TieredReplica } from './types.ts'
 
@@ -13,12 +15,15 @@ const COMMIT_WAIT_MS = 50
 export class PartitionTasks {
   readonly term: Term
   readonly leader: LeaderTasks | undefined
+  readonly #onPrepared: () => void
+  #producersJob: Job | undefined = undefined
   #timer: Timer | undefined = undefined
   #dueMs = Infinity
   #commitWaits = 0
 
   constructor(context: TaskContext, replica: TieredReplica, onPrepared: () => void) {
     this.term = new Term(context, replica)
+    this.#onPrepared = onPrepared
     const { tier } = replica.log
     tier.forgetHighestRemoteOffset()
     this.runSoon()
@@ -66,6 +71,20 @@ export class PartitionTasks {
     this.leader?.suspend()
   }
 
+  #createProducersJob(): Job {
+    const { context, partition, signal } = this.term
+    const name = partitionNameOf(partition)
+    const run = async (): Promise<void> => {
+      await restoreProducers(this.term)
+      this.#onPrepared()
+    }
+    const report = context.problems.reporter('segments-missing', name)
+    const failureText =
+      `${name} has lost the producer snapshot at its local log start, so read_committed consumers and copying ` +
+      'wait until it is restored from remote storage'
+    return new Job({ ...context.jobSettings, signal }, { run, report, failureText })
+  }
+
   #runRound(): void {
     const { context, partition, log, isCurrent } = this.term
     this.#dueMs = Infinity
@@ -73,6 +92,7 @@ export class PartitionTasks {
     this.runSoon(context.intervalMs * (1 - 0.2 * context.host.random.fraction()))
     const segments = isCurrent ? context.metadata.segmentsOf(partition) : undefined
     if (segments === undefined) return this.#suspend()
+    if (log.tier.lacksProducers) (this.#producersJob ??= this.#createProducersJob()).request()
     const shape = shapeOf(log)
     const spans = spansOf(segments.finished(), shape)
     const areKnown = this.leader?.run(segments, spans) ?? true

@@ -83,7 +83,7 @@ export function resolveCopyLag(
 ): CopyLag | undefined {
   const ms = copyLagMs < 0 ? config.localRetentionMs : copyLagMs
   const bytes = copyLagBytes < 0 ? config.localRetentionBytes : copyLagBytes
-  if (ms === 0 || bytes === 0 || (ms < 0 && bytes < 0)) return undefined
+  if (ms === 0 || bytes === 0) return undefined
   return { ms: ms < 0 ? undefined : ms, bytes: bytes < 0 ? undefined : bytes }
 }
 

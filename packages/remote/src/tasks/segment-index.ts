@@ -32,7 +32,7 @@ export class SegmentIndex implements RemoteSegmentIndex {
     if (span !== undefined) return { kind: 'segment', span }
     const tasks = this.#tasksOf(log)
     const gap = tasks?.leader?.gapAt(at)
-    if (gap?.isEmpty === true) return { kind: 'gap', nextOffset: gap.to }
+    if (gap?.kind === 'empty') return { kind: 'gap', nextOffset: gap.to }
     tasks?.runSoon(ROUND_AFTER_MISS_MS)
     return { kind: 'loading' }
   }
@@ -47,7 +47,7 @@ export class SegmentIndex implements RemoteSegmentIndex {
     // A missing segment could hold the record or the abort marker that the caller is looking for.
     const isComplete = gapsIn(chain, { from: start, to: log.localLogStartOffset }).every((gap) => {
       const checked = tasks?.leader?.gapAt(gap.from)
-      return checked?.isEmpty === true && checked.to >= gap.to
+      return checked?.kind === 'empty' && checked.to >= gap.to
     })
     if (isComplete) return chain
     tasks?.runSoon(ROUND_AFTER_MISS_MS)

@@ -1,7 +1,7 @@
 import type { Clock, Disk, LeaderEpoch, Logger, NodeId, Offset, Random, Uuid } from '@samsa/base'
 import type { ProducerOptions } from '@samsa/client'
 import type { PartitionLog } from '@samsa/log'
-import type { RemoteSegment, SegmentSpan } from '../metadata/types.ts'
+import type { EpochStart, RemoteSegment, SegmentSpan } from '../metadata/types.ts'
 import type { RemotePartition, SegmentStore } from '../segments/types.ts'
 import type { TierProblem } from '../work/problems.ts'
 
@@ -177,6 +177,7 @@ export interface DeletedTopic {
 }
 
 export interface SavedOffsets {
+  readonly leaderEpochs: readonly EpochStart[]
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
 }

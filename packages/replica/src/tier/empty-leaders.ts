@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, type Logger, type Timer, type Wheel } from '@samsa/base'
+import { backoffMs, type Clock, type Logger, offset, type Timer, type Wheel } from '@samsa/base'
 import type { ActiveProducer, LogManager, PartitionLog } from '@samsa/log'
 import { type BatchTools, buildEndMarker, ErrorCode, errorName } from '@samsa/protocol'
 import type { RemoteReplica, RemoteTier, SavedPartition } from './remote-tier.ts'
@@ -113,7 +113,20 @@ export class EmptyLeaders {
   /** Returns undefined while the remote metadata is loading. */
   #hasWork(partition: NewLeader): boolean | undefined {
     const needsCheck = this.#needsCheck(partition)
-    return needsCheck === false ? findUndecided(partition.log).length > 0 : needsCheck
+    if (needsCheck !== false) return needsCheck
+    return this.#awaitsProducers(partition) ? undefined : findUndecided(partition.log).length > 0
+  }
+
+  /** A log that may have lost markers must know its open transactions before it takes another marker. */
+  #awaitsProducers({ log, name }: NewLeader): boolean {
+    const { lostRecords, tier } = this.#options
+    const { localLogStartOffset, logEndOffset } = log
+    if (!log.tier.lacksProducers) return false
+    if (localLogStartOffset < logEndOffset && lostRecords.unrepaired(name).length === 0)
+      return false
+    // Without a segment, only the leader's tasks or DeleteRecords can end the wait.
+    const isLoading = tier.hasLaterRecords(log) === undefined
+    return isLoading || tier.hasSegment(log, offset(localLogStartOffset - 1))
   }
 
   #needsCheck(partition: NewLeader): boolean | undefined {
@@ -219,11 +232,14 @@ export class EmptyLeaders {
 }
 
 /**
- * Returns the producers whose transactions are open at the end of a log that has only remote records. A segment is copied
- * only once its transactions have ended, so their markers are lost.
+ * Returns the producers whose open transactions began in remote storage. A segment is copied only once its transactions
+ * have ended, so their markers are lost. Those that may be in an undecided gap are left to `samsa log repair`.
  */
 function findUndecided(log: PartitionLog): readonly ActiveProducer[] {
-  const { localLogStartOffset, logEndOffset, logStartOffset } = log
-  if (localLogStartOffset < logEndOffset || logStartOffset === logEndOffset) return []
-  return log.activeProducers().filter((it) => it.currentTransactionFirstOffset >= 0)
+  const { localLogStartOffset, logStartOffset, undecidedGaps } = log
+  if (logStartOffset === localLogStartOffset) return []
+  return log
+    .activeProducers()
+    .filter(({ currentTransactionFirstOffset: at }) => at >= 0 && at < localLogStartOffset)
+    .filter((it) => !undecidedGaps.some(({ producerIds }) => producerIds.includes(it.producerId)))
 }

@@ -1,0 +1,133 @@
+import { Producer } from '@samsa/client'
+import { expect, test } from 'vitest'
+import { copy, removeRecursively } from '../cluster/cluster-node.ts'
+import { DATA } from '../support/simulated-node.ts'
+import { inTieredCluster, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
+
+const labels = (from: number, to: number): string[] => range(from, to).map(String)
+const thorough = { tags: 'thorough' }
+
+async function removeFiles(cluster: TieredCluster, broker: string, names: RegExp): Promise<void> {
+  await cluster.stop(broker)
+  const { disk } = cluster.simulation.host(broker).restart()
+  for (const name of await disk.list(`${DATA}/t-0`))
+    if (names.test(name)) await disk.unlink(`${DATA}/t-0/${name}`)
+}
+
+async function backUp(cluster: TieredCluster, name: string): Promise<void> {
+  await cluster.stop(name)
+  await copy(cluster.simulation.host(name).restart().disk, DATA, '/backup')
+  await cluster.boot(name)
+}
+
+async function restoreController(cluster: TieredCluster, brokers: string[]): Promise<void> {
+  for (const name of [...brokers.toReversed(), 'c1']) await cluster.stop(name)
+  const { disk } = cluster.simulation.host('c1').restart()
+  await removeRecursively(disk, DATA)
+  await copy(disk, '/backup', DATA)
+  await cluster.boot('c1')
+  for (const name of brokers) {
+    const host = cluster.simulation.host(name).restart()
+    await removeRecursively(host.disk, `${DATA}/__cluster_metadata-0`)
+    await cluster.boot(name)
+  }
+}
+
+/** Leaves a committed and an aborted transaction of one producer in the bucket, and the abort marker on the disk. */
+async function abortAcrossTiers(cluster: TieredCluster): Promise<Producer> {
+  await cluster.createTopic('t', [[2]])
+  const producer = new Producer({ ...cluster.client, transactionalId: 'a' })
+  await producer.initTransactions()
+  producer.beginTransaction()
+  await cluster.produce('t', ['committed'], { producer })
+  await producer.commitTransaction()
+  producer.beginTransaction()
+  await cluster.produce('t', ['aborted'], { producer })
+  await cluster.produce('t', range(0, 7))
+  await producer.abortTransaction()
+  await cluster.untilMoved('t', 8)
+  return producer
+}
+
+test(
+  'a log without producer snapshots and transaction indexes serves read_committed only once the bucket has restored them',
+  thorough,
+  () =>
+    inTieredCluster(['b2'], async (cluster) => {
+      await (await abortAcrossTiers(cluster)).close()
+      await removeFiles(cluster, 'b2', /snapshot|txnindex/)
+      cluster.bucket.onRequest = ({ key }) => (key.endsWith('.indexes') ? 'refuse' : undefined)
+      await cluster.boot('b2')
+      await cluster.sleep(15_000)
+      const { problems } = await cluster.describe(2, 't')
+      const fetched = await cluster.fetch('b2', [['t', 0]], { isolationLevel: 1 })
+      cluster.bucket.onRequest = () => undefined
+      await cluster.sleep(30_000)
+      expect(await cluster.consume('t', 'read_committed')).toEqual(['committed', ...labels(0, 7)])
+      expect(fetched).toMatchObject([{ error: 'NONE', offsets: [] }])
+      expect(problems.join()).toContain('has lost the producer snapshot')
+      expect((await cluster.describe(2, 't')).problems).toEqual([])
+    }),
+)
+
+test('a remote transaction is aborted if its marker is lost with the snapshots', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    const producer = await abortAcrossTiers(cluster)
+    await removeFiles(cluster, 'b2', /^\d/)
+    await cluster.boot('b2')
+    producer.beginTransaction()
+    await cluster.produce('t', ['new'], { producer })
+    await producer.commitTransaction()
+    await producer.close()
+    const read = await cluster.consume('t', 'read_committed')
+    expect(read.filter((label) => Number.isNaN(Number(label)))).toEqual(['committed', 'new'])
+  }),
+)
+
+test('a controller from before tiering was enabled loses no remote record', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    const enable = (): Promise<string> => cluster.configure({ type: 'topic', name: 't', set })
+    const { 'internal.segment.bytes': bytes, ...set } = TIERED
+    await cluster.fill('first')
+    await cluster.createTopic('t', [[2]], { 'internal.segment.bytes': bytes! })
+    await backUp(cluster, 'c1')
+    await enable()
+    await cluster.produce('t', range(0, 21))
+    await cluster.untilMoved('t', 16)
+    await restoreController(cluster, ['b2'])
+    await cluster.sleep(30_000)
+    expect(await cluster.consume('t')).toEqual(labels(0, 21))
+    expect((await cluster.describe(2, 't')).problems.join()).toContain('does not tier')
+    await enable()
+    await cluster.sleep(30_000)
+    expect(await cluster.consume('t')).toEqual(labels(0, 21))
+  }),
+)
+
+test(
+  'a blank leader continues after segments whose leader epochs a restored controller had lost',
+  thorough,
+  () =>
+    inTieredCluster(['b3'], async (cluster) => {
+      await cluster.fill('first', [[3]])
+      await cluster.boot('b2')
+      await cluster.createTopic('t', [[2]])
+      await backUp(cluster, 'c1')
+      for (const _ of range(0, 3)) {
+        await cluster.stop('b2')
+        await cluster.boot('b2')
+      }
+      await cluster.produce('t', range(0, 21))
+      await cluster.untilMoved('t', 20)
+      await cluster.stop('b2')
+      await restoreController(cluster, ['b3'])
+      const { disk } = cluster.simulation.host('b2').restart()
+      for (const name of ['t-0', '__cluster_metadata-0'])
+        await removeRecursively(disk, `${DATA}/${name}`)
+      await cluster.boot('b2')
+      const producer = new Producer(cluster.client)
+      await cluster.produce('t', ['new'], { producer })
+      await producer.close()
+      expect(await cluster.consume('t')).toEqual([...labels(0, 20), 'new'])
+    }),
+)
