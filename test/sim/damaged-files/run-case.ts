@@ -20,6 +20,8 @@ import {
 type ChangedFiles = Pick<DamageCase, 'changes' | 'cluster' | 'directory'>
 
 const tools = simulatedTools()
+/** Without its coordinator's state, an open transaction blocks other partitions. So does unreadable remote metadata. */
+const BLOCKS_OTHERS = /__transaction_state|__remote_log_metadata cannot be read/
 
 /** Damages the files of node 1, starts the cluster and checks it. Rejects if a guarantee is broken. */
 export async function runCase(one: DamageCase, say?: (line: string) => void): Promise<Outcome> {
@@ -174,9 +176,8 @@ export async function fetchProblems({ admin, operator }: ClusterWorld): Promise<
 export function checkReported(missing: readonly Missing[], problems: readonly string[]): void {
   for (const { partition, skippedOffset } of missing) {
     const isNamed = (problem: string): boolean => {
-      // Without its coordinator's state, an open transaction blocks the consumers of other partitions.
       if (skippedOffset === undefined)
-        return problem.includes(partition) || problem.includes('__transaction_state')
+        return problem.includes(partition) || BLOCKS_OTHERS.test(problem)
       const aborted = /begin at offsets? ([\d, ]+) of ([\w-]+) lost their outcome/.exec(problem)
       if (aborted?.[2] === partition && aborted[1]!.split(', ').includes(`${skippedOffset}`))
         return true

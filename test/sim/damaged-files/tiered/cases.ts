@@ -29,6 +29,7 @@ import {
   METADATA_TOPIC,
   prepareTieredCluster,
   TIERED_TOPICS,
+  TOPIC,
   write,
 } from './tiered-cluster.ts'
 
@@ -48,7 +49,13 @@ const SEGMENT_OBJECT = /\/(\d{20})-[^/]*$/
 export async function listTieredCases(setup: Setup, seed: number): Promise<RunnableCase[]> {
   const cluster = await prepareTieredCluster(setup)
   const snapshots = [...cluster.files.keys()].filter((path) => SNAPSHOT.test(path))
-  return listCases(cluster, seed, tieredKinds).map((one) => {
+  // To save time: the bucket is the same for a follower, and a kill changes nothing about these indexes.
+  const kinds = tieredKinds.filter(
+    ({ group, name }) =>
+      !(setup.role === 'follower' && group === 'bucket') &&
+      !(setup.stop === 'kill' && /\*\.(time)?index$/.test(name)),
+  )
+  return listCases(cluster, seed, kinds).map((one) => {
     const kind = one.kind as TieredKind
     const deleted = (kind.losesSnapshot === true ? snapshots : []).map((path): Change => [
       path,
@@ -124,6 +131,11 @@ class TieredCase {
   /** Aborts the open transaction, commits one for each producer, and lets the older segments leave the disk. */
   async #writeAndCopy(): Promise<void> {
     const world = this.#world
+    // An only replica first waits up to a minute for remote metadata that cannot be read.
+    await world.eventually('the partition is served', WITHIN_MS, async () => {
+      const [end] = await world.admin.listOffsets([{ topic: TOPIC, partition: 0, at: 'latest' }])
+      return end!.ok ? undefined : end!.failure.message
+    })
     for (const id of ['open', 'a']) {
       await using producer = await begin(world, id)
       await write(producer, this.#written, 'later')
@@ -153,15 +165,24 @@ class TieredCase {
     )
   }
 
-  /** No segment has expired, so no object of one may be gone or changed. */
+  /**
+   * No segment has expired, so no object of one may be gone or changed. The exception is a segment whose last metadata
+   * record is lost, once its records have been copied again.
+   */
   #checkObjects(): void {
-    for (const [path, bytes] of this.#one.cluster.files) {
+    const { files } = this.#one.cluster
+    const { objects } = this.#bucket
+    const isSame = (one: Uint8Array | undefined, path: string): boolean =>
+      one !== undefined && Buffer.compare(one, files.get(path)!) === 0
+    for (const path of files.keys()) {
       const key = path.slice(BUCKET.length)
       if (!path.startsWith(BUCKET) || !SEGMENT_OBJECT.test(key) || this.#damaged.includes(key))
         continue
-      const now = this.#bucket.objects.get(key)
-      if (now === undefined || Buffer.compare(now, bytes) !== 0)
-        throw new Error(`the intact object ${key} was deleted or changed`)
+      if (isSame(objects.get(key), path)) continue
+      const log = path.replace(/[^.]*$/, 'log')
+      if (this.#group === 'metadata topic' && objects.values().some((it) => isSame(it, log)))
+        continue
+      throw new Error(`the intact object ${key} was deleted or changed`)
     }
   }
 
