@@ -139,10 +139,20 @@ export class ShardReader {
     this.#hasTriedSnapshot = true
     for (let idle = 0; this.#shard.position < end;) {
       idle = (await this.#readOnce()) ? 0 : idle + 1
-      if (idle > ATTEMPTS_MAX) throw new TierError(`${this.#name} ends before offset ${end}.`)
+      if (idle > ATTEMPTS_MAX) await this.#skipLostEnd(end)
     }
     this.#isLoaded = true
     this.#environment.onChange()
+  }
+
+  /** A partition whose last segments were emptied keeps its end offset, and returns nothing until its next record. */
+  async #skipLostEnd(end: number): Promise<void> {
+    const shard = this.#shard
+    const { position } = shard
+    if (!isEmptyUpTo(await this.#fetch(this.target), end))
+      throw new TierError(`${this.#name} ends before offset ${end}.`)
+    shard.position = Math.max(shard.position, end)
+    this.#environment.onLoss(`${this.#name} has lost its offsets ${position} to ${end - 1}`)
   }
 
   async #restoreSnapshot(): Promise<void> {
@@ -179,6 +189,7 @@ export class ShardReader {
       if (offset < (await this.#listOffset('earliest'))) return -1
       throw result.error
     }
+    if (isEmptyUpTo(result, offset + 1)) return undefined
     let isSame: boolean | undefined
     const { lastEpoch } = result.visit({
       onRecord(record) {
@@ -251,3 +262,9 @@ export class ShardReader {
     this.#environment.onChange()
   }
 }
+
+const isEmptyUpTo = (result: ReadResult, end: number): boolean =>
+  result.error === undefined &&
+  result.divergingOffset === undefined &&
+  result.bytes.length === 0 &&
+  result.endOffset >= end
