@@ -254,6 +254,47 @@ test(
 )
 
 test(
+  'a restore does not continue after a hole whose segment has been repaired since',
+  { tags: 'thorough' },
+  withLog(async (cluster, log) => {
+    for (const at of [0, 2, 3]) await log.upload([batchAt([at])])
+    await expect(restore(cluster, log.store, killAt(3))).rejects.toThrow('killed')
+    await log.upload([batchAt([1])])
+    await expect(restore(cluster, log.store)).rejects.toThrow('Offsets 1 to 1 of new-0 differ')
+  }),
+)
+
+test(
+  'a read-only topic that looks like an unfinished restore keeps its records and configs',
+  { tags: 'thorough' },
+  withLog(async (cluster, log) => {
+    const { admin } = cluster
+    await log.upload([batchAt([5])])
+    await cluster.createTopic('new', [[2]], { 'retention.ms': '-1' })
+    await cluster.produce('new', ['r0', 'r1'])
+    const resource = { type: 'topic', name: 'new' } as const
+    await admin.alterConfigs([{ ...resource, set: { 'max.message.bytes': '1' } }])
+    await cluster.sleep(1000)
+    const configs = await admin.describeConfigs([resource])
+    await expect(restore(cluster, log.store)).rejects.toThrow('Offsets 0 to 1 of new-0 differ')
+    expect(await readValues(cluster)).toBe('r0 r1')
+    expect(await admin.describeConfigs([resource])).toEqual(configs)
+  }),
+)
+
+test(
+  'a restore continues after the old cluster has deleted records that were already restored',
+  { tags: 'thorough' },
+  withLog(async (cluster, log) => {
+    for (const at of [0, 1, 2]) await log.upload([batchAt([at])])
+    await expect(restore(cluster, log.store, killAt(2))).rejects.toThrow('killed')
+    await log.describe('0@1', 1, 3)
+    await restore(cluster, log.store)
+    expect(await readValues(cluster)).toBe('r1 r2')
+  }),
+)
+
+test(
   'a restore survives the loss of its leader',
   { tags: 'thorough' },
   withLog(

@@ -27,7 +27,7 @@ import {
   type RestoreReport,
   restoreShape,
 } from '../tier/restore-report.ts'
-import { CREDENTIALS_NOTE, storeWord, withStore } from '../tier/with-store.ts'
+import { CREDENTIALS_NOTE, describeEmpty, storeWord, withStore } from '../tier/with-store.ts'
 
 const restoreOptions = {
   'topic-id': text({ value: 'ID', about: 'choose among topics of this name in the store' }),
@@ -90,7 +90,7 @@ groups. ${CREDENTIALS_NOTE}`,
         restore({ admin, store, options, terminal, progress }, topic),
       )
     }).finally(() => progress.clear())
-    const partitions = formatCount(report.partitions.length, 'partition')
+    const partitions = `${formatCount(report.partitions.length, 'partition')} and replication factor ${report.replicationFactor}`
     await show(terminal, options.output, restoreShape, report, () =>
       options['dry-run']
         ? `${formatReport(report)}Would restore topic ${report.topic} with ${partitions}.\n`
@@ -105,7 +105,9 @@ async function findTopic(
   name: string,
   topicId: string | undefined,
 ): Promise<StoredTopic> {
-  const named = (await store.listTopics()).filter(({ topic }) => topic === name)
+  const stored = await store.listTopics()
+  if (stored.length === 0) throw new CommandError(describeEmpty(store))
+  const named = stored.filter(({ topic }) => topic === name)
   const [topic, other] = named.filter((it) => topicId === undefined || it.topicId === topicId)
   if (topic !== undefined && other === undefined) return topic
   const advice = 'Run "samsa tier list" to see its topics.'
@@ -136,14 +138,14 @@ async function restore(context: Context, stored: StoredTopic): Promise<RestoreRe
     ...(replicationFactor !== undefined && { replicationFactor }),
   }
   // Before the download, which can take hours.
-  const existing = await checkTarget(admin, topic)
+  const target = await checkTarget(admin, topic)
   let readBytes = 0
   const whole = await planRestore(from, source, (bytes) => {
     readBytes += bytes
     progress.update(() => `checked ${formatSize(readBytes)} of ${formatSize(source.sizeBytes)}`)
   })
   const plan = options['skip-groups'] ? { ...whole, groupOffsets: [] } : whole
-  const report = buildReport(source, plan, topic, existing !== undefined)
+  const report = buildReport(source, plan, topic, target)
   if (options['dry-run']) return report
   await confirm(context, report)
   const ends = new Map<number, number>()

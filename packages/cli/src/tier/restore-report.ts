@@ -1,5 +1,5 @@
 import { escapeUnprintable, formatCount, formatSize, partitionName } from '@samsa/base'
-import type { NewRestoredTopic, RestorePlan, SourceTopic } from '@samsa/remote/tools'
+import type { NewRestoredTopic, RestorePlan, SourceTopic, Target } from '@samsa/remote/tools'
 import {
   boolean,
   type JsonShape,
@@ -16,6 +16,7 @@ const shape = object('what was restored, or would be with --dry-run', {
   topic: string('the name in the new cluster', 'orders'),
   sourceTopicId: string('the topic ID in the store', 'vEjRWeJCrze9-3LoJh2VDQ'),
   isResumed: boolean('true if an unfinished restore of the topic existed', false),
+  replicationFactor: number('', 3),
   configs: map('the configs that are set on the topic', 'retention.ms', string('', '-1')),
   partitions: list(
     '',
@@ -56,6 +57,7 @@ export interface RestoreReport {
   readonly topic: string
   readonly sourceTopicId: string
   readonly isResumed: boolean
+  readonly replicationFactor: number
   readonly configs: Readonly<Record<string, string>>
   readonly partitions: readonly {
     readonly partition: number
@@ -81,12 +83,13 @@ export function buildReport(
   source: SourceTopic,
   plan: RestorePlan,
   topic: NewRestoredTopic,
-  isResumed: boolean,
+  { existing, replicationFactor }: Target,
 ): RestoreReport {
   return {
     topic: topic.name,
     sourceTopicId: source.topicId,
-    isResumed,
+    isResumed: existing !== undefined,
+    replicationFactor,
     configs: topic.configs,
     partitions: plan.partitions.map((it) => ({
       partition: it.partition,
@@ -151,6 +154,7 @@ export function formatReport(report: RestoreReport): string {
   const head = formatPairs([
     ['topic', `${report.topic}${report.isResumed ? ' (continuing an unfinished restore)' : ''}`],
     ['source id', report.sourceTopicId],
+    ['replicas', String(report.replicationFactor)],
     [
       'configs',
       Object.entries(report.configs)

@@ -12,6 +12,7 @@ export {
   chooseConfigs,
   type NewRestoredTopic,
   restoreTopic,
+  type Target,
 } from '../restore/restore-topic.ts'
 export { readStoreConfig, type SegmentStore, storePropertiesOf } from '../segments/index.ts'
 export { openSegmentStore } from './open-store.ts'

@@ -1,10 +1,10 @@
 import { forEachLimited } from '@samsa/base'
 import { type Admin, type KnownTopic, type ProducerOptions, valueOf } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import { RestoreError } from './errors.ts'
+import { RestoreError, START_OVER } from './errors.ts'
 import type { RestoreSource } from './plan-partition.ts'
 import { PARALLEL_PARTITIONS, type RestorePlan, type SourceTopic } from './plan.ts'
-import { writePartition } from './write-partition.ts'
+import { type PartitionWrite, verifyPartition, writePartition } from './write-partition.ts'
 
 type Configs = Readonly<Record<string, string>>
 
@@ -44,16 +44,19 @@ export function chooseConfigs({ configs }: SourceTopic, overrides: Configs): Con
   }
 }
 
-/** Checks that the topic can be created, or is an unfinished restore, which it then returns. It changes nothing. */
-export async function checkTarget(
-  admin: Admin,
-  topic: NewRestoredTopic,
-): Promise<KnownTopic | undefined> {
+export interface Target {
+  /** The topic, if it is an unfinished restore. */
+  readonly existing: KnownTopic | undefined
+  readonly replicationFactor: number
+}
+
+/** Checks that the topic can be created, or is an unfinished restore. It changes nothing. */
+export async function checkTarget(admin: Admin, topic: NewRestoredTopic): Promise<Target> {
   const { name, configs } = topic
   if (configs['cleanup.policy']?.includes('compact'))
     throw new RestoreError('Compact the topic after its restore, not with --config.')
   const created = (await admin.createTopics([topic], { validateOnly: true })).get(name)!
-  if (created.ok) return undefined
+  if (created.ok) return { existing: undefined, replicationFactor: created.value.replicationFactor }
   const { errorCode, message } = created.failure
   if (errorCode === ErrorCode.INVALID_CONFIG && /tiered storage/i.test(message))
     throw new RestoreError(
@@ -67,9 +70,10 @@ export async function checkTarget(
     throw new RestoreError(
       `Topic ${name} already exists, and is not an unfinished restore. Choose another name with --as.`,
     )
-  if (existing.partitions.length === topic.partitions) return existing
+  if (existing.partitions.length === topic.partitions)
+    return { existing, replicationFactor: existing.partitions[0]!.replicas.length }
   throw new RestoreError(
-    `The unfinished restore of topic ${name} has ${existing.partitions.length} partitions, not ${topic.partitions}. Delete the topic, and restore again.`,
+    `The unfinished restore of topic ${name} has ${existing.partitions.length} partitions, not ${topic.partitions}. ${START_OVER}`,
   )
 }
 
@@ -87,19 +91,26 @@ export async function restoreTopic(restore: Restore): Promise<void> {
   const { admin, plan, topic } = restore
   const { name, configs } = topic
   const { [COPY_DISABLE]: _, ...early } = { ...configs, ...WHILE_RESTORING }
-  const existing = await checkTarget(admin, topic)
-  if (existing !== undefined)
-    valueOf((await admin.alterConfigs([{ type: 'topic', name, set: early }]))[0]!)
+  const { existing } = await checkTarget(admin, topic)
   const { topicId } = existing ?? (await admin.createTopic({ ...topic, configs: early }))
-  await forEachLimited(plan.partitions, PARALLEL_PARTITIONS, (ofPartition) => {
+  const writes = plan.partitions.map((ofPartition): PartitionWrite => {
     const { partition } = ofPartition
-    return writePartition({
+    return {
       ...restore,
       plan: ofPartition,
       target: { topic: name, topicId, partition },
       onProgress: (endOffset) => restore.onProgress(partition, endOffset),
-    })
+    }
   })
+  if (existing !== undefined) {
+    await forEachLimited(writes, PARALLEL_PARTITIONS, verifyPartition)
+    // Another process may have finished the restore meanwhile, and the topic must then stay open.
+    const set = Object.fromEntries(
+      Object.entries(early).filter(([key]) => !(key in WHILE_RESTORING)),
+    )
+    valueOf((await admin.alterConfigs([{ type: 'topic', name, set }]))[0]!)
+  }
+  await forEachLimited(writes, PARALLEL_PARTITIONS, writePartition)
   await commitOffsets(restore)
   const remove = Object.keys(WHILE_RESTORING).filter((key) => !(key in configs))
   valueOf((await admin.alterConfigs([{ type: 'topic', name, set: configs, remove }]))[0]!)

@@ -3,8 +3,8 @@
  * offset, so no retry and no second process can repeat one.
  *
  * Something else can still take an offset, such as the abort marker of a rejected producer. Later batches in flight
- * may then succeed after the one that failed. So nothing is in flight between two pieces, and after any failure or
- * restart the log is compared with the store, back to the last piece that has restored records.
+ * may then succeed after the one that failed. So nothing is in flight between two pieces, and after any failure the
+ * log is compared with the store, back to the last piece that has restored records.
  */
 import { crc32 } from 'node:zlib'
 import { backoffMs, partitionNameOf, sleep } from '@samsa/base'
@@ -21,7 +21,7 @@ import {
 } from '@samsa/client'
 import { BatchView, ErrorCode } from '@samsa/protocol'
 import { readPiece } from './convert.ts'
-import { RestoreError } from './errors.ts'
+import { RestoreError, START_OVER } from './errors.ts'
 import type { PartitionPlan, RestoreSource } from './plan-partition.ts'
 
 const IN_FLIGHT_MAX = 500
@@ -39,7 +39,20 @@ export interface PartitionWrite {
   onProgress(endOffset: number): void
 }
 
-export async function writePartition(write: PartitionWrite): Promise<void> {
+export const writePartition = (write: PartitionWrite): Promise<void> =>
+  retry(write, (writer, endOffset) => writer.continueAt(endOffset))
+
+/**
+ * Rejects unless all that the partition has is what this plan would have written. An earlier run may have had another
+ * plan, such as one without a segment that has been repaired since, or the topic may be no restore at all.
+ */
+export const verifyPartition = (write: PartitionWrite): Promise<void> =>
+  retry(write, (writer, endOffset) => writer.verifyAll(endOffset))
+
+async function retry(
+  write: PartitionWrite,
+  attempt: (writer: PartitionWriter, endOffset: number) => Promise<void>,
+): Promise<void> {
   const { admin, client, target } = write
   const { clock, operationMsMax = STALL_MS_DEFAULT } = client
   const writer = new PartitionWriter(write)
@@ -50,7 +63,7 @@ export async function writePartition(write: PartitionWrite): Promise<void> {
       try {
         if ((await admin.describeTopic(target.topic)).topicId !== target.topicId)
           throw new RestoreError(`Topic ${target.topic} was deleted during the restore.`)
-        return await writer.continueAt(await admin.endOffset(target))
+        return await attempt(writer, await admin.endOffset(target))
       } catch (error) {
         if (!mayPass(error)) throw explain(error)
         if (writer.endOffset > furthest) [failures, stalledSinceMs] = [0, clock.monotonicMs()]
@@ -99,7 +112,7 @@ class PartitionWriter {
     const { admin, from, plan, target } = this.#write
     this.#queued = []
     this.#queuedEnd = this.endOffset = endOffset
-    await this.#verify(endOffset)
+    await this.#verify(endOffset, 'last piece')
     this.#skipTo(plan.startOffset)
     await this.#flush()
     if (plan.startOffset > 0)
@@ -117,6 +130,19 @@ class PartitionWriter {
     }
     this.#skipTo(plan.endOffset)
     await this.#flush()
+  }
+
+  async verifyAll(endOffset: number): Promise<void> {
+    const { admin, plan, target } = this.#write
+    const { offset: logStart } = valueOf(
+      (await admin.listOffsets([{ ...target, at: 'earliest' }]))[0]!,
+    )
+    if (logStart > plan.startOffset) throw differs(target, plan.startOffset, logStart)
+    if (await this.#verify(endOffset, 'all')) return
+    // The restore deletes what is below its start, and nothing has shown that these records are its own.
+    const to = Math.min(endOffset, plan.startOffset)
+    if (logStart < to && (await this.#digestLog(logStart, to)).batches > 0)
+      throw differs(target, logStart, to)
   }
 
   close(): void {
@@ -144,8 +170,10 @@ class PartitionWriter {
     this.#write.onProgress(this.endOffset)
   }
 
-  async #verify(endOffset: number): Promise<void> {
+  /** Returns whether any records were compared. */
+  async #verify(endOffset: number, extent: 'last piece' | 'all'): Promise<boolean> {
     const { from, plan, target } = this.#write
+    let hasRecords = false
     const written = plan.pieces.filter(({ startOffset }) => startOffset < endOffset)
     for (let to = endOffset; to > plan.startOffset;) {
       const piece = written.pop()
@@ -154,13 +182,12 @@ class PartitionWriter {
       for await (const batches of piece === undefined ? [] : readPiece(from, plan, piece))
         for (const { baseOffset, bytes } of batches)
           if (baseOffset < to) expected.add(baseOffset, new BatchView(bytes))
-      if (!expected.equals(await this.#digestLog(start, to)))
-        throw new RestoreError(
-          `Offsets ${start} to ${to - 1} of ${partitionNameOf(target)} differ from the store: another client or another restore wrote there. Stop it, delete the topic, and restore again.`,
-        )
-      if (expected.batches > 0) return
+      if (!expected.equals(await this.#digestLog(start, to))) throw differs(target, start, to)
+      hasRecords ||= expected.batches > 0
+      if (hasRecords && extent === 'last piece') break
       to = start
     }
+    return hasRecords
   }
 
   async #digestLog(from: number, to: number): Promise<Digest> {
@@ -186,6 +213,11 @@ class PartitionWriter {
     }
   }
 }
+
+const differs = (target: RestoreTarget, from: number, to: number): RestoreError =>
+  new RestoreError(
+    `Offsets ${from} to ${to - 1} of ${partitionNameOf(target)} differ from the store: another client wrote there, or the store has changed since an earlier restore. ${START_OVER}`,
+  )
 
 const unreadable = (target: RestoreTarget, reason: string): ClientError =>
   new ClientError('CLIENT_TIMED_OUT', `Partition ${partitionNameOf(target)} ${reason}.`)

@@ -1,0 +1,38 @@
+import { resolve } from 'node:path'
+import { CommandError } from '../frame/command-error.ts'
+
+/** The broker configs that the parts of a store's URL stand for. */
+const URL_PARTS: Readonly<Record<string, string>> = {
+  'rsm.config.key.prefix': 'The prefix',
+  'rsm.config.storage.s3.bucket.name': 'The bucket name',
+  'rsm.config.storage.s3.endpoint.url': 'The endpoint',
+  'rsm.config.storage.s3.path.style.access.enabled': 'path-style',
+  'rsm.config.storage.s3.region': 'The region',
+}
+
+export interface StorePlace {
+  /** The absolute path; undefined for a URL. */
+  readonly folder: string | undefined
+  readonly properties: ReadonlyMap<string, string>
+}
+
+/**
+ * Reads a folder or URL from the command line. The caller passes `storePropertiesOf`, which is in another script for
+ * `samsa dev`, so its errors are recognized by their code.
+ */
+export function readStorePlace(
+  place: string,
+  propertiesOf: (place: string) => ReadonlyMap<string, string>,
+): StorePlace {
+  const isFolder = place.trim() !== '' && !place.includes('://')
+  if (isFolder && /^s3:/i.test(place))
+    throw new CommandError('the URL of a store starts with s3://, with two slashes.')
+  const folder = isFolder ? resolve(place) : undefined
+  try {
+    return { folder, properties: propertiesOf(folder ?? place) }
+  } catch (error) {
+    const { code, message } = error as { code?: string; message: string }
+    if (code !== 'REMOTE_STORE_CONFIG') throw error
+    throw new CommandError(message.replace(/^rsm\S+/, (key) => URL_PARTS[key] ?? key))
+  }
+}
