@@ -1,4 +1,4 @@
-import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs'
+import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Producer } from '@samsa/client'
@@ -58,6 +58,7 @@ test('a restore shows its plan and asks, and a dry run changes nothing', async (
   expect(await node.json(`${line} --dry-run`)).toMatchObject({
     notes: expect.arrayContaining([expect.stringContaining('retention.ms deletes')]),
     damage: [],
+    replicationFactor: 1,
   })
   expect(await node.samsa(line)).toMatchObject({
     code: 1,
@@ -93,6 +94,37 @@ test('damage fails the check and stops a restore, and topics of one name need an
       code: 1,
       stdout: expect.not.stringContaining('at '),
     })
+})
+
+test('a wrong prefix is reported as such, and not as missing segments', async () => {
+  const empty = join(folder, 'empty')
+  mkdirSync(empty)
+  for (const line of [`tier list ${empty}`, `tier check ${empty}`, `tier restore ${empty} t`])
+    expect(await node.samsa(line)).toMatchObject({
+      stdout: '',
+      stderr: expect.stringContaining('rsm.config.key.prefix'),
+    })
+})
+
+test("the check does not call another cluster's objects garbage", async () => {
+  const shared = join(folder, 'shared')
+  cpSync(store, shared, { recursive: true })
+  const [own] = globSync(join(shared, 't-*'))
+  cpSync(own!, join(shared, '2t-rscNBBkdQi6rKsldeK57BQ'), { recursive: true })
+  expect(await node.json(`tier check ${shared} t 2t`)).toMatchObject({ findings: [] })
+  expect((await node.samsa(`tier list ${shared}`)).stderr).toContain('2t is the topic t of')
+})
+
+test.for([
+  ['', 'Name the store'],
+  ['gs://bucket', 'Other services are not supported'],
+  ['s3:/bucket', 'two slashes'],
+  ['s3://bucket?endpoint=127.0.0.1:1', 'The endpoint must be an http'],
+] as const)('--tier "%s" fails with advice', async ([place, advice]) => {
+  await expect(prepareTier(place, 1)).rejects.toMatchObject({
+    code: 'CLI_FAILED',
+    message: expect.stringContaining(advice),
+  })
 })
 
 test('a pattern does not trim the metadata of tiered storage', async () => {

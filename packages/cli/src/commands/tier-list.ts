@@ -4,7 +4,7 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { list, nullable, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
-import { CREDENTIALS_NOTE, storeWord, withStore } from '../tier/with-store.ts'
+import { CREDENTIALS_NOTE, describeEmpty, storeWord, withStore } from '../tier/with-store.ts'
 
 const json = list(
   'the topics in the store, sorted by name',
@@ -31,9 +31,18 @@ export const tierListCommand: Command = command({
   json,
 
   async run({ words, options, terminal }) {
-    const found = await withStore(terminal, words.store, listStoredTopics)
-    const topics = found.map((topic) => ({ ...topic, writtenMs: topic.writtenMs ?? null }))
-    if (topics.length === 0) terminal.printMessage('The store has no topics under this prefix.')
+    const found = await withStore(terminal, words.store, async (store) => {
+      const stored = await listStoredTopics(store)
+      if (stored.length === 0) terminal.printMessage(describeEmpty(store))
+      return stored
+    })
+    const topics = found.map(({ writtenAs, ...it }) => {
+      if (writtenAs !== it.topic)
+        terminal.printMessage(
+          `${it.topic} is the topic ${writtenAs} of a cluster with another prefix.`,
+        )
+      return { ...it, writtenMs: it.writtenMs ?? null }
+    })
     const rows = topics.map((it) => [
       it.topic,
       it.topicId,

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises'
-import { resolve } from 'node:path'
 import { CommandError } from '../frame/command-error.ts'
 import { describeSystemError } from '../frame/system-error.ts'
+import { readStorePlace } from '../tier/store-place.ts'
 
 /** Tiered storage for `samsa dev --tier`. */
 export interface DevTier {
@@ -13,13 +13,11 @@ export interface DevTier {
 /** Creates the folder if the store is one. Segments move within seconds, so that a user can watch it happen. */
 export async function prepareTier(place: string, brokers: number): Promise<DevTier> {
   const { storePropertiesOf } = await import('@samsa/remote/node')
-  const isFolder = place.trim() !== '' && !place.includes('://')
-  const location = isFolder ? resolve(place) : place
-  const store = storePropertiesOf(location)
-  if (isFolder)
-    await mkdir(location, { recursive: true }).catch((error: unknown) => {
+  const { folder, properties: store } = readStorePlace(place, storePropertiesOf)
+  if (folder !== undefined)
+    await mkdir(folder, { recursive: true }).catch((error: unknown) => {
       const reason = describeSystemError(error, 'no such directory')
-      throw new CommandError(`cannot create ${location} for --tier: ${reason}.`)
+      throw new CommandError(`cannot create ${folder} for --tier: ${reason}.`)
     })
   const replicas = Math.min(brokers, 3)
   const properties = [
@@ -34,9 +32,6 @@ export async function prepareTier(place: string, brokers: number): Promise<DevTi
   ]
   return {
     overrides: properties.map((pair) => pair.join('=')),
-    greeting: [
-      '',
-      `Topics with remote.storage.enable=true are tiered to ${location.split('?')[0]}`,
-    ],
+    greeting: ['', `Topics with remote.storage.enable=true are tiered to ${folder ?? place}`],
   }
 }

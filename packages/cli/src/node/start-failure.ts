@@ -36,6 +36,16 @@ export function explainStartFailure(
     const message = error.message.replaceAll('metadata.log.dir=', '-o metadata.log.dir=')
     return new CommandError(message, { cause: error })
   }
+  if (
+    error instanceof BrokerError &&
+    error.code === 'CONFIG_CONFLICT' &&
+    portOption !== undefined
+  ) {
+    const [, topics] =
+      /tiered storage cluster-wide\. These are (.+?)\. Set /.exec(error.message) ?? []
+    const message = `the data directory has tiered topics: ${topics}. Add --tier with the same store as before.`
+    if (topics !== undefined) return new CommandError(message, { cause: error })
+  }
   if (error instanceof BrokerError && error.code === 'DISK_LOCKED' && portOption !== undefined) {
     const message = error.message.replace(/\.$/, ': --data DIR --port N.')
     return new CommandError(message, { cause: error })

@@ -50,6 +50,8 @@ export interface StoreCheck {
   onProgress(progress: Readonly<CheckProgress>): void
 }
 
+type OwnCheck = StoreCheck & { readonly clusterId: string | null }
+
 /**
  * Compares a store with the metadata topic of a running cluster, and changes neither. A broker records a copy or a
  * deletion before it starts, so a finding counts only if no record about its segment was written during the check.
@@ -69,14 +71,20 @@ export async function checkStore(check: StoreCheck): Promise<CheckResult> {
   const entries = metadata.partitions().filter(({ partition }) => isWanted(partition))
   const known = new Map(entries.map((entry) => [partitionKeyOf(entry.partition), entry]))
   const partitions = new Map([...known].map(([key, entry]) => [key, entry.partition]))
-  for (const topic of (await store.listTopics()).filter(isWanted))
+  const stored = await store.listTopics()
+  for (const topic of stored.filter(isWanted))
     for (const partition of await store.listPartitions(topic))
       partitions.set(partitionKeyOf(partition), partition)
   const segmentsTotal = entries.reduce((sum, entry) => sum + entry.finished().length, 0)
+  if (owner === undefined && stored.length === 0 && segmentsTotal > 0)
+    throw new TierError(
+      `${store.objects.location} has no objects of this cluster under the prefix "${store.prefix}". Either all are lost, or the brokers have another folder, bucket or rsm.config.key.prefix.`,
+      'REMOTE_FOREIGN_OBJECTS',
+    )
   const progress = { segments: 0, sizeBytes: 0, segmentsTotal }
   const found: Finding[][] = []
   for (const [key, partition] of partitions)
-    found.push(await checkPartition(check, partition, known.get(key), progress))
+    found.push(await checkPartition({ ...check, clusterId }, partition, known.get(key), progress))
   await metadata.catchUp()
   const { changed } = metadata
   const findings = found
@@ -88,7 +96,7 @@ export async function checkStore(check: StoreCheck): Promise<CheckResult> {
 }
 
 async function checkPartition(
-  check: StoreCheck,
+  check: OwnCheck,
   partition: RemotePartition,
   entry: PartitionSegments | undefined,
   progress: CheckProgress,
@@ -99,16 +107,19 @@ async function checkPartition(
     const { segmentId, startOffset } = segment ?? {}
     findings.push({ ...partition, kind, segmentId, startOffset, message })
   }
-  const { segments, others } = await store.listSegments(partition)
-  for (const segment of segments)
-    if (entry?.get(segment.segmentId)?.startOffset !== segment.startOffset)
-      report('extra', `The metadata does not have segment ${segment.segmentId}.`, segment)
-  for (const { key } of others)
-    if (!key.endsWith(`/${PARTITION_OBJECT}`)) report('extra', `${key} belongs to no segment.`)
-  await readPartitionObject(store, partition).catch((error: unknown) => {
+  const object = await readPartitionObject(store, partition).catch((error: unknown) => {
     if (!isDamage(error)) throw error
     report('corrupt', messageOf(error))
   })
+  // The prefix `prod` also lists the topic `orders` of the prefix `prod2`, as `2orders`.
+  if (entry === undefined && object && object.topic !== partition.topic) return []
+  const origin = entry === undefined ? describeOrigin(check, object?.clusterId) : ''
+  const { segments, others } = await store.listSegments(partition)
+  for (const segment of segments)
+    if (entry?.get(segment.segmentId)?.startOffset !== segment.startOffset)
+      report('extra', `The metadata does not have segment ${segment.segmentId}.${origin}`, segment)
+  for (const { key } of others)
+    if (!key.endsWith(`/${PARTITION_OBJECT}`)) report('extra', `${key} belongs to no segment.`)
   const nameOf = ({ startOffset, segmentId }: SegmentName): string => `${startOffset}-${segmentId}`
   const listed = new Map(segments.map((segment) => [nameOf(segment), segment]))
   const finished = entry?.all().filter(({ state }) => state === SegmentState.COPY_FINISHED) ?? []
@@ -125,6 +136,12 @@ async function checkPartition(
     check.onProgress(progress)
   })
   return findings.sort((one, other) => (one.startOffset ?? -1) - (other.startOffset ?? -1))
+}
+
+/** Extra objects look like garbage, but those of an unknown partition may be another cluster's only copy. */
+function describeOrigin({ clusterId, store }: OwnCheck, writer: string | undefined): string {
+  if (writer !== undefined) return writer === clusterId ? '' : ` Cluster ${writer} wrote it.`
+  return /[^/]$/.test(store.prefix) ? ' It may belong to a cluster with a longer prefix.' : ''
 }
 
 async function checkSegment(

@@ -17,6 +17,8 @@ export interface TopicSummary extends StoredTopic {
   readonly sizeBytes: number
   /** When a leader last described a partition; undefined if none did. */
   readonly writtenMs: number | undefined
+  /** The name that its leaders wrote. It differs if the listed prefix is shorter or longer than theirs. */
+  readonly writtenAs: string
 }
 
 export interface SourcePartition {
@@ -32,7 +34,7 @@ export interface SourcePartition {
 export async function listStoredTopics(store: SegmentStore): Promise<readonly TopicSummary[]> {
   const summaries: TopicSummary[] = []
   for (const topic of await store.listTopics()) {
-    const sums = { partitions: 0, segments: 0, sizeBytes: 0, writtenMs: -1 }
+    const sums = { partitions: 0, segments: 0, sizeBytes: 0, writtenMs: -1, writtenAs: topic.topic }
     await forEachLimited(await store.listPartitions(topic), REQUESTS_MAX, async (partition) => {
       const object = await readObjectOrReport(store, partition, [])
       const { segments } = await store.listSegments(partition)
@@ -42,6 +44,7 @@ export async function listStoredTopics(store: SegmentStore): Promise<readonly To
         object?.partitionCount ?? 0,
       )
       sums.writtenMs = Math.max(sums.writtenMs, object?.writtenMs ?? -1)
+      sums.writtenAs = object?.topic ?? sums.writtenAs
       for (const { log, manifest } of segments) {
         if (manifest === undefined) continue
         sums.segments++

@@ -84,12 +84,13 @@ export function TopicPage({
   )
 }
 
-function summarize({ partitions, recordsMax, sizeBytes }: TopicDetails): string {
+function summarize({ partitions, recordsMax, sizeBytes, tier }: TopicDetails): string {
   return [
     formatPlural(partitions.length, 'partition'),
     recordsMax !== null &&
       (recordsMax === '0' ? 'no records' : `up to ${formatPlural(recordsMax, 'record')}`),
-    sizeBytes !== null && formatBytes(sizeBytes),
+    sizeBytes !== null && `${formatBytes(sizeBytes)}${tier ? ' on disk' : ''}`,
+    tier && tier.remoteBytes !== null && `${formatBytes(tier.remoteBytes)} remote`,
   ]
     .filter(Boolean)
     .join(' · ')
