@@ -351,3 +351,19 @@ test(
       expect(await cluster.consume('t')).toEqual(['new'])
     }),
 )
+
+test(
+  'a follower that must start from the tier retries until the remote metadata is back',
+  thorough,
+  () =>
+    inTieredCluster(['b4'], async (cluster) => {
+      await leaveB3Behind(cluster, labels(6, 21))
+      await cluster.untilMoved('t', 16)
+      await cluster.stop('b4')
+      await cluster.boot('b3')
+      await cluster.sleep(20_000)
+      expect((await cluster.admin.describeTopic('t')).partitions[0]!.inSyncReplicas).toEqual([2])
+      await cluster.boot('b4')
+      await cluster.untilInSync('t', 3)
+    }),
+)
