@@ -53,6 +53,7 @@ test.for([
   [200, 'InternalError', true],
   [503, 'SlowDown', true],
   [400, 'RequestTimeout', true],
+  [400, 'ThrottlingException', true],
   [403, 'AccessDenied', false],
   [301, 'PermanentRedirect', false],
 ] as const)(
@@ -68,6 +69,15 @@ test.for([
     })
   },
 )
+
+test('a wrong clock and a wrong scheme are named as such', async () => {
+  const { url } = await startHttpServer(() => ({
+    status: 403,
+    body: errorOf('RequestTimeTooSkewed'),
+  }))
+  await expect(open(url).read('k', RANGE)).rejects.toThrow("Correct this machine's clock.")
+  await expect(open(url.replace('http:', 'https:')).check()).rejects.toThrow('may need http://')
+})
 
 test('a key cannot leave its bucket', async () => {
   const { url, requests } = await startHttpServer()
@@ -149,7 +159,9 @@ test("a node's thread uses a credentials file, retries a silent request, and can
   const doors = { clock: new NodeClock(), random: new NodeRandom() }
   const { objects } = openSegmentStore(config, doors, { usesThread: true, env: {} })
   onTestFinished(() => objects.close())
-  expect(Buffer.from(await objects.read('k', RANGE)).toString()).toBe('234')
+  const into = new Uint8Array(new SharedArrayBuffer(4), 1)
+  const read = await objects.read('k', { ...RANGE, into })
+  expect([read, into].map((bytes) => Buffer.from(bytes).toString())).toEqual(['234', '234'])
   await expect(objects.read('k', RANGE, controller.signal)).rejects.toMatchObject({
     code: 'STORE_CANCELLED',
   })

@@ -6,7 +6,10 @@ export type AwsRequest = Omit<Parameters<typeof sendHttp>[0], 'responseBytesMax'
 
 /** A page of 1,000 keys of 1,024 bytes fits, even if every character is escaped. */
 const RESPONSE_BYTES_MAX = 8 * 1024 * 1024
-/** https://docs.aws.amazon.com/AmazonS3/latest/API/ErrorResponses.html */
+/**
+ * https://docs.aws.amazon.com/AmazonS3/latest/API/ErrorResponses.html
+ * The codes for throttling are those that AWS's SDKs retry, because STS and other stores send some with HTTP 400.
+ */
 const FAILURES: ReadonlyMap<string, StoreFailure> = new Map([
   ['BadDigest', 'STORE_UNAVAILABLE'],
   ['ConditionalRequestConflict', 'STORE_UNAVAILABLE'],
@@ -17,15 +20,22 @@ const FAILURES: ReadonlyMap<string, StoreFailure> = new Map([
   ['NoSuchKey', 'STORE_NOT_FOUND'],
   ['NoSuchUpload', 'STORE_NOT_FOUND'],
   ['OperationAborted', 'STORE_UNAVAILABLE'],
+  ['PriorRequestNotComplete', 'STORE_THROTTLED'],
+  ['RequestLimitExceeded', 'STORE_THROTTLED'],
+  ['RequestThrottled', 'STORE_THROTTLED'],
   ['RequestTimeout', 'STORE_UNAVAILABLE'],
   ['ServiceUnavailable', 'STORE_UNAVAILABLE'],
   ['SlowDown', 'STORE_THROTTLED'],
   ['Throttling', 'STORE_THROTTLED'],
+  ['ThrottlingException', 'STORE_THROTTLED'],
+  ['TooManyRequestsException', 'STORE_THROTTLED'],
 ])
-const ADVICE: Readonly<Record<number, string>> = {
-  301: ' Check the region.',
-  403: ' Check the credentials and their permissions.',
-}
+/** By error code, or else by HTTP status. */
+const ADVICE: ReadonlyMap<string | number, string> = new Map<string | number, string>([
+  ['RequestTimeTooSkewed', " Correct this machine's clock."],
+  [301, ' Check the region.'],
+  [403, ' Check the credentials and their permissions.'],
+])
 
 export function subjectOf({ method, url }: AwsRequest): string {
   const { origin, pathname } = new URL(url)
@@ -36,9 +46,14 @@ export function errorOfNetwork(request: AwsRequest, error: unknown): ObjectStore
   if (request.signal?.aborted) return cancelledError(new URL(request.url).origin)
   const { message, code = '' } = error as NodeJS.ErrnoException
   const isFatal = /CERT|SIGNATURE|NET_PERMISSION|ERR_INVALID|EPROTO/.test(code)
+  const isPlainHttp =
+    code === 'EPROTO' && /wrong version number|packet length too long/.test(message)
+  const reason = isPlainHttp
+    ? 'the server does not use TLS. The endpoint may need http:// instead'
+    : message.trim() || code
   return new ObjectStoreError(
     isFatal ? 'STORE_REFUSED' : 'STORE_UNAVAILABLE',
-    `${subjectOf(request)} failed: ${message || code}.`,
+    `${subjectOf(request)} failed: ${reason}.`,
   )
 }
 
@@ -50,7 +65,7 @@ export function errorOfResponse(subject: string, status: number, xml: string): O
   const usual = status === 429 ? 'STORE_THROTTLED' : isBusy ? 'STORE_UNAVAILABLE' : 'STORE_REFUSED'
   return new ObjectStoreError(
     FAILURES.get(code) ?? usual,
-    `${subject} failed: ${reason.filter(Boolean).join(', ').replace(/\.$/, '')}.${ADVICE[status] ?? ''}`,
+    `${subject} failed: ${reason.filter(Boolean).join(', ').replace(/\.$/, '')}.${ADVICE.get(code) ?? ADVICE.get(status) ?? ''}`,
   )
 }
 

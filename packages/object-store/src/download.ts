@@ -2,10 +2,11 @@ import { lookup } from 'node:dns'
 import { request as requestHttp, type IncomingMessage } from 'node:http'
 import { request as requestHttps } from 'node:https'
 import type { LookupFunction } from 'node:net'
-import { NetError } from '@samsa/base'
+import { finished } from 'node:stream'
+import { copyBytes, NetError } from '@samsa/base'
 import { isLinkLocal } from '@samsa/base/node'
 import { type AwsRequest, errorOfNetwork, errorOfResponse, subjectOf } from './aws-request.ts'
-import { type ByteRange, ObjectStoreError } from './object-store.ts'
+import { ObjectStoreError, type ReadRange } from './object-store.ts'
 
 const ERROR_BYTES_MAX = 64 * 1024
 
@@ -24,7 +25,7 @@ const checkedLookup: LookupFunction = (host, options, done) => {
  * Sends a GET with a Range header, and copies the body into one buffer. Like `sendHttp`, which returns only text, it
  * follows no redirect and does not connect to link-local addresses.
  */
-export async function download(request: AwsRequest, range: ByteRange): Promise<Uint8Array> {
+export async function download(request: AwsRequest, range: ReadRange): Promise<Uint8Array> {
   const { headers, agent, signal, timeMsMax } = request
   const url = new URL(request.url)
   let timer
@@ -57,7 +58,7 @@ export async function download(request: AwsRequest, range: ByteRange): Promise<U
 
 async function readResponse(
   response: IncomingMessage,
-  { position, sizeBytes }: ByteRange,
+  { position, sizeBytes, into }: ReadRange,
   subject: string,
 ): Promise<Uint8Array> {
   const { statusCode: status = 0, headers } = response
@@ -76,19 +77,34 @@ async function readResponse(
     throw new ObjectStoreError('STORE_REFUSED', message)
   }
   const expectedBytes = Math.min(sizeBytes, Number(total) - position)
-  const bytes = await readBody(response, expectedBytes)
+  const bytes = await readBody(response, expectedBytes, into)
   if (bytes.length === expectedBytes) return bytes
   throw new Error(`the response has ${bytes.length} of ${expectedBytes} bytes`)
 }
 
-/** The result has a buffer of its own, so that it can be moved to another thread. */
-async function readBody(body: AsyncIterable<Buffer>, bytesMax: number): Promise<Uint8Array> {
-  const bytes = Buffer.allocUnsafeSlow(bytesMax)
+/** Without `into`, the result has a buffer of its own, so that it can be moved to another thread. */
+async function readBody(
+  body: IncomingMessage,
+  bytesMax: number,
+  into: Uint8Array = new Uint8Array(Buffer.allocUnsafeSlow(bytesMax).buffer),
+): Promise<Uint8Array> {
   let sizeBytes = 0
-  for await (const chunk of body) {
-    const copiedBytes = chunk.copy(bytes, sizeBytes)
-    sizeBytes += copiedBytes
-    if (copiedBytes < chunk.length) break
-  }
-  return new Uint8Array(bytes.buffer, 0, sizeBytes)
+  // Iterating over the stream would join the pieces that have arrived, which is one more copy.
+  await new Promise<void>((resolve, reject) => {
+    const onData = (piece: Buffer): void => {
+      const wanted = piece.subarray(0, bytesMax - sizeBytes)
+      copyBytes(wanted, into, sizeBytes)
+      sizeBytes += wanted.length
+      if (wanted.length === piece.length) return
+      resolve()
+      body.destroy()
+    }
+    body.on('data', onData)
+    finished(body, (error) => {
+      body.off('data', onData)
+      if (error) reject(error)
+      else resolve()
+    })
+  })
+  return into.subarray(0, sizeBytes)
 }

@@ -9,7 +9,6 @@ import {
 } from '@samsa/base'
 import { forwardStore, type Operation, performCall, type StoreCall } from './forward-store.ts'
 import {
-  type ByteRange,
   cancelledError,
   type DeleteFailure,
   findKeyProblem,
@@ -20,6 +19,7 @@ import {
   ObjectStoreError,
   type PageQuery,
   type Part,
+  type ReadRange,
   requireKeysToDelete,
   type UploadId,
   type UploadPage,
@@ -150,10 +150,11 @@ class Folder implements Pick<ObjectStore, Operation> {
     })
   }
 
-  read(key: string, { position, sizeBytes }: ByteRange): Promise<Uint8Array> {
+  read(key: string, { position, sizeBytes, into }: ReadRange): Promise<Uint8Array> {
     return this.#withFile(key, this.#pathOf(key), 'read', async (file) => {
       const restBytes = Math.max((await this.#disk.sizeOf(file)) - position, 0)
-      const bytes = new Uint8Array(Math.min(sizeBytes, restBytes))
+      const wantedBytes = Math.min(sizeBytes, restBytes)
+      const bytes = into?.subarray(0, wantedBytes) ?? new Uint8Array(wantedBytes)
       for (let at = 0; at < bytes.length;) {
         const count = await transfer((done) =>
           this.#disk.read(file, bytes.subarray(at), position + at, done),

@@ -23,7 +23,7 @@ export interface ObjectStore {
   /** Creates an object. Returns false if one exists, which may come from an earlier attempt of the same call. */
   putIfAbsent(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<boolean>
   /** Reads at least one byte's range. The result is shorter, or empty, only if the object ends before the range does. */
-  read(key: string, range: ByteRange, signal?: AbortSignal): Promise<Uint8Array>
+  read(key: string, range: ReadRange, signal?: AbortSignal): Promise<Uint8Array>
   /** Lists one page of objects, in no particular order. */
   list(query: ListQuery, signal?: AbortSignal): Promise<ObjectPage>
   /** Deletes at most `KEYS_PER_REQUEST_MAX` objects, and returns those that remain. A missing one counts as deleted. */
@@ -47,6 +47,14 @@ export interface ObjectStore {
 export interface ByteRange {
   readonly position: number
   readonly sizeBytes: number
+}
+
+export interface ReadRange extends ByteRange {
+  /**
+   * Memory of the range's size, in which the result is returned, so that a reader can reuse it. A store that runs in
+   * another thread needs it to be shared. Nothing is written to it after the call has ended.
+   */
+  readonly into?: Uint8Array | undefined
 }
 
 export interface PageQuery {

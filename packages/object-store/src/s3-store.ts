@@ -6,7 +6,6 @@ import { type AwsRequest, errorOfResponse, sendAwsRequest } from './aws-request.
 import { type CredentialsSource, hostOfService } from './credentials.ts'
 import { download } from './download.ts'
 import {
-  type ByteRange,
   type DeleteFailure,
   isStoreError,
   type ListQuery,
@@ -16,6 +15,7 @@ import {
   type ObjectWriter,
   type PageQuery,
   type Part,
+  type ReadRange,
   requireKey,
   requireKeysToDelete,
   type Upload,
@@ -105,7 +105,7 @@ export class S3Store implements ObjectStore, ObjectWriter {
     return (await this.#send({ method: 'PUT', key, headers, body, signal }, [412])).status !== 412
   }
 
-  async read(key: string, range: ByteRange, signal?: AbortSignal): Promise<Uint8Array> {
+  async read(key: string, range: ReadRange, signal?: AbortSignal): Promise<Uint8Array> {
     const headers = { range: `bytes=${range.position}-${range.position + range.sizeBytes - 1}` }
     return download(await this.#sign({ method: 'GET', key, headers, signal }), range)
   }

@@ -1,4 +1,4 @@
-import { createHmac, hash } from 'node:crypto'
+import { createHmac, createSecretKey, hash } from 'node:crypto'
 
 export interface AccessKeys {
   readonly accessKeyId: string
@@ -64,8 +64,9 @@ export function signRequest(
   const scope = [time.slice(0, 8), region, service, 'aws4_request']
   const text = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash('sha256', canonical.join('\n'))]
   let signature = Buffer.from(`AWS4${keys.secretAccessKey}`)
+  // Node.js 24 takes several times as long if the key is a buffer.
   for (const part of [...scope, text.join('\n')])
-    signature = createHmac('sha256', signature).update(part).digest()
+    signature = createHmac('sha256', createSecretKey(signature)).update(part).digest()
   const authorization = `AWS4-HMAC-SHA256 Credential=${keys.accessKeyId}/${scope.join('/')}, SignedHeaders=${names.join(';')}, Signature=${signature.toString('hex')}`
   return { ...signed, authorization }
 }

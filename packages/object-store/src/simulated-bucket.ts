@@ -1,4 +1,4 @@
-import { type Clock, type Random, sleep, type Timer } from '@samsa/base'
+import { type Clock, copyBytes, type Random, sleep, type Timer } from '@samsa/base'
 import { forwardStore, type Operation, performCall, type StoreCall } from './forward-store.ts'
 import {
   cancelledError,
@@ -80,7 +80,8 @@ export class SimulatedBucket {
       const request = { operation: call.operation, key: keyOf(call) }
       const fault = this.onRequest(request) ?? this.#drawFault()
       const slowMs = Math.ceil(this.#random.fraction() * this.slowMsMax)
-      if (fault === 'late') {
+      // A late read changes nothing in the bucket, and must not write to the caller's memory.
+      if (fault === 'late' && call.operation !== 'read') {
         const copy = { ...call, input: call.input.map(copyOf) }
         const timer = clock.setTimer(slowMs, () => {
           lateRequests.delete(timer)
@@ -169,12 +170,14 @@ export class SimulatedBucket {
         this.#store(key, bytes, clock)
         return true
       },
-      read: async (key, { position, sizeBytes }) => {
+      read: async (key, { position, sizeBytes, into }) => {
         requireKey(key)
-        const bytes = this.objects.get(key)
-        if (bytes !== undefined)
-          return new Uint8Array(bytes.subarray(position, position + sizeBytes))
-        throw new ObjectStoreError('STORE_NOT_FOUND', `${key} is not in ${LOCATION}.`)
+        const bytes = this.objects.get(key)?.subarray(position, position + sizeBytes)
+        if (bytes === undefined)
+          throw new ObjectStoreError('STORE_NOT_FOUND', `${key} is not in ${LOCATION}.`)
+        if (into === undefined) return new Uint8Array(bytes)
+        copyBytes(bytes, into, 0)
+        return into.subarray(0, bytes.length)
       },
       list: async (query) => {
         const keys = [...this.objects.keys()].filter((key) => key.startsWith(query.prefix))

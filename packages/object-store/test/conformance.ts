@@ -42,6 +42,15 @@ function testObjects(setUp: SetUp): void {
     expect(await codeOf(readObject(store, `${at}k`, 9))).toBe('STORE_REFUSED')
   })
 
+  test("a read fills the caller's shared memory, and nothing around it", async () => {
+    const [store, at] = setUp()
+    await store.put(`${at}k`, Buffer.from('0123456789'))
+    const memory = Buffer.from(new SharedArrayBuffer(7)).fill('.')
+    const range = { position: 7, sizeBytes: 5, into: memory.subarray(1, 6) }
+    expect(text(await store.read(`${at}k`, range))).toBe('789')
+    expect(text(memory)).toBe('.789...')
+  })
+
   test('an empty object differs from a missing one', async () => {
     const [store, at] = setUp()
     await store.put(`${at}empty`, new Uint8Array(0))

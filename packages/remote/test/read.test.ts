@@ -4,6 +4,7 @@ import {
   leaderEpoch,
   nodeId,
   offset,
+  type Offset,
   silentLogger,
   ZERO_UUID,
 } from '@samsa/base'
@@ -39,11 +40,13 @@ class Shelf {
   readonly reads: RemoteReads
   batches: Buffer[] = []
   segment!: RemoteSegment
+  /** Where the segment's leader epochs stop agreeing with the log's, if they do. */
+  spanEnd: number | undefined
   #leaderEpoch = 0
 
   constructor(halfBytes = 64 * MIB) {
     const { clock, random } = this.simulation.host('node').doors
-    const span = () => ({ ...this.segment, segment: this.segment })
+    const span = () => ({ ...this.segment, endOffset: this.#lastOffset, segment: this.segment })
     this.context = {
       ...tools,
       clock,
@@ -58,6 +61,10 @@ class Shelf {
       new FetchQuota(clock, () => 2 ** 53, 1),
       () => halfBytes,
     )
+  }
+
+  get #lastOffset(): Offset {
+    return offset(this.spanEnd ?? this.segment.endOffset)
   }
 
   async upload(baseOffsets: readonly number[], valueBytes: number): Promise<void> {
@@ -127,7 +134,7 @@ class Shelf {
       minOneBatch: true,
       isCommitted: false,
     }
-    for (let at = offset(from); at <= this.segment.endOffset;) {
+    for (let at = offset(from); at <= this.#lastOffset;) {
       const ready = Promise.withResolvers<void>()
       const read = this.reads.poll(replica, at, options, ready.resolve)
       if (read === undefined) await ready.promise
@@ -190,6 +197,17 @@ test.for(['.log', '.indexes'])(
   },
 )
 
+test('a read ends where the segment continues with the records of a lost history', () => {
+  const shelf = new Shelf()
+  return shelf.run(async () => {
+    await shelf.upload([0, 2, 4, 6], 1)
+    shelf.spanEnd = 3
+    const pieces: Buffer[] = []
+    await shelf.read(0, 0, 1000, (it) => pieces.push(Buffer.from(it)))
+    expect(Buffer.concat(pieces)).toEqual(Buffer.concat(shelf.batches.slice(0, 2)))
+  })
+})
+
 test('a segment with the gaps of an earlier compaction, and batches larger than a read, is read from any offset', () => {
   const shelf = new Shelf()
   return shelf.run(async () => {
@@ -237,6 +255,70 @@ test(
       expect(new Set(await Promise.all(readers))).toEqual(new Set([ErrorCode.NONE]))
       expect(readBytes).toBe(5050 * shelf.batches[0]!.length)
       expect(bytesMax).toBeLessThanOrEqual(16 * MIB)
+    })
+  },
+)
+
+test('records that were taken do not stay in memory for fetches that have ended', () => {
+  const shelf = new Shelf()
+  return shelf.run(async () => {
+    await shelf.upload([0, 2], 1)
+    const replica = { log: shelf.logOf(0), leaderEpoch: leaderEpoch(0) }
+    const options = {
+      maxBytes: MIB,
+      nextBytes: 0,
+      upTo: END,
+      minOneBatch: true,
+      isCommitted: false,
+    }
+    const poll = (onReady: () => void) => shelf.reads.poll(replica, offset(0), options, onReady)
+    poll(() => {})
+    await new Promise<void>((resolve) => poll(resolve))
+    poll(() => {})!.release()
+    await new Promise<void>((resolve) => shelf.simulation.after(100, resolve))
+    expect(shelf.context.memory.bytes).toBe(0)
+  })
+})
+
+test("a chunk's memory is reused only after its readers have copied it", () => {
+  const shelf = new Shelf(MIB)
+  const { cache } = shelf.context
+  const places = new Set<ArrayBufferLike | undefined>()
+  const read = async (value: number): Promise<number | undefined> => {
+    const load = async (into: Uint8Array | undefined): Promise<Uint8Array> => {
+      places.add(into?.buffer)
+      return (into ?? new Uint8Array(MIB)).fill(value)
+    }
+    let first: number | undefined
+    const chunk = { key: String(value), sizeBytes: MIB, reusesMemory: true, load }
+    await cache.readChunk(chunk, (bytes) => (first = bytes[0]))
+    return first
+  }
+  return shelf.run(async () => {
+    const values = [1, 2, 1, 3, 3, 2, 4]
+    expect(await Promise.all(values.map(read))).toEqual(values)
+    expect(await Promise.all([4, 5, 4].map(read))).toEqual([4, 5, 4])
+    expect([...places]).toEqual([expect.any(SharedArrayBuffer)])
+  })
+})
+
+test(
+  'a lone reader downloads in large chunks, and gets the same bytes while the cache wraps around',
+  { tags: 'thorough' },
+  () => {
+    const shelf = new Shelf(32 * MIB)
+    return shelf.run(async () => {
+      await shelf.upload(
+        Array.from({ length: 600 }, (_, index) => index * 2),
+        50_000,
+      )
+      let requests = 0
+      shelf.bucket.onRequest = () => void requests++
+      const pieces: Buffer[] = []
+      await shelf.read(0, 0, MIB, (bytes) => pieces.push(Buffer.from(bytes)))
+      expect(Buffer.concat(pieces).equals(Buffer.concat(shelf.batches))).toBe(true)
+      expect(shelf.context.cache.downloadedBytes).toBeLessThan(shelf.segment.sizeBytes + 10_000)
+      expect(requests).toBeLessThan((0.6 * shelf.segment.sizeBytes) / MIB)
     })
   },
 )

@@ -75,12 +75,16 @@ test('keys without effect are named, and a printed config has no secret', () => 
     'compression.enabled': 'true',
     'fetch.chunk.cache.size': '1',
     'key.prefx': 'hidden',
+    's3.region': 'hidden',
+    'storage.key.prefix': 'hidden',
   }
   const config = read({ ...KEYS, ...more })
   expect(config.warnings).toEqual([
     expect.stringContaining('compression.enabled has no effect'),
     'rsm.config.fetch.chunk.cache.size has no effect in Samsa.',
     'rsm.config.key.prefx is unknown. Did you mean rsm.config.key.prefix?',
+    'rsm.config.s3.region is unknown. Did you mean rsm.config.storage.s3.region?',
+    'rsm.config.storage.key.prefix is unknown. Did you mean rsm.config.key.prefix?',
   ])
   expect(inspect(config, { depth: null }) + JSON.stringify(config)).not.toContain('hidden')
 })

@@ -1,6 +1,6 @@
 /** The entry point of the thread that talks to S3. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
-import { messageOf } from '@samsa/base'
+import { isInSharedMemory, messageOf } from '@samsa/base'
 import { isStoreError, type ObjectStore, performCall } from '@samsa/object-store/core'
 import { openS3, type S3Settings } from './open-s3.ts'
 import type { ThreadReply, ThreadRequest } from './store-thread.ts'
@@ -13,7 +13,8 @@ function serveCalls(port: MessagePort, store: ObjectStore): void {
     running.set(id, controller)
     try {
       const result = await performCall(store, call, controller.signal)
-      const moved = result instanceof Uint8Array ? [result.buffer as ArrayBuffer] : []
+      const isOwn = result instanceof Uint8Array && !isInSharedMemory(result)
+      const moved = isOwn ? [result.buffer as ArrayBuffer] : []
       port.postMessage({ id, result } satisfies ThreadReply, moved)
     } catch (error) {
       const code = isStoreError(error) ? error.code : 'STORE_UNAVAILABLE'

@@ -1,4 +1,5 @@
 import type { Clock } from '@samsa/base'
+import { ChunkMemory } from './chunk-memory.ts'
 
 /** Reading ahead may evict what nobody has used for this long. */
 const STALE_MS = 10_000
@@ -9,11 +10,23 @@ export interface CacheLimits {
   downloadsMax(): number
 }
 
+/** A part of a segment's `.log` file. */
+export interface Chunk {
+  readonly key: string
+  readonly sizeBytes: number
+  /** Whether `load` should get memory to fill. */
+  readonly reusesMemory: boolean
+  load(into: Uint8Array | undefined): Promise<Uint8Array>
+}
+
 interface Entry {
   readonly key: string
   readonly sizeBytes: number
   readonly value: Promise<unknown>
   usedMs: number
+  memory: Uint8Array | undefined
+  /** The cache until the eviction, and each reader that has yet to copy. The last one frees the memory. */
+  holders: number
 }
 
 /**
@@ -32,6 +45,7 @@ export class ObjectCache {
   readonly #spent = new Map<string, Entry>()
   readonly #queue: { readonly sizeBytes: number; start(): void }[] = []
   #downloads = 0
+  #memory: ChunkMemory | undefined
 
   constructor(clock: Clock, limits: CacheLimits) {
     this.#clock = clock
@@ -47,11 +61,47 @@ export class ObjectCache {
   }
 
   get<Value>(key: string, sizeBytes: number, load: () => Promise<Value>): Promise<Value> {
-    const known = this.#loading.get(key) ?? this.#touch(key)
-    if (known !== undefined) return known.value as Promise<Value>
+    const entry = this.#find(key) ?? this.#enqueue(key, sizeBytes, () => load())
+    return entry.value as Promise<Value>
+  }
+
+  /** Passes a chunk's bytes to `copy`, after which they may be overwritten. */
+  async readChunk(chunk: Chunk, copy: (bytes: Uint8Array) => void): Promise<void> {
+    const entry = this.#find(chunk.key) ?? this.#enqueueChunk(chunk)
+    entry.holders++
+    try {
+      copy((await entry.value) as Uint8Array)
+    } finally {
+      this.#release(entry)
+    }
+  }
+
+  has(key: string): boolean {
+    return this.#loading.has(key) || this.#live.has(key) || this.#spent.has(key)
+  }
+
+  #find(key: string): Entry | undefined {
+    return this.#loading.get(key) ?? this.#touch(key)
+  }
+
+  #enqueueChunk(chunk: Chunk): Entry {
+    return this.#enqueue(chunk.key, chunk.sizeBytes, (entry) => {
+      if (chunk.reusesMemory) {
+        this.#memory ??= new ChunkMemory(this.#limits.bytesMax())
+        entry.memory = this.#memory.take(chunk.sizeBytes)
+      }
+      return chunk.load(entry.memory)
+    })
+  }
+
+  #release(entry: Entry): void {
+    if (--entry.holders === 0 && entry.memory !== undefined) this.#memory!.release(entry.memory)
+  }
+
+  #enqueue(key: string, sizeBytes: number, load: (entry: Entry) => Promise<unknown>): Entry {
     const turn = Promise.withResolvers<void>()
-    const value = turn.promise.then(load)
-    const entry = { key, sizeBytes, value, usedMs: 0 }
+    const value = turn.promise.then(() => load(entry))
+    const entry: Entry = { key, sizeBytes, value, usedMs: 0, memory: undefined, holders: 1 }
     this.#loading.set(key, entry)
     value.then(
       () => this.#finish(entry, true),
@@ -59,15 +109,15 @@ export class ObjectCache {
     )
     this.#queue.push({ sizeBytes, start: turn.resolve })
     this.#admit()
-    return value
+    return entry
   }
 
   /** Starts a download only if it displaces nothing that is needed, and leaves a quarter of the downloads free. */
-  prefetch(key: string, sizeBytes: number, load: () => Promise<unknown>): boolean {
-    if (this.#loading.has(key) || this.#touch(key) !== undefined) return true
+  prefetch(chunk: Chunk): boolean {
+    if (this.#find(chunk.key) !== undefined) return true
     if (this.#queue.length > 0 || this.idleFraction <= 0.25) return false
-    if (!this.#makeRoom(sizeBytes, this.#clock.monotonicMs() - STALE_MS)) return false
-    void this.get(key, sizeBytes, load)
+    if (!this.#makeRoom(chunk.sizeBytes, this.#clock.monotonicMs() - STALE_MS)) return false
+    this.#enqueueChunk(chunk)
     return true
   }
 
@@ -93,9 +143,10 @@ export class ObjectCache {
       for (const entry of entries.values()) if (isEvicted(entry)) this.#evict(entries, entry)
   }
 
-  #evict(entries: Map<string, Entry>, { key, sizeBytes }: Entry): void {
-    entries.delete(key)
-    this.bytes -= sizeBytes
+  #evict(entries: Map<string, Entry>, entry: Entry): void {
+    entries.delete(entry.key)
+    this.bytes -= entry.sizeBytes
+    this.#release(entry)
   }
 
   #touch(key: string): Entry | undefined {
@@ -140,7 +191,10 @@ export class ObjectCache {
     if (isLoaded) {
       this.#live.set(entry.key, entry)
       this.downloadedBytes += entry.sizeBytes
-    } else this.bytes -= entry.sizeBytes
+    } else {
+      this.bytes -= entry.sizeBytes
+      this.#release(entry)
+    }
     this.#admit()
   }
 }

@@ -13,13 +13,18 @@ import { CHUNK_BYTES } from './segment-file.ts'
 const TICK_MS = 250
 /** Bounds the time for which one read's CRCs occupy the event loop. */
 const READ_BYTES_MAX = 4_194_304
-const AHEAD_BYTES_MAX = 16_777_216
+const AHEAD_BYTES_MAX = 33_554_432
 const JOBS_MAX = 4096
 const TRAILS_MAX = 4096
 /** How long records wait for their reader. */
 const UNCLAIMED_MS_MAX = 10_000
 /** How long a failure is repeated without asking the store, and how long records are kept when memory is short. */
 const BRIEF_MS = 1000
+/**
+ * How long records that one reader has taken wait for the others that claimed them. Those were woken at the same time,
+ * so a claim that is left comes from a fetch that has ended.
+ */
+const SHARED_MS_MAX = 20
 
 /** The preparation of the records at one offset. It outlives the fetch that started it. */
 interface Job {
@@ -32,6 +37,8 @@ interface Job {
   endedMs: number
   /** The number of readers that are expected to take the records. */
   claims: number
+  /** Runs once the first of several readers has taken the records. */
+  sharing: Timer | undefined
 }
 
 /** Where a read has ended, and how many reads in a row have led there. */
@@ -138,6 +145,7 @@ export class RemoteReads {
       outcome: undefined,
       endedMs: 0,
       claims: 0,
+      sharing: undefined,
     }
     this.#jobs.set(key, job)
     this.keepTicking()
@@ -178,6 +186,7 @@ export class RemoteReads {
     if (end === 0) return emptyRead(log, from, ErrorCode.NONE)
     window.buffer.lend()
     if (--job.claims <= 0) this.#drop(job)
+    else job.sharing ??= this.#context.clock.setTimer(SHARED_MS_MAX, () => this.#drop(job))
     this.#quota.charge(end)
     this.#context.report.count(log, 'fetchBytes', end)
     const { segmentId } = span.segment
@@ -217,6 +226,7 @@ export class RemoteReads {
     const { key, outcome, waiters } = job
     if (this.#jobs.get(key) === job) this.#jobs.delete(key)
     job.outcome = undefined
+    job.sharing?.cancel()
     this.#wake(waiters)
     if (typeof outcome === 'object') outcome.window?.buffer.release()
   }

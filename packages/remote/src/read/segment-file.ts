@@ -1,13 +1,22 @@
+import { copyBytes } from '@samsa/base'
 import type { RemoteSegment } from '../metadata/types.ts'
 import type { IndexKind, Manifest, SegmentStore } from '../segments/types.ts'
 import { corruptError } from './failure.ts'
-import type { ObjectCache } from './object-cache.ts'
+import type { Chunk, ObjectCache } from './object-cache.ts'
 
 /** Small enough that a hundred readers each keep a chunk in the default budget. Speed comes from reading ahead. */
 export const CHUNK_BYTES = 1_048_576
+/** A reader with much room to read ahead gets larger chunks, because each request costs time on both sides, and money. */
+const LARGE_CHUNK_BYTES = 4 * CHUNK_BYTES
+const LARGE_AHEAD_BYTES_MIN = 3 * LARGE_CHUNK_BYTES
 const MANIFEST_COST_BYTES = 4096
 /** An index is smaller than its segment, unless that is tiny. A larger size is from a corrupt manifest. */
 const INDEX_SLACK_BYTES = 16_777_216
+
+interface PlacedChunk extends Chunk {
+  readonly start: number
+  readonly end: number
+}
 
 export interface SegmentAccess {
   readonly store: SegmentStore
@@ -20,7 +29,6 @@ export class SegmentFile {
   readonly sizeBytes: number
   readonly #access: SegmentAccess
   readonly #manifest: Manifest
-  readonly #chunkBytes: number
 
   static async open(access: SegmentAccess, segment: RemoteSegment): Promise<SegmentFile> {
     const manifest = await access.cache.get(
@@ -40,7 +48,6 @@ export class SegmentFile {
     this.sizeBytes = manifest.sizeBytes
     this.#access = access
     this.#manifest = manifest
-    this.#chunkBytes = manifest.chunks?.chunkBytes ?? CHUNK_BYTES
   }
 
   async index(kind: IndexKind): Promise<DataView> {
@@ -60,13 +67,13 @@ export class SegmentFile {
   async read(position: number, into: Uint8Array): Promise<void> {
     const end = position + into.length
     const copies: Promise<void>[] = []
-    for (let start = this.#floor(position); start < end; start += this.#chunkBytes) {
-      const copy = (chunk: Uint8Array): void =>
-        into.set(
-          chunk.subarray(Math.max(0, position - start), end - start),
-          Math.max(0, start - position),
-        )
-      copies.push(this.#access.cache.get(...this.#chunkAt(start)).then(copy))
+    for (let at = position; at < end;) {
+      const chunk = this.#chunkAt(at)
+      const [from, to] = [at - chunk.start, end - chunk.start]
+      const target = at - position
+      const copy = (bytes: Uint8Array): void => copyBytes(bytes.subarray(from, to), into, target)
+      copies.push(this.#access.cache.readChunk(chunk, copy))
+      at = chunk.end
     }
     for (const result of await Promise.allSettled(copies))
       if (result.status === 'rejected') throw result.reason
@@ -74,27 +81,51 @@ export class SegmentFile {
 
   /** Starts to download this many bytes from a position on. Returns how many of them lie beyond the file's end. */
   readAhead(position: number, aheadBytes: number): number {
+    const { cache } = this.#access
     const end = Math.min(position + aheadBytes, this.sizeBytes)
-    for (let start = this.#floor(position); start < end; start += this.#chunkBytes)
-      if (!this.#access.cache.prefetch(...this.#chunkAt(start))) return 0
+    const prefersLarge = this.#isPlain && aheadBytes >= LARGE_AHEAD_BYTES_MIN
+    for (let at = position; at < end;) {
+      let chunk = this.#chunkAt(at)
+      if (prefersLarge && at % LARGE_CHUNK_BYTES === 0 && !cache.has(chunk.key))
+        chunk = this.#describeChunk(at, LARGE_CHUNK_BYTES)
+      if (!cache.prefetch(chunk)) return 0
+      at = chunk.end
+    }
     return position + aheadBytes - end
   }
 
   /** Notes that a reader has passed these bytes. */
   spend(position: number, end: number): void {
-    const limit = end >= this.sizeBytes ? end : this.#floor(end)
-    for (let start = this.#floor(position); start < limit; start += this.#chunkBytes)
-      this.#access.cache.spend(this.#chunkAt(start)[0])
+    for (let at = position; at < end;) {
+      const chunk = this.#chunkAt(at)
+      if (chunk.end <= end) this.#access.cache.spend(chunk.key)
+      at = chunk.end
+    }
   }
 
-  #floor(position: number): number {
-    return position - (position % this.#chunkBytes)
+  get #isPlain(): boolean {
+    return this.#manifest.chunks === undefined
   }
 
-  #chunkAt(position: number): [key: string, sizeBytes: number, load: () => Promise<Uint8Array>] {
-    const sizeBytes = Math.min(this.#chunkBytes, this.sizeBytes - position)
-    const load = (): Promise<Uint8Array> =>
-      this.#access.store.readLog(this.segment, this.#manifest, { position, sizeBytes })
-    return [`${this.segment.segmentId} ${position}`, sizeBytes, load]
+  /** Returns the large chunk with this position if it was read ahead, and otherwise the ordinary one. */
+  #chunkAt(position: number): PlacedChunk {
+    const large = this.#describeChunk(position, LARGE_CHUNK_BYTES)
+    if (this.#isPlain && this.#access.cache.has(large.key)) return large
+    return this.#describeChunk(position, this.#manifest.chunks?.chunkBytes ?? CHUNK_BYTES)
+  }
+
+  #describeChunk(position: number, chunkBytes: number): PlacedChunk {
+    const { segment } = this
+    const start = position - (position % chunkBytes)
+    const sizeBytes = Math.min(chunkBytes, this.sizeBytes - start)
+    return {
+      key: `${segment.segmentId} ${start} ${sizeBytes}`,
+      start,
+      end: start + sizeBytes,
+      sizeBytes,
+      reusesMemory: this.#isPlain && sizeBytes >= CHUNK_BYTES,
+      load: (into) =>
+        this.#access.store.readLog(segment, this.#manifest, { position: start, sizeBytes, into }),
+    }
   }
 }

@@ -1,7 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { type Clock, forEachLimited, messageOf, type Random } from '@samsa/base'
 import {
-  type ByteRange,
   deleteObjects,
   isStoreError,
   listDirectories,
@@ -9,6 +8,7 @@ import {
   listObjects,
   listUploads,
   type ObjectStore,
+  type ReadRange,
   type UploadId,
   withRetries,
 } from '@samsa/object-store/core'
@@ -162,13 +162,13 @@ class BucketSegments implements SegmentStore {
   async readLog(
     segment: SegmentName,
     { sizeBytes: fileBytes, chunks }: Manifest,
-    { position, sizeBytes }: ByteRange,
+    { position, sizeBytes, into }: ReadRange,
     signal?: AbortSignal,
   ): Promise<Uint8Array> {
     const key = keyToRead(this.prefix, segment, 'log')
     const end = Math.min(position + sizeBytes, fileBytes)
     if (chunks === undefined || end <= position)
-      return this.#readExactly(key, { position, sizeBytes: end - position }, signal)
+      return this.#readExactly(key, { position, sizeBytes: end - position, into }, signal)
     const { chunkBytes, positions } = chunks
     const [first, last] = [Math.floor(position / chunkBytes), Math.floor((end - 1) / chunkBytes)]
     const from = positions[first]!
@@ -296,7 +296,7 @@ class BucketSegments implements SegmentStore {
     }
   }
 
-  async #readExactly(key: string, range: ByteRange, signal?: AbortSignal): Promise<Uint8Array> {
+  async #readExactly(key: string, range: ReadRange, signal?: AbortSignal): Promise<Uint8Array> {
     if (range.sizeBytes <= 0) return new Uint8Array(0)
     const bytes = await this.objects.read(key, range, signal)
     if (bytes.length === range.sizeBytes) return bytes

@@ -239,7 +239,9 @@ class KeyReader {
       const key = name.slice(this.prefix.length)
       if (!name.startsWith(this.prefix) || this.#asked.has(key)) return []
       if (UNUSED.test(key)) return [`${name} has no effect in Samsa.`]
-      const nearest = nearestName(key, [...this.#asked])
+      const moved = [`storage.${key}`, key.replace(/^storage\./, '')]
+      const nearest =
+        moved.find((one) => this.#asked.has(one)) ?? nearestName(key, [...this.#asked])
       return [`${name} is unknown.${nearest ? ` Did you mean ${this.prefix}${nearest}?` : ''}`]
     })
   }

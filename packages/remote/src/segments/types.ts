@@ -6,7 +6,13 @@ import {
   type TopicPartition,
   type Uuid,
 } from '@samsa/base'
-import type { ByteRange, ListedObject, ObjectStore, UploadId } from '@samsa/object-store/core'
+import type {
+  ByteRange,
+  ListedObject,
+  ObjectStore,
+  ReadRange,
+  UploadId,
+} from '@samsa/object-store/core'
 
 export interface RemotePartition extends TopicPartition {
   readonly topicId: Uuid
@@ -111,11 +117,14 @@ export interface SegmentStore {
     kind: IndexKind,
     signal?: AbortSignal,
   ): Promise<Uint8Array>
-  /** Reads bytes of the original `.log` file. The result is shorter only where the range passes `manifest.sizeBytes`. */
+  /**
+   * Reads bytes of the original `.log` file. The result is shorter only where the range passes `manifest.sizeBytes`.
+   * A compressed segment does not use `range.into`.
+   */
   readLog(
     segment: SegmentName,
     manifest: Manifest,
-    range: ByteRange,
+    range: ReadRange,
     signal?: AbortSignal,
   ): Promise<Uint8Array>
   /**
