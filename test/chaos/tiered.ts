@@ -1,9 +1,11 @@
 /**
  * `pnpm chaos:tiered [--minutes N]`: writes to a tiered topic for 30 minutes, with and without transactions, and reads
  * its old records. Meanwhile brokers and the S3 server are killed with SIGKILL, and partitions move. Every acknowledged
- * record must then be readable, and a restore into a new cluster must have the same records. Prints one row per fault
- * and `N passed, N failed`. On failure, exits with 1 and keeps the logs and data.
+ * record must then be readable. `samsa tier restore` into a new cluster, killed once and run again, must give the same
+ * records. `samsa tier check` must find no difference, and no object once the topic is deleted. Prints one row per
+ * fault and `N passed, N failed`. On failure, exits with 1 and keeps the logs and data.
  */
+import { spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { S3mini } from 's3mini'
@@ -18,27 +20,34 @@ import {
   type ProducerOptions,
   valueOf,
 } from '@samsa/client'
-import { openSegmentStore, readStoreConfig, storePropertiesOf } from '@samsa/remote/node'
-import { chooseConfigs, planRestore, readSourceTopic, restoreTopic } from '@samsa/remote/tools'
+import { storePropertiesOf } from '@samsa/remote/node'
+import { runProgram } from '../peers/run-program.ts'
 import { startPeer } from '../peers/start-peer.ts'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
+import { endProcess } from '../support/end-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { createClientOptions } from './support/client-options.ts'
 import {
   findLeader,
   parseCounts,
   print,
-  WAIT_MS_MAX,
   waitUntilInSync,
 } from './support/cluster-campaign.ts'
+import { copyProgram } from './support/copy-program.ts'
 import { type Columns, tableHead, tableRow } from './support/table-row.ts'
 
 const [TOPIC, BUCKET] = ['events', 'tier']
 const PARTITIONS = [0, 1, 2]
+/** Each kind occurs at least once, however slow the machine is. */
+const FAULT_KINDS = 4
 const BATCH_RECORDS = 20
 const VALUE_BYTES = 500
 const SEGMENT_BYTES = 1024 * 1024
+/** Each of the two writers sends a batch this often, which makes 400 MB in 30 minutes. */
 const PAUSE_MS = 100
+const READ_PAUSE_MS = 1000
+/** These are generous, so that the campaign also passes beside other work. */
+const [WAIT_MS_MAX, COMMAND_MS_MAX] = [600_000, 1_800_000]
 
 const columns: Columns = [
   ['fault', 5],
@@ -60,6 +69,7 @@ interface Written {
 }
 
 const contentOf = (id: number): string => `${id} `.padEnd(VALUE_BYTES, String(id % 997))
+const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, it) => sum + it, 0)
 const textOf = (bytes: Uint8Array | null): string => Buffer.from(bytes ?? []).toString()
 
 function ensureClientError(error: unknown): void {
@@ -68,19 +78,41 @@ function ensureClientError(error: unknown): void {
 
 const { minutes } = parseCounts({ minutes: 30 })
 const s3 = await startPeer('s3')
+const bucket = new S3mini({
+  accessKeyId: s3.accessKey,
+  secretAccessKey: s3.secretKey,
+  region: s3.region,
+  endpoint: `${s3.url}/${BUCKET}`,
+})
+const launcher = copyProgram(s3.directory)
+const commandOptions = {
+  env: { AWS_ACCESS_KEY_ID: s3.accessKey, AWS_SECRET_ACCESS_KEY: s3.secretKey },
+  timeout: COMMAND_MS_MAX,
+}
 
-function storeProperties(prefix: string): Map<string, string> {
-  return new Map([
-    ...storePropertiesOf(`s3://${BUCKET}/${prefix}?endpoint=${s3.url}&region=${s3.region}`),
-    ['rsm.config.storage.aws.access.key.id', s3.accessKey],
-    ['rsm.config.storage.aws.secret.access.key', s3.secretKey],
-  ])
+const storeUrl = (prefix: string): string =>
+  `s3://${BUCKET}/${prefix}?endpoint=${s3.url}&region=${s3.region}`
+
+/** Returns the arguments of Node.js for `samsa tier`. */
+function tierCommand({ bootstrap }: ClusterProcesses, ...words: string[]): string[] {
+  return [launcher, 'tier', ...words, '-b', bootstrap, '--timeout', `${WAIT_MS_MAX}ms`]
+}
+
+/** Returns the summary of `samsa tier check --records`. Rejects with its output if anything differs or is left over. */
+function checkStore(cluster: ClusterProcesses, prefix: string): Promise<string> {
+  const words = tierCommand(cluster, 'check', storeUrl(prefix), '--records')
+  return runProgram(process.execPath, words, commandOptions)
+}
+
+/** Polls slowly, and treats a failed request as a condition that does not hold yet. */
+async function waitUntil(condition: string, holds: () => Promise<boolean>): Promise<void> {
+  const check = async (): Promise<true | undefined> =>
+    (await holds().catch(ensureClientError)) || setTimeout(5 * PAUSE_MS, undefined)
+  await eventually(condition, check, WAIT_MS_MAX)
 }
 
 /** SeaweedFS can fail the first writes after a start, while it creates or finds its volumes. */
 async function waitUntilWritable(): Promise<void> {
-  const { accessKey: accessKeyId, secretKey: secretAccessKey, region, url } = s3
-  const bucket = new S3mini({ accessKeyId, secretAccessKey, region, endpoint: `${url}/${BUCKET}` })
   const write = async (): Promise<true> => {
     if (!(await bucket.bucketExists())) await bucket.createBucket()
     await bucket.putObject('ready', 'x')
@@ -90,18 +122,27 @@ async function waitUntilWritable(): Promise<void> {
 }
 
 function startCluster(prefix: string): Promise<ClusterProcesses> {
-  return ClusterProcesses.start([
-    ...[...storeProperties(prefix)].map(([key, value]) => `${key}=${value}`),
+  const properties = [
+    ...[...storePropertiesOf(storeUrl(prefix))].map(([key, value]) => `${key}=${value}`),
+    `rsm.config.storage.aws.access.key.id=${s3.accessKey}`,
+    `rsm.config.storage.aws.secret.access.key=${s3.secretKey}`,
+    'offsets.topic.num.partitions=3',
+    'transaction.state.log.num.partitions=3',
     'remote.log.storage.system.enable=true',
     'remote.log.manager.task.interval.ms=1000',
     'rlmm.config.remote.log.metadata.topic.num.partitions=3',
     'log.retention.check.interval.ms=1000',
     'log.initial.task.delay.ms=0',
-  ])
+  ]
+  return ClusterProcesses.start(properties, { launcher })
+}
+
+function optionsOf({ nodes }: ClusterProcesses): ProducerOptions {
+  return { ...createClientOptions(nodes, 'chaos'), operationMsMax: WAIT_MS_MAX }
 }
 
 class Campaign {
-  /** The clusters that were started, the last of which is running. */
+  /** The original cluster, and then the one that the topic is restored into. */
   readonly clusters: ClusterProcesses[]
   faults = 0
   readonly #written: Written[] = []
@@ -112,7 +153,13 @@ class Campaign {
 
   constructor(cluster: ClusterProcesses) {
     this.clusters = [cluster]
-    this.#options = createClientOptions(cluster.nodes, 'chaos')
+    this.#options = optionsOf(cluster)
+    this.#admin = new Admin(this.#options)
+  }
+
+  #connect(cluster: ClusterProcesses): void {
+    this.#admin.close()
+    this.#options = optionsOf(cluster)
     this.#admin = new Admin(this.#options)
   }
 
@@ -129,6 +176,7 @@ class Campaign {
     await Promise.all([this.#injectFaults(), this.#produce(), this.#transact(), this.#readOld()])
     await this.#copyEverything()
     const before = await this.#readAll()
+    print(`\nThe original cluster: ${await checkStore(this.clusters[0]!, 'old')}`)
     await this.#restore()
     const after = await this.#readAll()
     const differs = this.#written.findIndex((_, id) => before.get(id) !== after.get(id))
@@ -136,24 +184,26 @@ class Campaign {
       throw new Error(
         `record ${differs} was at ${before.get(differs)}, and is restored at ${after.get(differs)}`,
       )
-    print(`\nThe restored topic equals the original: ${after.size} records.`)
+    print(`The restored topic equals the original: ${after.size} records.`)
+    print(`The new cluster: ${await checkStore(this.clusters[1]!, 'new')}`)
+    await this.#deleteOriginal()
     this.#admin.close()
   }
 
   async #injectFaults(): Promise<void> {
     const cluster = this.clusters[0]!
-    const endMs = performance.now() + minutes * 60_000
     // An internal topic cannot be created while a node is down, so the faults wait until all exist.
-    const isRemote = async (): Promise<true | undefined> =>
-      (await this.#offsets('earliestLocal')).every((start) => start > 0) || undefined
-    await eventually('every partition has remote records', isRemote, WAIT_MS_MAX)
+    await waitUntil('every partition has remote records', async () =>
+      (await this.#offsets('earliestLocal')).every((start) => start > 0),
+    )
     print(tableHead(columns))
-    while (performance.now() < endMs) {
-      await setTimeout(randomInt(2000, 8000))
+    const endMs = performance.now() + minutes * 60_000
+    while (performance.now() < endMs || this.faults < FAULT_KINDS) {
+      await setTimeout(randomInt(4000, 12_000))
       const partition = randomInt(PARTITIONS.length)
       const leaderId = await findLeader(this.#admin, TOPIC, partition)
       const others = cluster.ids.filter((id) => id !== leaderId)
-      const kind = this.faults++ % 4
+      const kind = this.faults++ % FAULT_KINDS
       let what = `leader ${leaderId} is killed`
       if (kind === 1) {
         what = 'S3 is killed'
@@ -165,15 +215,16 @@ class Campaign {
         what = `partition ${partition} moves to ${others.join()}`
         const moves = [{ topic: TOPIC, partition, replicas: others }]
         valueOf((await this.#admin.alterPartitionReassignments(moves))[0]!)
-        const hasMoved = async (): Promise<true | undefined> =>
-          (await this.#admin.listPartitionReassignments()).length === 0 || undefined
-        await eventually('the partition has moved', hasMoved, WAIT_MS_MAX)
+        await waitUntil(
+          'the partition has moved',
+          async () => (await this.#admin.listPartitionReassignments()).length === 0,
+        )
       } else {
         await cluster.kill(leaderId)
         await setTimeout(randomInt(5000))
         await cluster.start(leaderId)
       }
-      await waitUntilInSync(this.#admin)
+      await waitUntilInSync(this.#admin, WAIT_MS_MAX)
       const { failures, read } = this.#counts
       print(tableRow(columns, [this.faults, what, this.#written.length, read, failures]))
     }
@@ -245,7 +296,7 @@ class Campaign {
   /** Reads from random offsets, nearly all of which are only in the bucket. */
   async #readOld(): Promise<void> {
     while (!this.#isOver) {
-      await setTimeout(5 * PAUSE_MS)
+      await setTimeout(READ_PAUSE_MS)
       const { offset = 0, partition } = this.#written[randomInt(this.#written.length)]!
       await using consumer = this.#consumer()
       try {
@@ -293,9 +344,9 @@ class Campaign {
     const ends = await this.#offsets('latest')
     await fill()
     await fill()
-    const isCopied = async (): Promise<true | undefined> =>
-      (await this.#offsets('earliestLocal')).every((start, at) => start >= ends[at]!) || undefined
-    await eventually('all records are only in the bucket', isCopied, WAIT_MS_MAX)
+    await waitUntil('all records are only in the bucket', async () =>
+      (await this.#offsets('earliestLocal')).every((start, at) => start >= ends[at]!),
+    )
   }
 
   /** Checks the whole topic, and returns the offset and timestamp of each record by its ID. */
@@ -317,25 +368,45 @@ class Campaign {
     return places
   }
 
-  /** Kills the cluster, and restores the topic from its prefix into a new one. */
+  /** Kills the cluster, and restores the topic from its prefix into a new one. The first attempt is killed too. */
   async #restore(): Promise<void> {
     const old = this.clusters[0]!
-    this.#admin.close()
+    const total = sumOf(await this.#offsets('earliestLocal'))
     await Promise.all(old.ids.map((id) => old.kill(id)))
     const cluster = await startCluster('new')
     this.clusters.push(cluster)
-    const client = createClientOptions(cluster.nodes, 'restore')
-    this.#options = client
-    this.#admin = new Admin(client)
-    const store = openSegmentStore(readStoreConfig(storeProperties('old')), client)
-    const source = await readSourceTopic(store, (await store.listTopics())[0]!)
-    const from = { store, tools: client.tools }
-    const plan = await planRestore(from, source, () => {})
-    const damage = plan.partitions.flatMap((partition) => partition.damage)
-    if (damage.length > 0) throw new Error(damage.join('\n'))
-    const configs = chooseConfigs(source, {})
-    const topic = { name: TOPIC, partitions: PARTITIONS.length, replicationFactor: 3, configs }
-    await restoreTopic({ from, plan, topic, admin: this.#admin, client, onProgress: () => {} })
+    this.#connect(cluster)
+    const words = tierCommand(cluster, 'restore', storeUrl('old'), TOPIC, '-r', '2', '--yes')
+    const child = spawn(process.execPath, words, { ...commandOptions, stdio: ['ignore', 1, 2] })
+    const countRestored = async (): Promise<number> =>
+      (await this.#admin.describeTopics([TOPIC])).get(TOPIC)!.ok
+        ? sumOf(await this.#offsets('latest'))
+        : 0
+    const isUnderWay = async (): Promise<true | undefined> =>
+      child.exitCode !== null || (await countRestored()) > total / 4 || undefined
+    try {
+      await eventually('a quarter of the offsets is restored', isUnderWay, COMMAND_MS_MAX)
+    } finally {
+      await endProcess(child, 'SIGKILL')
+    }
+    if (child.exitCode !== null)
+      throw new Error(`the restore exited with ${child.exitCode} before it could be killed`)
+    print(`The restore is killed after ${await countRestored()} of ${total} offsets.`)
+    print(await runProgram(process.execPath, words, commandOptions))
+  }
+
+  /** Starts the original cluster again, whose prefix has seen the faults, and deletes the topic there. */
+  async #deleteOriginal(): Promise<void> {
+    const old = this.clusters[0]!
+    await this.clusters[1]!.stop()
+    await Promise.all(old.ids.map((id) => old.start(id)))
+    this.#connect(old)
+    await this.#admin.deleteTopic(TOPIC)
+    await waitUntil('only samsa-cluster.json is left', async () => {
+      const objects = await bucket.listObjects('/', 'old/')
+      return objects?.length === 1
+    })
+    print(`After the topic's deletion: ${await checkStore(old, 'old')}`)
   }
 }
 

@@ -1,31 +1,15 @@
-import { execFileSync } from 'node:child_process'
-import { appendFileSync, cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { Doors } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { Prng } from '@samsa/testkit'
 import { ClientIncarnation, type ClientEnvironment } from '../../sim/cluster/cluster-client.ts'
 import { OperatedCluster } from '../../sim/cluster/operated-cluster.ts'
-import { programs } from '../../support/samsa-server.ts'
 import { Recorder } from '../cluster/recorder.ts'
+import { copyProgram } from '../support/copy-program.ts'
 import { Links } from './links.ts'
 import { addressOf, MACHINES, NodeProcess } from './node-process.ts'
-
-const cli = fileURLToPath(new URL('../../../packages/cli/', import.meta.url))
-
-/**
- * Copies the built `samsa` program into the test's directory, so that restarted nodes run the same code even if the
- * sources change during the run.
- */
-function copyProgram(directory: string): string {
-  execFileSync(process.execPath, [programs.bundle, '--version'], { stdio: 'ignore' })
-  const filter = (path: string): boolean => !path.endsWith('.map')
-  cpSync(join(cli, 'dist'), join(directory, 'program'), { recursive: true, filter })
-  symlinkSync(join(cli, 'node_modules'), join(directory, 'node_modules'))
-  return join(directory, 'program', 'samsa.cjs')
-}
 
 function createClientContext(
   seed: number,

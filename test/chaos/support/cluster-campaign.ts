@@ -56,12 +56,12 @@ export async function findLeader(
   return partitions.find((it) => it.partition === index)!.leaderId
 }
 
-export async function waitUntilInSync(admin: Admin): Promise<void> {
+export async function waitUntilInSync(admin: Admin, waitMsMax: number = WAIT_MS_MAX): Promise<void> {
   const isInSync = async (): Promise<true | undefined> => {
     const partitions = (await admin.listTopics()).flatMap((topic) => topic.partitions)
     return partitions.every((it) => it.inSyncReplicas.length === it.replicas.length) || undefined
   }
-  await eventually('all replicas are back in the ISR', isInSync, WAIT_MS_MAX)
+  await eventually('all replicas are back in the ISR', isInSync, waitMsMax)
 }
 
 /** Waits until a count of records has reached `target`. Polls often, so that a kill comes while clients are busy. */
