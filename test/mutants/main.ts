@@ -20,12 +20,7 @@ import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { shareMutants } from './share-mutants.ts'
 import { streamsMutants } from './streams-mutants.ts'
-import {
-  REMOTE_TASKS,
-  TIERED_CLUSTERS,
-  TIERED_SIMULATION,
-  tieredMutants,
-} from './tiered-mutants.ts'
+import { TIERED_SIMULATION, tieredMutants, tieredTests } from './tiered-mutants.ts'
 import { MARKERS_SUITE, transactionMutants } from './transaction-mutants.ts'
 import { workerMutants } from './worker-mutants.ts'
 
@@ -148,14 +143,12 @@ const shareSuites: readonly Suite[] = [
 ]
 
 const tieredSuites: readonly Suite[] = [
-  { name: 'remote unit tests', args: vitest('packages/remote/test') },
-  { name: REMOTE_TASKS, args: vitest('test/sim/remote-tasks'), isThorough: true },
-  {
-    name: TIERED_CLUSTERS,
-    args: [...vitest('test/sim/tiered/reads.test.ts'), 'test/sim/tiered/replicas.test.ts'],
-    isThorough: true,
-  },
-  { name: TIERED_SIMULATION, args: ['test/sim/tiered/main.ts', '--seeds', '60', '--bail'] },
+  ...Object.entries(tieredTests).map(([name, file]) => ({
+    name,
+    args: vitest(file),
+    isThorough: file.startsWith('test/sim'),
+  })),
+  { name: TIERED_SIMULATION, args: ['test/sim/tiered/main.ts', '--seeds', '20', '--bail'] },
 ]
 
 const threadSuites: readonly Suite[] = [

@@ -1,8 +1,20 @@
 import type { Mutant } from './mutant.ts'
 
-export const REMOTE_TASKS = 'remote tasks'
-export const TIERED_CLUSTERS = 'tiered clusters'
+const UNITS = 'remote unit tests'
+const COPIES = 'remote copies'
+const DELETIONS = 'remote deletions'
+const READS = 'remote reads'
+const REPLICAS = 'tiered replicas'
 export const TIERED_SIMULATION = 'tiered simulation'
+
+/** The test files by the names of their suites, fastest first. */
+export const tieredTests: Readonly<Record<string, string>> = {
+  [UNITS]: 'packages/remote/test',
+  [COPIES]: 'test/sim/remote-tasks/copy.test.ts',
+  [DELETIONS]: 'test/sim/remote-tasks/delete.test.ts',
+  [READS]: 'test/sim/tiered/reads.test.ts',
+  [REPLICAS]: 'test/sim/tiered/replicas.test.ts',
+}
 
 const log = 'packages/log/src/tier'
 const tasks = 'packages/remote/src/tasks'
@@ -51,7 +63,6 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${tasks}/plans.ts`,
     find: '|| endOffset < log.logStartOffset) return true',
     replace: '|| startOffset < log.logStartOffset) return true',
-    likeliestSuite: TIERED_SIMULATION,
   },
   {
     name: 'later-leaders-segment-is-deleted',
@@ -82,7 +93,7 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${tasks}/delete-segments.ts`,
     find: 'if (marks.length > 0) await confirmImage(context, signal)',
     replace: '',
-    likeliestSuite: REMOTE_TASKS,
+    likeliestSuite: DELETIONS,
   },
   {
     name: 'failed-deletion-counts-as-finished',
@@ -96,7 +107,7 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${tasks}/delete-segments.ts`,
     find: ', ...segments.filter(isRecent)]',
     replace: ']',
-    likeliestSuite: REMOTE_TASKS,
+    likeliestSuite: DELETIONS,
   },
   {
     name: 'topic-deletion-is-not-recorded',
@@ -110,7 +121,7 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${tasks}/prefix-claim.ts`,
     find: '    if (this.#wasSeen) {',
     replace: '    if (false) {',
-    likeliestSuite: REMOTE_TASKS,
+    likeliestSuite: COPIES,
   },
   {
     name: 'copy-claims-one-more-offset',
@@ -131,7 +142,6 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${metadata}/spans.ts`,
     find: 'if (own[ownIndex]?.epoch !== known[knownIndex]!.epoch) break',
     replace: '',
-    likeliestSuite: TIERED_SIMULATION,
   },
   {
     name: 'diverging-segment-counts-as-a-copy',
@@ -156,14 +166,13 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${read}/prepare-read.ts`,
     find: 'offset(Math.min(plan.upTo, span.endOffset + 1))',
     replace: 'plan.upTo',
-    likeliestSuite: TIERED_SIMULATION,
   },
   {
     name: 'remote-read-ignores-local-aborts',
     file: `${read}/aborted.ts`,
     find: 'return aborted.concat(local.filter(({ lastOffset }) => lastOffset >= localLogStartOffset))',
     replace: 'return aborted',
-    likeliestSuite: TIERED_CLUSTERS,
+    likeliestSuite: READS,
   },
   {
     name: 'abort-search-ends-at-the-first-marker',
@@ -177,41 +186,40 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${read}/batch-scanner.ts`,
     find: "batch.isValid(this.#tools.checksum) ? 'valid' : 'corrupt'",
     replace: "'valid'",
-    likeliestSuite: TIERED_CLUSTERS,
   },
   {
     name: 'lookup-by-time-prefers-local-records',
     file: `${replica}/search-tier.ts`,
     find: 'return remote ?? (this.#isOver ? null : log.offsetForTimestamp(timestamp, upTo))',
     replace: 'return (await log.offsetForTimestamp(timestamp, upTo)) ?? remote',
-    likeliestSuite: TIERED_CLUSTERS,
+    likeliestSuite: READS,
   },
   {
     name: 'stale-leader-ignores-the-tier',
     file: `${replica}/empty-leaders.ts`,
     find: 'if (!hasLoss && !mayBeRestored && !isElectedUncleanly) return false',
     replace: 'return false',
-    likeliestSuite: TIERED_CLUSTERS,
+    likeliestSuite: REPLICAS,
   },
   {
     name: 'restarted-leader-forgets-the-log-start',
     file: `${replica}/empty-leaders.ts`,
     find: 'await log.tier.restart(saved)',
     replace: 'await log.tier.restart({ ...saved, logStartOffset: 0 })',
-    likeliestSuite: TIERED_CLUSTERS,
+    likeliestSuite: REPLICAS,
   },
   {
     name: 'lost-outcome-becomes-a-commit',
     file: `${replica}/empty-leaders.ts`,
     find: "buildEndMarker(tools, 'abort',",
     replace: "buildEndMarker(tools, 'commit',",
-    likeliestSuite: TIERED_CLUSTERS,
+    likeliestSuite: REPLICAS,
   },
   {
     name: 'follower-starts-the-log-at-its-local-start',
     file: `${follower}/tier-start.ts`,
     find: 'offset(Math.max(start.offset, log.logStartOffset))',
     replace: 'offset(Math.max((local?.offset ?? 0) - 1, start.offset, log.logStartOffset))',
-    likeliestSuite: TIERED_CLUSTERS,
+    likeliestSuite: REPLICAS,
   },
 ]
