@@ -32,6 +32,17 @@ const given: Readonly<Record<string, readonly string[]>> = {
   'docs/repairing-log-files.md': ['echo hello | samsa produce orders'],
 }
 
+/** Commands whose effect comes later, each with the command that shows it. A reader takes that long to go on. */
+const awaited: Readonly<Record<string, string>> = {
+  'seq 1 300000 | samsa produce clicks': `samsa topic describe clicks -o json | grep '"localStartOffset": [1-9]'`,
+}
+
+/** What the commands of a page must print, if the page does not show their output. */
+const outputs: Readonly<Record<string, RegExp>> = {
+  'docs/tiered-storage.md':
+    /^300000$.*no differences.*^Restored topic clicks [^\n]*\n[12]?\d{5}$/ms,
+}
+
 /** Pages on which a `text` block directly after commands must match their output exactly. */
 const exactOutputPages: ReadonlySet<string> = new Set([
   'docs/producing-and-consuming.md',
@@ -62,12 +73,16 @@ test.for(pagesToRun)('the commands in %s work as documented', async ([page]) => 
     if (isElsewhere(command) || missingTool(command) !== undefined) return
     const failure = await reader.type(command)
     if (failure !== undefined) failed.push(failure)
+    const condition = awaited[command.text]
+    if (condition !== undefined) await type({ ...command, text: `until ${condition}; do :; done` })
   }
   for (const text of given[page] ?? []) await type({ line: 0, text })
   let isPrinted = false
+  let output = ''
   for (const fence of fencesOf(new URL(page, root))) {
     if (fence.language === 'properties') reader.save('server.properties', fence)
     const printed = reader.takePrinted()
+    output += printed
     if (fence.language === 'text' && isPrinted) expect(printed).toBe(fence.text)
     isPrinted = false
     if (fence.language !== 'sh') continue
@@ -78,6 +93,7 @@ test.for(pagesToRun)('the commands in %s work as documented', async ([page]) => 
       commands.every((it) => !isElsewhere(it) && missingTool(it) === undefined)
   }
   expect(failed).toEqual([])
+  expect(output + reader.takePrinted()).toMatch(outputs[page] ?? /^/)
 })
 
 test('every tool that the docs use is installed', ({ skip }) => {
