@@ -28,6 +28,7 @@ import { compareShares } from './shares/command.ts'
 import { starts } from './starts/command.ts'
 import { compareTargets } from './targets/command.ts'
 import { threads } from './threads/command.ts'
+import { measureTiered } from './tiered/command.ts'
 
 const USAGE = `usage: pnpm bench COMMAND [--help]
   micro                microbenchmarks of the hot paths
@@ -40,6 +41,7 @@ const USAGE = `usage: pnpm bench COMMAND [--help]
   console              the web console's pages, live tail and search, in Chromium
   network-threads      one event loop against network threads: throughput and CPU per thread
   stalls               stalls during five minutes of saturation
+  tiered               tiered storage: produce while uploading, remote reads, a new replica
 
 Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set KAFKA_VERSION for another release):
   compare-targets      throughput, CPU and latency, against Samsa's targets or another commit
@@ -92,6 +94,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['console', withProgramOptions(measureConsole)],
   ['network-threads', withProgramOptions(networkThreads)],
   ['stalls', withProgramOptions(stalls)],
+  ['tiered', withProgramOptions(measureTiered)],
   ['compare-targets', withProgramOptions(compareTargets)],
   ['compare-saturation', withProgramOptions(compareSaturation)],
   ['compare-registry', withProgramOptions(compareRegistry)],

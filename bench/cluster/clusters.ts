@@ -89,8 +89,10 @@ export async function startApacheCluster(settings: readonly string[] = []): Prom
  * Runs the callback with an empty list to which it adds the clusters it starts. Removes those clusters afterwards,
  * even if the callback fails or the process is interrupted.
  */
-export async function withCleanUp(use: (clusters: BenchCluster[]) => Promise<void>): Promise<void> {
-  const clusters: BenchCluster[] = []
+export async function withCleanUp<Cluster extends Pick<BenchCluster, 'remove'> = BenchCluster>(
+  use: (clusters: Cluster[]) => Promise<void>,
+): Promise<void> {
+  const clusters: Cluster[] = []
   let removed: Promise<unknown> | undefined
   const remove = (): Promise<unknown> =>
     (removed ??= Promise.all(clusters.map((one) => one.remove())))

@@ -44,7 +44,7 @@ export async function checkRetention(
   )
 }
 
-async function measureDirectory(directory: string): Promise<number> {
+export async function measureDirectory(directory: string): Promise<number> {
   const names = await readdir(directory, { recursive: true })
   const files = await Promise.allSettled(names.map((name) => stat(join(directory, name))))
   // Retention may delete a file after it was listed.

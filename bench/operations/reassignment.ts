@@ -1,19 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, type KnownTopic, valueOf } from '@samsa/client'
-import { eventually } from '@samsa/test/eventually'
 import { OPERATION_MS_MAX, withTopic } from '../cluster/clients.ts'
 import type { BenchCluster } from '../cluster/clusters.ts'
 import { runTool } from '../compare/run-tool.ts'
 import { addressOf } from '../saturate/options.ts'
 import { buildShapeBatch } from '../saturate/payload.ts'
-import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
+import { frameForPartitions, sendRepeatedly } from '../saturate/produce-load.ts'
 import { SHAPES } from '../saturate/shapes.ts'
-import { LoadStats } from '../saturate/load-stats.ts'
 
 /** The broker that the benchmark moves partitions away from. */
 export const SOURCE_ID = 3
 const SHAPE = SHAPES.find(({ name }) => name === 'produce 1KiB p12')!
-const IN_FLIGHT = 4
 const POLL_MS = 100
 
 export interface FilledTopic {
@@ -31,36 +28,21 @@ export function withFilledTopic<Result>(
   { bootstrap }: BenchCluster,
   size: { readonly partitions: number; readonly bytes: number },
   use: (filled: FilledTopic) => Promise<Result>,
+  configs: Readonly<Record<string, string>> = {},
 ): Promise<Result> {
   const assignment = Array.from({ length: size.partitions }, () => [SOURCE_ID])
   const batch = buildShapeBatch(SHAPE, 0)
   const requestBytes = batch.length * size.partitions
   const requests = Math.ceil(size.bytes / requestBytes)
   const fillAndUse = async (topic: KnownTopic, admin: Admin): Promise<Result> => {
-    const frame = produceFrame(
-      topic.name,
-      assignment.map((_, partition) => [partition, batch]),
-      1,
-    )
     const address = addressOf(bootstrap.split(',')[SOURCE_ID - 1]!)
-    const failure = Promise.withResolvers<never>()
-    const load = new ProduceLoad(address, frame, requestBytes, new LoadStats(), failure.reject)
-    const isFull = (): true | undefined => load.accepted === requests || undefined
-    load.startCounted(requests, IN_FLIGHT)
-    try {
-      await Promise.race([
-        eventually('the topic is filled', isFull, OPERATION_MS_MAX),
-        failure.promise,
-      ])
-    } finally {
-      load.destroy()
-    }
+    await sendRepeatedly(address, frameForPartitions(topic.name, size.partitions, batch), requests)
     await runTool('sync', [])
     return use({ topic, admin, bytes: requests * requestBytes })
   }
   // Keep min.insync.replicas at 1. A reassignment adds the new replica to the replica set at once, so with a value
   // of 2, acks=all writes would wait until the reassignment completes.
-  return withTopic(bootstrap, assignment, fillAndUse, { 'min.insync.replicas': '1' })
+  return withTopic(bootstrap, assignment, fillAndUse, { 'min.insync.replicas': '1', ...configs })
 }
 
 /**

@@ -7,14 +7,17 @@ import {
   Reader,
   recordsOf,
 } from '@samsa/protocol'
+import { eventually } from '@samsa/test/eventually'
 import { encodeFrame } from './frame.ts'
 import { rawSocket } from './raw-socket.ts'
-import type { LoadStats } from './load-stats.ts'
+import { LoadStats } from './load-stats.ts'
 import type { LoadTarget } from './target.ts'
 
 /** The newest Produce version that identifies topics by name. */
 export const PRODUCE_VERSION = 12
 const RESPONSE_BYTES_MAX = 1024 * 1024
+const FILL_IN_FLIGHT = 4
+const FILL_MS_MAX = 600_000
 
 /** Encodes one Produce request from pairs of partition and batch. */
 export function produceFrame(
@@ -31,6 +34,31 @@ export function produceFrame(
     PRODUCE_VERSION,
     produceRequest({ acks, timeoutMs: 30_000, topicData }),
   )
+}
+
+/** Encodes a Produce request with `acks=1` that has the same batch for each of the first `partitions` partitions. */
+export function frameForPartitions(topic: string, partitions: number, batch: Uint8Array): Buffer {
+  const batches = Array.from({ length: partitions }, () => batch)
+  return produceFrame(topic, batches.entries(), 1)
+}
+
+/** Sends a Produce request `count` times, and resolves when all have succeeded. */
+export async function sendRepeatedly(
+  address: LoadTarget,
+  frame: Buffer,
+  count: number,
+): Promise<void> {
+  let failure: Error | undefined
+  const load = new ProduceLoad(address, frame, 0, new LoadStats(), (error) => (failure ??= error))
+  const isOver = (): true | undefined =>
+    load.accepted === count || failure !== undefined || undefined
+  load.startCounted(count, FILL_IN_FLIGHT)
+  try {
+    await eventually('the topic is filled', isOver, FILL_MS_MAX)
+    if (failure !== undefined) throw failure
+  } finally {
+    load.destroy()
+  }
 }
 
 /**
