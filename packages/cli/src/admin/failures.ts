@@ -40,6 +40,8 @@ function remedyOf({ errorName, reason }: RejectedError): string | undefined {
     return `Broker configs set these limits: run "samsa config explain group.${type}.m" to list them.`
   if (/\brequire metadata version\b/.test(reason))
     return 'Upgrade all nodes, then run "samsa cluster upgrade".'
+  if (reason.startsWith('Tiered Storage functionality is disabled'))
+    return 'Set remote.log.storage.system.enable=true on the controllers as well as the brokers, or start "samsa dev" with --tier.'
   return remedies[errorName]
 }
 
