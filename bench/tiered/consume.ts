@@ -9,7 +9,14 @@ import { progress } from '../progress.ts'
 import { cpuSecondsOfAll } from '../saturate/process-stats.ts'
 import { formatLoneRow, type TieredPlan } from './plan.ts'
 import { createRemoteTopic, readSlice, type RemoteTopic, wholeOf } from './remote-topic.ts'
-import { createFolder, type Removable, requestS3, type StoreNode, TIERING_SOON } from './stores.ts'
+import {
+  createFolder,
+  removeInTurn,
+  type Removable,
+  requestS3,
+  type StoreNode,
+  TIERING_SOON,
+} from './stores.ts'
 
 interface Side {
   readonly name: string
@@ -40,8 +47,7 @@ export async function measureConsumer(
   if (plan.comparesApache) {
     const [data, tier] = [createFolder(), createFolder()]
     const starting = startApache(data.path, { tier: tier.path, config: TIERING_SOON })
-    const stop = (): Promise<void> => starting.then((broker) => broker.stop())
-    started.push({ remove: () => stop().finally(() => tier.remove()) })
+    started.push(removeInTurn(() => starting.then((broker) => broker.stop()), tier))
     const apache = await starting
     sides.push(consumerOf(apache, await createRemoteTopic(apache, plan)))
   }
@@ -81,7 +87,7 @@ async function measureSides(sides: readonly Side[], plan: TieredPlan): Promise<F
       progress(`one consumer: ${sides[at]!.name}: ${round + 1}/${plan.rounds}: ${rate} MB/s`)
     }
   }
-  return rounds.map((each, at) => ({
+  return rounds.map((each) => ({
     megabytesPerSecond: median(each.map((one) => one.megabytesPerSecond)),
     cpuMsPerGigabyte: median(each.map((one) => one.cpuMsPerGigabyte)),
   }))

@@ -11,7 +11,7 @@ import { type FilledTopic, SOURCE_ID, withFilledTopic } from '../operations/reas
 import { progress } from '../progress.ts'
 import type { TieredPlan } from './plan.ts'
 import { waitForLocalStart } from './remote-topic.ts'
-import { openStore, type Removable } from './stores.ts'
+import { openStore, type Removable, removeInTurn } from './stores.ts'
 
 const PARTITIONS = 4
 /** Each partition keeps one or two segments locally, as one with a day of local and two months of total retention. */
@@ -30,8 +30,7 @@ export async function measureJoin(plan: TieredPlan): Promise<readonly Row[]> {
   await withCleanUp<Removable>(async (started) => {
     const store = await openStore('folder')
     const starting = startSamsaCluster(plan.profileDirectory, store.settings)
-    const remove = (): Promise<void> => starting.then((cluster) => cluster.remove())
-    started.push({ remove: () => remove().finally(() => store.remove()) })
+    started.push(removeInTurn(() => starting.then((cluster) => cluster.remove()), store))
     const cluster = await starting
     const measure = async (filled: FilledTopic): Promise<void> => {
       const plain = await joinAndLeave(cluster, filled, 1)

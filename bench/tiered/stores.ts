@@ -45,6 +45,19 @@ export const TIERING_SOON: readonly string[] = [
   'rlmm.config.remote.log.metadata.topic.num.partitions=1',
 ]
 
+/** Removes a store after its brokers, even if those failed to start. */
+export function removeInTurn(removeBrokers: () => Promise<void>, store: Removable): Removable {
+  return {
+    remove: async () => {
+      try {
+        await removeBrokers()
+      } finally {
+        await store.remove()
+      }
+    },
+  }
+}
+
 export function createFolder(): { readonly path: string } & Removable {
   const path = mkdtempSync(join(tmpdir(), 'samsa-tiered-'))
   return { path, remove: async () => rmSync(path, { recursive: true, force: true }) }
