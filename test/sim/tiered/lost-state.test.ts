@@ -1,3 +1,4 @@
+import type { Disk } from '@samsa/base'
 import { Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { copy, removeRecursively } from '../cluster/cluster-node.ts'
@@ -5,13 +6,15 @@ import { DATA } from '../support/simulated-node.ts'
 import { inTieredCluster, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
 const labels = (from: number, to: number): string[] => range(from, to).map(String)
+const MARKER_BYTES = 78
 const thorough = { tags: 'thorough' }
 
-async function removeFiles(cluster: TieredCluster, broker: string, names: RegExp): Promise<void> {
+async function removeFiles(cluster: TieredCluster, broker: string, names: RegExp): Promise<Disk> {
   await cluster.stop(broker)
   const { disk } = cluster.simulation.host(broker).restart()
   for (const name of await disk.list(`${DATA}/t-0`))
     if (names.test(name)) await disk.unlink(`${DATA}/t-0/${name}`)
+  return disk
 }
 
 async function backUp(cluster: TieredCluster, name: string): Promise<void> {
@@ -82,6 +85,57 @@ test('a remote transaction is aborted if its marker is lost with the snapshots',
     const read = await cluster.consume('t', 'read_committed')
     expect(read.filter((label) => Number.isNaN(Number(label)))).toEqual(['committed', 'new'])
   }),
+)
+
+/** Stops b2, and removes the abort marker at the end of its log. */
+async function loseMarkerAndFiles(cluster: TieredCluster): Promise<void> {
+  const disk = await removeFiles(cluster, 'b2', /snapshot|index|manifest|epoch/)
+  const name = (await disk.list(`${DATA}/t-0`)).find((it) => it.endsWith('.log'))
+  const file = await disk.open(`${DATA}/t-0/${name}`, 'write')
+  await disk.truncate(file, (await disk.sizeOf(file)) - MARKER_BYTES)
+  await disk.close(file)
+}
+
+test(
+  'a leader that cannot restore its producers yet lets no later commit decide a transaction whose marker is lost',
+  thorough,
+  () =>
+    inTieredCluster(['b2'], async (cluster) => {
+      const producer = await abortAcrossTiers(cluster)
+      await loseMarkerAndFiles(cluster)
+      cluster.bucket.onRequest = ({ key }) => (key.endsWith('.indexes') ? 'refuse' : undefined)
+      await cluster.boot('b2')
+      producer.beginTransaction()
+      const committed = cluster
+        .produce('t', ['new'], { producer })
+        .then(() => producer.commitTransaction())
+      await cluster.sleep(15_000)
+      cluster.bucket.onRequest = () => undefined
+      await committed
+      await producer.close()
+      await cluster.sleep(30_000)
+      expect(await cluster.consume('t', 'read_committed')).toEqual([
+        'committed',
+        ...labels(0, 7),
+        'new',
+      ])
+    }),
+)
+
+test(
+  'a leader whose producers cannot be restored at all lets its records be deleted',
+  thorough,
+  () =>
+    inTieredCluster(['b2'], async (cluster) => {
+      await cluster.fill('t')
+      await cluster.untilMoved('t', 20)
+      await removeFiles(cluster, 'b2', /^\d/)
+      cluster.bucket.objects.delete(cluster.keyOf(16, 'indexes'))
+      await cluster.boot('b2')
+      await cluster.sleep(70_000)
+      await cluster.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 20 }])
+      expect(await cluster.offset('t', 'earliest')).toBe(20)
+    }),
 )
 
 test('a controller from before tiering was enabled loses no remote record', thorough, () =>

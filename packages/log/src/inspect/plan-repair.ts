@@ -135,7 +135,8 @@ class RepairScan {
       manifest?.epochs.findLast(({ startOffset }) => startOffset < at)?.epoch ?? -1
     const snapshot = await readSnapshotAfter(this.#disk, this.#checksum, this.#survey, at)
     if (snapshot?.at === at) this.#open.load(snapshot.producers)
-    else this.#lacksProducers = manifest !== undefined
+    // Without a manifest, only the checkpoints show that records precede the first segment.
+    else this.#lacksProducers = manifest !== undefined || this.#survey.recoveryPoint > 0
   }
 
   async #scanSegment(baseOffset: number, nextBase: number | undefined): Promise<void> {
@@ -267,4 +268,5 @@ const MARKER_BYTES_MAX = 96
 const SEGMENT_OFFSETS_MAX = 0x7fffffff
 
 const RESTORE_FIRST =
-  'Start the node, which restores the first producer snapshot from remote storage, and repair the partition then.'
+  'Start the node, which restores the first producer snapshot of a tiered topic from remote storage, and repair the ' +
+  'partition then. If it reports that it cannot, restore the partition from another replica or a backup.'

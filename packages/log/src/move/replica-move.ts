@@ -1,4 +1,5 @@
 import type { LogEnvironment } from '../environment.ts'
+import { LogCopyError } from '../errors.ts'
 import type { ByteThrottle, Pausable } from '../job/byte-throttle.ts'
 import { writeLostMarkers } from '../manifest/lost-markers-file.ts'
 import type { Log } from '../partition/log.ts'
@@ -172,6 +173,9 @@ export class ReplicaMove implements Pausable {
 
   /** Copies the remaining batches to the future log while appends are paused. */
   async #finish(): Promise<boolean> {
+    // The copy may begin where no remote segment ends, and the producers could then never be restored.
+    if (this.log.core.lacksProducers)
+      throw new LogCopyError(this.log.name, this.copy.path, 'its producers are not restored yet')
     while (!this.#copier.isComplete) {
       if (!this.#copier.canStepWithoutLookup) return false
       await this.#copier.step()

@@ -13,6 +13,8 @@ export interface AppendState {
   readonly producers: ReadonlyMap<ProducerId, ProducerEntry>
   readonly segment: AppendSegmentState
   readonly bounds: AppendBounds
+  /** Whether the producer may have an earlier transaction that began in remote storage and has lost its marker. */
+  mayLackMarker?(producerId: ProducerId): boolean
 }
 
 /** The active segment's state that is needed to plan a write. */

@@ -99,6 +99,8 @@ export class LogCore implements AppendState {
   highestRemoteOffset: Offset | undefined
   /** The base offset of a first segment whose snapshot is lost; otherwise −1. */
   unknownProducersAt: Offset
+  /** The offset at which the producers were restored from remote storage; otherwise −1. */
+  restoredProducersAt: Offset = NO_OFFSET
   logEndOffset: Offset
   recoveryPoint: Offset
   /** The high watermark from the checkpoint at startup; −1 if there was none. */
@@ -215,6 +217,16 @@ export class LogCore implements AppendState {
   /** See `LogTier.lacksProducers`. */
   get lacksProducers(): boolean {
     return this.logStartOffset < this.unknownProducersAt
+  }
+
+  /** The leader aborts such a transaction once it is known, unless an undecided gap holds it back. */
+  mayLackMarker(producerId: ProducerId): boolean {
+    if (!this.hasRemoteOnlyRecords) return false
+    if (this.lacksProducers) return true
+    const at = this.producers.get(producerId)?.currentTransactionFirstOffset ?? NO_OFFSET
+    if (at === NO_OFFSET || at >= Math.min(this.restoredProducersAt, this.tieredBaseOffset))
+      return false
+    return !this.undecidedGaps.some(({ producerIds }) => producerIds.includes(producerId))
   }
 
   /** Call if the producer state is needed, and no intact snapshot precedes it. */

@@ -105,6 +105,7 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
       flusher: this.#flusher,
       runSerially: (work) => this.#serial.run(work),
       runExclusively: (work) => this.#withBothLocks(work),
+      roll: () => this.roll(),
       onStableOffset: () => this.#listener?.onStartOffset?.(this),
       truncateFully: (work) => this.#truncate(0, work),
       lostRanges: () => this.#owner.lostRecords?.unrepaired(this.name) ?? [],

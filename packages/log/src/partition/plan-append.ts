@@ -166,6 +166,8 @@ class AppendPlanner implements AppendPlan {
   #checkProducer(entry: AppendEntry, batch: BatchView): AppendOutcome | undefined {
     const { logStartOffset } = this.#state
     const update = this.#updateOf(batch.producerId)
+    if (batch.isTransactional && this.#mustAwaitAbort(batch))
+      return rejected(ErrorCode.KAFKA_STORAGE_ERROR, logStartOffset)
     if (batch.isControl) {
       const marker = endTransactionMarkerOf(batch)
       const code = marker === undefined ? ErrorCode.NONE : update.checkMarker(batch, marker, entry)
@@ -177,6 +179,12 @@ class AppendPlanner implements AppendPlan {
     }
     const code = update.check(batch, entry)
     return code === ErrorCode.NONE ? undefined : rejected(code, logStartOffset)
+  }
+
+  /** A commit marker would also commit a transaction that has lost its own, and new records would be aborted with it. */
+  #mustAwaitAbort(batch: BatchView): boolean {
+    if (this.#state.mayLackMarker?.(batch.producerId) !== true) return false
+    return !batch.isControl || endTransactionMarkerOf(batch)?.isCommit === true
   }
 
   /** Returns the batch at `position` in an append's bytes, asserting that they contain all of it. */

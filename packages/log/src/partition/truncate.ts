@@ -190,6 +190,7 @@ async function startAt(core: LogCore, restart: LogRestart): Promise<void> {
   core.epochs.truncateFromStart(core.logStartOffset)
   core.pendingSnapshots = []
   core.unknownProducersAt = NO_OFFSET
+  core.restoredProducersAt = NO_OFFSET
   core.producerState.reset(nextOffset)
   core.producerState.load(restart.snapshot?.producers ?? [])
 }

@@ -248,8 +248,10 @@ function chooseStartOffset(log: LoadingLog, logEndOffset: number): number {
   const { logStartOffset } = log.hints
   const { baseOffset } = log.segments.first
   const { isTiered } = log.config
+  // Retention does not checkpoint the start of a log that is not tiered, and a manifest from that time shows it.
+  const untieredStart = log.manifest?.isTiered ? 0 : (log.manifest?.segments[0]?.baseOffset ?? 0)
   if (logEndOffset >= logStartOffset)
-    return isTiered ? logStartOffset : Math.max(logStartOffset, baseOffset)
+    return Math.max(logStartOffset, isTiered ? Math.min(untieredStart, baseOffset) : baseOffset)
   const listedStart = log.manifest?.logStartOffset ?? 0
   const mayHaveRemote = isTiered && listedStart < baseOffset
   const isEmpty = log.segments.sizeBytes === 0 && !mayHaveRemote

@@ -49,8 +49,15 @@ export async function restoreProducers(
   const { environment, identity, producerState, segments, snapshots } = core
   const { baseOffset } = segments.first
   const bytes = encodeProducerSnapshot(producers, environment.checksum)
-  if (firstOffsetsOf(producers).length > 0) await replayFrom(core, producers, gaps)
-  else producerState.load(producers.filter((it) => !producerState.producers.has(it.producerId)))
+  // DeleteRecords takes no lock, and must not release readers while a transaction index is incomplete.
+  core.unknownProducersAt = offset(Number.MAX_SAFE_INTEGER)
+  try {
+    if (firstOffsetsOf(producers).length > 0) await replayFrom(core, producers, gaps)
+    else producerState.load(producers.filter((it) => !producerState.producers.has(it.producerId)))
+  } finally {
+    core.unknownProducersAt = baseOffset
+  }
+  core.restoredProducersAt = baseOffset
   await environment.disk.syncDirectory(identity.path)
   await snapshots.write(baseOffset, bytes)
   core.isDirectoryDirty = true

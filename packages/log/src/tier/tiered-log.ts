@@ -29,6 +29,7 @@ export interface TierHost {
   runSerially<Value>(work: () => Promise<Value>): Promise<Value>
   /** Like `runSerially`, and appends wait too. */
   runExclusively(work: () => Promise<void>): Promise<void>
+  roll(): Promise<void>
   /** The last stable offset may have risen without an append. */
   onStableOffset(): void
   /** Runs work that empties the log, with the locks and checkpoints of a truncation. */
@@ -217,8 +218,12 @@ export class TieredLog implements LogTier {
     const later = this.#parseProducers(remote.producerSnapshot)
     const producers = rewindSnapshot(later, remote.transactionIndex, at)
     // The transaction indexes are rebuilt then, and would lose the entry of a corrupt marker.
-    if (firstOffsetsOf(producers).length > 0)
-      for (const { baseOffset } of this.closedSegments(at)) await this.#checkBatches(baseOffset)
+    if (firstOffsetsOf(producers).length > 0) {
+      const activeBase = core.segments.active.baseOffset
+      await this.#checkBatches(at)
+      await this.#host.roll()
+      await this.#checkBatches(activeBase)
+    }
     await this.#host.runExclusively(async () => {
       core.ensureOnline()
       if (!core.lacksProducers || core.localLogStartOffset !== at) return
@@ -233,9 +238,11 @@ export class TieredLog implements LogTier {
     this.#host.flusher.flushInBackground()
   }
 
-  async #checkBatches(baseOffset: Offset): Promise<void> {
-    const open = async (): Promise<SegmentReader> => new SegmentReader(this.#core, baseOffset)
-    await (await this.#host.runSerially(open)).checkBatches()
+  async #checkBatches(from: Offset): Promise<void> {
+    for (const { baseOffset } of this.closedSegments(from)) {
+      const open = async (): Promise<SegmentReader> => new SegmentReader(this.#core, baseOffset)
+      await (await this.#host.runSerially(open)).checkBatches()
+    }
   }
 
   findOpenTransactions(producerSnapshot: Uint8Array): readonly number[] {

@@ -7,7 +7,7 @@ import { formatOffsetCheckpoint } from '../../src/checkpoint/offset-checkpoint.t
 import { batchOf } from '../support/batches.ts'
 import { append } from '../support/log-calls.ts'
 import { tools } from '../support/log-fixture.ts'
-import { TieredNode } from './support.ts'
+import { tiered, TieredNode } from './support.ts'
 
 const START_FILE = 'log-start-offset-checkpoint'
 const EPOCHS = '0@5 1@10 2@20 3@30'
@@ -75,6 +75,24 @@ test.each<[string, (node: TieredNode) => unknown]>([
   expect([node.epochs, ...node.offsets, node.lost]).toEqual([EPOCHS, 5, 20, 40, []])
   expect(node.log.activeProducers()).toMatchObject([{ lastSequence: 19 }])
 })
+
+test(
+  'a crash after tiering was enabled does not turn expired records into remote ones',
+  { tags: 'thorough' },
+  async () => {
+    await using node = await TieredNode.start()
+    const untiered = { ...tiered, isTiered: false }
+    node.manager.updateConfig('t', untiered)
+    await node.log.flush('flush')
+    node.manager.updateConfig('t', { ...untiered, retentionBytes: node.log.sizeBytes / 2 })
+    await node.manager.runRetention()
+    node.manager.updateConfig('t', tiered)
+    await node.manager.abandon()
+    checkpointStart(node, 0)
+    await node.open()
+    expect(node.offsets).toEqual([20, 20, 40])
+  },
+)
 
 test('an older manifest does not turn offloaded segments into a loss', async () => {
   await using node = await TieredNode.start()

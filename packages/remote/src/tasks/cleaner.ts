@@ -200,7 +200,7 @@ export class Cleaner {
       `${host.store.objects.location} has segments of topics that this cluster lacks or does not tier: ` +
         `${directories.slice(0, NAMES_SHOWN_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}. They are kept, ` +
         'because no deletion was recorded. For a topic that exists, set its retention and remote.storage.enable=true ' +
-        'again; until then its logs may grow. Restore other topics under new names, or delete these directories.',
+        'again; until then its logs may grow. Restore other topics under new names, or delete their directories.',
     )
   }
 }

@@ -80,8 +80,8 @@ export class PartitionTasks {
     }
     const report = context.problems.reporter('segments-missing', name)
     const failureText =
-      `${name} has lost the producer snapshot at its local log start, so read_committed consumers and copying ` +
-      'wait until it is restored from remote storage'
+      `${name} has lost the producer snapshot at its local log start, so read_committed consumers, transactions ` +
+      'and copying wait until it is restored from remote storage'
     return new Job({ ...context.jobSettings, signal }, { run, report, failureText })
   }
 

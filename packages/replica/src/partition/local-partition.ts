@@ -323,6 +323,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#moveHighWatermark(log, offset(Math.max(this.highWatermark, log.localLogStartOffset)))
     this.#wakeAll()
     this.#environment.followers?.noteLogStart(this)
+    if (log.config.isTiered) void this.#environment.tiering?.emptyLeaders.checkTransactions(this)
   }
 
   onOffline(_log: PartitionLog, _error: BrokerError): void {

@@ -22,6 +22,7 @@ export interface EmptyLeadersOptions {
 export interface NewLeader extends RemoteReplica {
   readonly name: string
   readonly isLeader: boolean
+  readonly errorCode: number
   readonly isElectedUncleanly: boolean
   readonly hasFollowers: boolean
   /** Makes the replica call `holdsBack` again. */
@@ -40,6 +41,9 @@ interface Held {
   checkedEpoch?: number
 }
 
+const isOverdue = (held: Held | undefined): boolean =>
+  held !== undefined && held.deadline === undefined
+
 /**
  * Starts a leader whose log ends before the newest segment in remote storage after that segment. If it took appends
  * instead, the later remote segments would belong to another history and never be read again. So a replica that may be
@@ -50,6 +54,7 @@ export class EmptyLeaders {
   isStarted = false
   readonly #options: EmptyLeadersOptions
   readonly #held = new Map<NewLeader, Held>()
+  readonly #aborting = new WeakSet<NewLeader>()
   readonly #hasLed = new WeakSet<NewLeader>()
   readonly #losses = new WeakMap<NewLeader, string[]>()
 
@@ -82,6 +87,23 @@ export class EmptyLeaders {
     if (hasWork === true && held.phase === 'waiting' && held.retry === undefined)
       void this.#start(partition, held)
     return true
+  }
+
+  /** Aborts what a leader finds undecided once its producers are restored. Until then its log rejects their writes. */
+  async checkTransactions(partition: NewLeader): Promise<void> {
+    const { clock, logger, wheel } = this.#options
+    if (partition.errorCode !== ErrorCode.NONE || this.#aborting.has(partition)) return
+    this.#aborting.add(partition)
+    try {
+      await this.#abortUndecided(partition)
+    } catch (error) {
+      logger.log('warn', 'cannot abort transactions yet', { partition: partition.name, error })
+      if (wheel.isClosed) return
+      const retry = (): void => void this.checkTransactions(partition)
+      wheel.schedule(clock.monotonicMs() + RETRY_MS_MAX, retry)
+    } finally {
+      this.#aborting.delete(partition)
+    }
   }
 
   /** Describes why a partition is not served, or what it has lost. */
@@ -117,11 +139,12 @@ export class EmptyLeaders {
     return this.#awaitsProducers(partition) ? undefined : findUndecided(partition.log).length > 0
   }
 
-  /** A log that may have lost markers must know its open transactions before it takes another marker. */
-  #awaitsProducers({ log, name }: NewLeader): boolean {
+  /** A log that lacks its producers would not recognize their retries. The wait is limited, because DeleteRecords needs a leader. */
+  #awaitsProducers(partition: NewLeader): boolean {
     const { lostRecords, tier } = this.#options
+    const { log, name } = partition
     const { localLogStartOffset, logEndOffset } = log
-    if (!log.tier.lacksProducers) return false
+    if (!log.tier.lacksProducers || isOverdue(this.#held.get(partition))) return false
     if (localLogStartOffset < logEndOffset && lostRecords.unrepaired(name).length === 0)
       return false
     // Without a segment, only the leader's tasks or DeleteRecords can end the wait.
@@ -143,10 +166,9 @@ export class EmptyLeaders {
     const mayBeRestored = !hasFollowers && !isNew && !this.#hasLed.has(partition)
     if (!hasLoss && !mayBeRestored && !isElectedUncleanly) return false
     const hasLater = tier.hasLaterRecords(log)
-    const isOverdue = held !== undefined && held.deadline === undefined
-    if (hasLater === undefined) return isOverdue && !hasLoss ? false : undefined
+    if (hasLater === undefined) return isOverdue(held) && !hasLoss ? false : undefined
     // A replica that was out of sync may also have missed the last records of the metadata.
-    return hasLater || (isElectedUncleanly && !isOverdue)
+    return hasLater || (isElectedUncleanly && !isOverdue(held))
   }
 
   async #start(partition: NewLeader, held: Held): Promise<void> {
