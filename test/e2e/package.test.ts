@@ -11,6 +11,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -218,6 +219,22 @@ test('import and require return the same API, and the program exits once the nod
   const { stdout, stderr } = await run(shell, [process.execPath, 'program.mjs'])
   expect([stdout, stderr]).toEqual(['true 4.4.0 1 1\n', ''])
 })
+
+test(
+  'a node without tiered storage runs without the scripts of tiered storage',
+  { tags: 'thorough' },
+  async () => {
+    expect(readFileSync(installed('node.cjs'), 'latin1')).not.toContain('.rsm-manifest')
+    expect(readFileSync(installed('remote.cjs'), 'latin1')).toContain('.rsm-manifest')
+    for (const script of ['remote.cjs', 'remote-worker.cjs', 'tier.cjs'].map(installed)) {
+      renameSync(script, `${script}.hidden`)
+      onTestFinished(() => renameSync(`${script}.hidden`, script))
+    }
+    await runSmokeTest(inNewDirectory(), [installed('samsa.mjs')])
+    const tiered = [installed('samsa.mjs'), 'dev', '--port', '0', '--tier', 'tier']
+    await expect(run(inNewDirectory(), tiered)).rejects.toThrow('remote.cjs')
+  },
+)
 
 test.each(['22.14.0', '23.3.0'])('Node %s is rejected with a clear error', async (version) => {
   // Simulates an old Node.js version by replacing `process.versions`, which is all that Samsa's version check
