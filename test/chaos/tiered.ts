@@ -27,12 +27,7 @@ import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { endProcess } from '../support/end-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { createClientOptions } from './support/client-options.ts'
-import {
-  findLeader,
-  parseCounts,
-  print,
-  waitUntilInSync,
-} from './support/cluster-campaign.ts'
+import { findLeader, parseCounts, print, waitUntilInSync } from './support/cluster-campaign.ts'
 import { copyProgram } from './support/copy-program.ts'
 import { type Columns, tableHead, tableRow } from './support/table-row.ts'
 

@@ -4,6 +4,7 @@ const UNITS = 'remote unit tests'
 const COPIES = 'remote copies'
 const DELETIONS = 'remote deletions'
 const READS = 'remote reads'
+const LOST_STATE = 'lost tiered state'
 const REPLICAS = 'tiered replicas'
 export const TIERED_SIMULATION = 'tiered simulation'
 
@@ -13,6 +14,7 @@ export const tieredTests: Readonly<Record<string, string>> = {
   [COPIES]: 'test/sim/remote-tasks/copy.test.ts',
   [DELETIONS]: 'test/sim/remote-tasks/delete.test.ts',
   [READS]: 'test/sim/tiered/reads.test.ts',
+  [LOST_STATE]: 'test/sim/tiered/lost-state.test.ts',
   [REPLICAS]: 'test/sim/tiered/replicas.test.ts',
 }
 
@@ -40,6 +42,34 @@ export const tieredMutants: readonly Mutant[] = [
     likeliestSuite: TIERED_SIMULATION,
   },
   {
+    name: 'lost-producers-hold-no-reader',
+    file: 'packages/log/src/partition/log-core.ts',
+    find: 'if (this.lacksProducers) return offset(Math.min(highWatermark, logStartOffset))',
+    replace: '',
+    likeliestSuite: LOST_STATE,
+  },
+  {
+    name: 'older-config-ends-the-tiering',
+    file: 'packages/log/src/partition/log-core.ts',
+    find: 'this.hasRemoteOnlyRecords ? keepTiering(topicConfig) : topicConfig',
+    replace: 'topicConfig',
+    likeliestSuite: LOST_STATE,
+  },
+  {
+    name: 'wrong-prefix-raises-the-log-start',
+    file: `${tasks}/close-gaps.ts`,
+    find: 'if (isRightPlace || areAllDeleted) return',
+    replace: 'if (true) return',
+    likeliestSuite: DELETIONS,
+  },
+  {
+    name: 'gap-with-a-lost-marker-is-skipped',
+    file: `${tasks}/close-gaps.ts`,
+    find: "(await isOpenAt(term, gap.from)) ? 'undecided' : 'empty'",
+    replace: "'empty'",
+    likeliestSuite: DELETIONS,
+  },
+  {
     name: 'remote-size-retention-goes-too-far',
     file: `${tasks}/plans.ts`,
     find: '&& laterBytes >= config.retentionBytes',
@@ -50,7 +80,6 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${tasks}/plans.ts`,
     find: 'retentionMs >= 0 && segment.maxTimestampMs',
     replace: 'segment.maxTimestampMs',
-    likeliestSuite: TIERED_SIMULATION,
   },
   {
     name: 'copied-end-skips-a-gap',
@@ -128,14 +157,14 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${tasks}/copy-segment.ts`,
     find: 'endOffset: offset(nextOffset - 1),',
     replace: 'endOffset: nextOffset,',
-    likeliestSuite: TIERED_SIMULATION,
+    likeliestSuite: COPIES,
   },
   {
     name: 'copy-hides-its-transaction-index',
     file: `${tasks}/copy-segment.ts`,
     find: 'isTransactionIndexEmpty: view.transactionIndex === undefined,',
     replace: 'isTransactionIndexEmpty: true,',
-    likeliestSuite: TIERED_SIMULATION,
+    likeliestSuite: READS,
   },
   {
     name: 'segment-of-a-lost-history-is-served',
@@ -179,7 +208,7 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${read}/aborted.ts`,
     find: 'if (entry.lastStableOffset >= upTo) return aborted',
     replace: 'return aborted',
-    likeliestSuite: TIERED_SIMULATION,
+    likeliestSuite: READS,
   },
   {
     name: 'remote-batch-crc-is-ignored',

@@ -56,7 +56,10 @@ export async function findLeader(
   return partitions.find((it) => it.partition === index)!.leaderId
 }
 
-export async function waitUntilInSync(admin: Admin, waitMsMax: number = WAIT_MS_MAX): Promise<void> {
+export async function waitUntilInSync(
+  admin: Admin,
+  waitMsMax: number = WAIT_MS_MAX,
+): Promise<void> {
   const isInSync = async (): Promise<true | undefined> => {
     const partitions = (await admin.listTopics()).flatMap((topic) => topic.partitions)
     return partitions.every((it) => it.inSyncReplicas.length === it.replicas.length) || undefined

@@ -117,7 +117,11 @@ class TieredCase {
       this.#checkObjects()
       if (this.#group === 'bucket') await this.#checkBucketRepair(missing)
       else {
-        if (problems.length > 0 && !changes.some(([path]) => path.endsWith('.log')))
+        // After a kill, an older manifest looks just like lost first segments. No record may be missing, though.
+        const isAmbiguous =
+          cluster.stop === 'kill' && this.#one.damage === 'older copy' && missing.length === 0
+        const suspect = isAmbiguous ? /(\.log|segment-manifest)$/ : /\.log$/
+        if (problems.length > 0 && !changes.some(([path]) => suspect.test(path)))
           throw new Error(`no segment is damaged, but status reports: ${problems[0]}`)
         if (missing.length > 0 && findings.length === 0) throw new Error('verify missed the loss')
         if (cluster.role !== 'single') await this.#checkHealthyReplicas()
