@@ -21,7 +21,6 @@ const BATCH = buildShapeBatch(SHAPE, 0)
 /** Two parts of an upload. Larger segments would not roll within a round at the fixed rate. */
 const SEGMENT_BYTES = 16 * 2 ** 20
 const SEGMENT_BATCHES = Math.floor(SEGMENT_BYTES / BATCH.length)
-/** At saturation, the first segments have closed by then. */
 const LEAD_IN_SECONDS = 1
 const COPIED_METRIC = 'kafka_server_brokertopicmetrics_remotecopybytes_total'
 
@@ -78,6 +77,7 @@ async function runRound(
       'segment.bytes': String(SEGMENT_BYTES),
       'remote.storage.enable': String(isTiered),
     })
+    await staggerPartitions(node, topic)
     const result = await load(node, topic, plan)
     const copiedBytes = (await node.readMetrics()).get(`${COPIED_METRIC}{topic="${topic}"}`) ?? 0
     const ends = (await topics.endOffsets(topic, SHAPE.partitions))!
@@ -95,27 +95,32 @@ async function runRound(
   }
 }
 
+/** Gives the partitions different amounts of data, so that they roll one after the other, from the round's start on. */
+async function staggerPartitions({ broker }: StoreNode, topic: string): Promise<void> {
+  const requests = Math.floor(SEGMENT_BATCHES / SHAPE.partitions)
+  for (let count = 1; count < SHAPE.partitions; count++) {
+    const frame = frameForPartitions(topic, count, BATCH)
+    await sendRepeatedly(addressOf(broker.bootstrap), frame, requests)
+  }
+  await flushDisk(broker.dataDirectory)
+}
+
 const saturate: Load = async ({ broker: { bootstrap, pid } }, topic, { seconds }) => {
   const timing = { seconds, warmUpSeconds: LEAD_IN_SECONDS }
   const options = { ...LOAD_DEFAULTS, ...timing, address: addressOf(bootstrap), pid }
   return (await measureProduce(SHAPE, options, topic)).result
 }
 
-/** The partitions first get different amounts of data, so that they roll one after the other, as real ones do. */
-const produceAtFixedRate: Load = async ({ broker }, topic, plan) => {
-  const { bootstrap, dataDirectory, pid } = broker
+const produceAtFixedRate: Load = ({ broker: { bootstrap, pid } }, topic, plan) => {
   const address = addressOf(bootstrap)
-  const frameOf = (count: number): Buffer => frameForPartitions(topic, count, BATCH)
+  const frame = frameForPartitions(topic, SHAPE.partitions, BATCH)
   const requestBytes = BATCH.length * SHAPE.partitions
-  for (let count = 1; count < SHAPE.partitions; count++)
-    await sendRepeatedly(address, frameOf(count), Math.floor(SEGMENT_BYTES / requestBytes))
-  await flushDisk(dataDirectory)
   const measurement = {
     ...{ shape: SHAPE, batchBytes: BATCH.length, inFlight: 1, addresses: [address], pids: [pid] },
     ...{ seconds: plan.seconds, warmUpSeconds: LEAD_IN_SECONDS },
   }
   return measureLoads(measurement, (tally, onFailure) => {
-    const load = new ProduceLoad(address, frameOf(SHAPE.partitions), requestBytes, tally, onFailure)
+    const load = new ProduceLoad(address, frame, requestBytes, tally, onFailure)
     const stopping = new AbortController()
     const perSecond = plan.produceBytesPerSecond / requestBytes
     const send = (): void => load.sendOne()
