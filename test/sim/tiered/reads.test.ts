@@ -31,6 +31,14 @@ test('a consumer reads a topic whose old segments are only in the bucket, and ad
     expect(await cluster.consume('t')).toEqual(labels(6, 21))
   }))
 
+test('a client gets no pending upload offset while every record is copied', () =>
+  alone(async (cluster) => {
+    await cluster.createTopic('t', [[2]], { 'remote.storage.enable': 'true' })
+    expect(await cluster.offset('t', 'earliestPendingUpload')).toBe(-1)
+    await cluster.produce('t', [0])
+    expect(await cluster.offset('t', 'earliestPendingUpload')).toBe(0)
+  }))
+
 test('a slow bucket delays no local partition, and its download is there for the next fetch', () =>
   alone(async (cluster) => {
     await cluster.fill('t')

@@ -70,8 +70,12 @@ export function lookUpOffset(
       return inLog(log, log.localLogStartOffset)
     case BigInt(LATEST_TIERED):
       return findLatestTiered(log)
-    case BigInt(EARLIEST_PENDING_UPLOAD):
-      return findEarliestPendingUpload(log)
+    case BigInt(EARLIEST_PENDING_UPLOAD): {
+      const found = findEarliestPendingUpload(log)
+      // As in Apache Kafka, a client gets no offset that it cannot read. A follower can start at the log end.
+      if (!params.isClient || found.offset < fetchableEnd(partition, params)) return found
+      return isHighWatermarkStale ? NOT_AVAILABLE : NOTHING
+    }
     default:
       return search(partition, timestamp, params).then((found) => {
         if (found === null) return isHighWatermarkStale ? NOT_AVAILABLE : NOTHING
