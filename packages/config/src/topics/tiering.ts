@@ -41,7 +41,8 @@ export function checkLocalRetention(
 
 /** Checks that a segment is due for remote storage before local retention would delete it (KIP-1241). */
 export function checkCopyLag(prefix: Prefix, valueOf: ValueOf): string | undefined {
-  for (const unit of UNITS) {
+  // If both are invalid, Apache Kafka reports the size for a topic, and the time for a broker.
+  for (const unit of prefix === '' ? UNITS.toReversed() : UNITS) {
     const [name, local] = [`${prefix}remote.copy.lag.${unit}`, `${prefix}local.retention.${unit}`]
     const isTotal = valueOf(local)?.number === SAME_AS_TOTAL
     const [limit, lag] = [valueOf(isTotal ? `${prefix}retention.${unit}` : local), valueOf(name)]
