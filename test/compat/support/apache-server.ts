@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { installKafka } from '../../peers/kafka.ts'
+import { installKafka, type KafkaRelease } from '../../peers/kafka.ts'
 import { eventually } from '../../support/eventually.ts'
 import { ServerClasses } from './server-classes.ts'
 
@@ -53,11 +53,15 @@ export class ApacheServer {
   }
 
   /** Writes `properties` to a file in `directory`, starts the server and waits until it has started. */
-  static async start(directory: string, properties: readonly string[]): Promise<ApacheServer> {
+  static async start(
+    directory: string,
+    properties: readonly string[],
+    kafka?: KafkaRelease,
+  ): Promise<ApacheServer> {
     const file = join(directory, 'server.properties')
     await writeFile(file, `${properties.join('\n')}\n`)
     const classes = await ServerClasses.find()
-    const command = (await installKafka()).tool('kafka-server-start', [file], {
+    const command = (kafka ?? (await installKafka())).tool('kafka-server-start', [file], {
       heap: ['-Xmx512M'],
       options: [...classes.serverOptions, `-Dlog4j2.configurationFile=file:${logging}`],
     })

@@ -1,8 +1,9 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Address } from '@samsa/base'
 import type { BrokerProcess } from '../../support/broker-process.ts'
+import { configureSamsaTier } from '../tiered/tier-settings.ts'
 import { ApacheKafka, type ToolOutcome, type ToolStep } from './apache-tools.ts'
 import { freePortPair } from '../../support/free-ports.ts'
 import { ToolShell } from './tool-shell.ts'
@@ -50,19 +51,32 @@ export class BothBrokers {
   }
 
   /** Starts an Apache Kafka node and a Samsa node, both with the given `key=value` config overrides. */
-  static async start(overrides: readonly string[] = []): Promise<BothBrokers> {
+  static async start(
+    overrides: readonly string[] = [],
+    { isTiered = false }: { readonly isTiered?: boolean } = {},
+  ): Promise<BothBrokers> {
     const directory = await mkdtemp(join(tmpdir(), 'samsa-both-'))
     const ports = await freePortPair()
-    const apache = await ApacheKafka.start(join(directory, 'apache'), ports, [
-      'group.initial.rebalance.delay.ms=0',
-      ...overrides,
-    ])
+    const tiers = isTiered ? tiersIn(directory) : undefined
+    if (tiers !== undefined) await mkdir(tiers.ours)
+    const apache = await ApacheKafka.start(
+      join(directory, 'apache'),
+      ports,
+      ['group.initial.rebalance.delay.ms=0', ...overrides],
+      tiers?.theirs,
+    )
+    const tiering = tiers === undefined ? [] : configureSamsaTier(tiers.ours)
     return new BothBrokers(
       directory,
       apache,
-      await startBundled({ overrides }),
+      await startBundled({ overrides: [...tiering, ...overrides] }),
       await ToolShell.start(),
     )
+  }
+
+  /** The folders into which the brokers copy segments, if they were started with `isTiered`. */
+  get tiers(): Outcomes<string> {
+    return tiersIn(this.directory)
   }
 
   /** Runs the callback against Apache Kafka, then against Samsa. */
@@ -81,6 +95,10 @@ export class BothBrokers {
     await Promise.all([this.#tools.close(), this.#samsa.dispose(), this.#apache.stop()])
     await rm(this.directory, { recursive: true, force: true })
   }
+}
+
+function tiersIn(directory: string): Outcomes<string> {
+  return { theirs: join(directory, 'apache-tier'), ours: join(directory, 'samsa-tier') }
 }
 
 export function addressOf(hostAndPort: string): Address {
