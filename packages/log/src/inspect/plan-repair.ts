@@ -69,16 +69,31 @@ export async function planRepair(
       const outcome = decideMarker(transaction, gap, evidence)
       if (outcome === undefined) continue
       const { firstOffset, producerEpoch, producerId, timestamp } = transaction
+      ended.set(transaction, { producerId, firstOffset, outcome })
+      if (outcome === 'unknown' && isAbortedLater(survey, scan.gaps, gap, transaction)) continue
       const baseOffset = gap.markersFrom + gap.markers.length
       if (baseOffset >= gap.to && !gap.isAtEnd) throw new LogMarkersLostError(survey.path, gap.to)
       const fields = { baseOffset, producerId, producerEpoch, leaderEpoch: gap.leaderEpoch }
       const type = outcome === 'commit' ? 'commit' : 'abort'
       gap.markers.push(buildEndMarker(tools, type, NO_COORDINATOR_EPOCH, timestamp, fields))
-      ended.set(transaction, { producerId, firstOffset, outcome })
     }
   }
   const { faults, gaps, segments } = scan
   return { segments, faults, gaps, transactions: [...ended.values()] }
+}
+
+/**
+ * Whether a tiered log should leave an abort to the producer's next marker. Remote storage may have the gap's original
+ * batches, which replace a marker in it once local retention has passed. The later marker would then abort nothing.
+ */
+function isAbortedLater(
+  { manifest }: PartitionSurvey,
+  gaps: readonly OffsetRange[],
+  gap: OffsetRange,
+  { nextMarker }: InterruptedTransaction,
+): boolean {
+  if (manifest?.isTiered !== true || nextMarker?.isCommit !== false) return false
+  return !gaps.some(({ from }) => from > gap.from && from < nextMarker.nextOffset)
 }
 
 /** Splits a log into valid batches and gaps. Offsets that compaction has removed are not a gap. */

@@ -197,7 +197,9 @@ export class LogCore implements AppendState {
     this.deletions = 0
     this.corruptBatches = new CorruptBatches()
     this.manifest = loaded.manifest
-    this.isManifestStale = loaded.isManifestStale
+    // Compaction unlists segments too, and in a tiered log's manifest they would pass for offloaded ones.
+    this.isManifestStale =
+      loaded.isManifestStale || (loaded.manifest?.isTiered === true && !this.config.isTiered)
     this.damage = loaded.damage
     this.undecided =
       loaded.damage.undecided?.filter(({ from }) => from <= loaded.logEndOffset) ?? []

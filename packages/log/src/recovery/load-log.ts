@@ -31,7 +31,7 @@ import { recoverLog } from './recover-log.ts'
 import { rebuildIndexes } from './recover-segment.ts'
 import { tidyDirectory } from './tidy-directory.ts'
 import { TransactionIndexes } from './transaction-indexes.ts'
-import { removeUnusedSegments } from './unused-segments.ts'
+import { removeOffloadedSegments, removeUnusedSegments } from './unused-segments.ts'
 
 /**
  * Loads a log from its partition directory. After a clean shutdown, only the tail of the last segment is read.
@@ -81,6 +81,7 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
   const names = await tidyDirectory(disk, logger, log.path, found, swapEnd)
   await findSegments(log, names)
   await removeUnusedSegments(log)
+  await removeOffloadedSegments(log)
   const comparison = await compareWithManifest(log, found)
   const epochs = await loadEpochs(log, names, comparison)
   const snapshots = new ProducerSnapshots(disk, checksum, log.path, names, log.manifest?.snapshots)

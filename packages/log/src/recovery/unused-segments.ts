@@ -26,3 +26,23 @@ export async function removeUnusedSegments(log: LoadingLog): Promise<void> {
     index -= 1
   }
 }
+
+/**
+ * Removes segments that a tiered log's retention has unlisted, if offsets are missing after them. A power failure or a
+ * restore has brought them back, and readers and rebuilt transaction indexes would skip the remote records in the hole.
+ */
+export async function removeOffloadedSegments(log: LoadingLog): Promise<void> {
+  const { config, environment, manifest, path, segments } = log
+  if (!config.isTiered || manifest?.isTiered !== true) return
+  const listedBase = manifest.segments[0]?.baseOffset
+  const unlisted = segments.all.findIndex(({ baseOffset }) => baseOffset === listedBase)
+  for (let count = unlisted; count > 0; count -= 1) {
+    const { baseOffset, sizeBytes } = segments.at(count - 1)!
+    const sizes = new Map([[baseOffset, sizeBytes]])
+    const { nextOffset } = await findEnd(environment.disk, { path, sizes }, baseOffset)
+    if (nextOffset === segments.at(count)!.baseOffset) continue
+    environment.logger.log('warn', 'removing segments that retention had deleted', { path, count })
+    await removeSegments(log, segments.remove(0, count))
+    return environment.disk.syncDirectory(path)
+  }
+}

@@ -195,3 +195,47 @@ test.each([[[2]], [[1, 2]]])(
     ])
   },
 )
+
+test(
+  'an offloaded segment that is copied back before a hole is removed again',
+  { tags: 'thorough' },
+  async () => {
+    await using node = await TieredNode.start()
+    const older = readFileSync(node.path(0))
+    await node.offload(20)
+    await node.manager.close()
+    writeFileSync(node.path(0), older)
+    await node.open()
+    expect([...node.offsets, node.log.tier.lacksProducers]).toEqual([0, 20, 40, false])
+  },
+)
+
+test(
+  'a repair leaves an abort to the later marker, because remote storage may replace the gap',
+  { tags: 'thorough' },
+  async () => {
+    await using node = await TieredNode.startWithAbort()
+    await node.manager.close()
+    for (const path of [node.path(1), node.path(2, '.snapshot')]) rmSync(path)
+    await node.open()
+    await node.manager.close()
+    expect((await repair(node)).transactions).toMatchObject([{ outcome: 'unknown' }])
+    await node.open()
+    await node.offload(2)
+    expect(await node.log.abortedTransactions(offset(0), offset(1))).toMatchObject([
+      { firstOffset: 0, lastOffset: 2 },
+    ])
+  },
+)
+
+test(
+  'the first flush records that tiering was disabled while the node was stopped',
+  { tags: 'thorough' },
+  async () => {
+    await using node = await TieredNode.start()
+    await node.manager.close()
+    await node.open({ ...tiered, isTiered: false, deletesRemoteOnDisable: true })
+    await node.log.flush('flush')
+    expect(readFileSync(node.path('segment-manifest'), 'utf8')).not.toContain('isTiered')
+  },
+)
