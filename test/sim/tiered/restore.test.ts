@@ -4,6 +4,7 @@ import { LoadMonitor } from '@samsa/reassignment'
 import { createSegmentStore, type SegmentStore } from '@samsa/remote'
 import {
   checkStore,
+  checkTarget,
   chooseConfigs,
   planRestore,
   readSourceTopic,
@@ -291,6 +292,39 @@ test(
     await log.describe('0@1', 1, 3)
     await restore(cluster, log.store)
     expect(await readValues(cluster)).toBe('r1 r2')
+  }),
+)
+
+test(
+  'a restore notices a hole that another run has left after the first comparison',
+  { tags: 'thorough' },
+  withLog(async (cluster, log) => {
+    for (const at of [0, 2, 3]) await log.upload([batchAt([at])])
+    await expect(restore(cluster, log.store, killAt(1))).rejects.toThrow('killed')
+    const withHole = await plan(cluster, log.store)
+    await log.upload([batchAt([1])])
+    const { admin, client } = cluster
+    const alterConfigs = admin.alterConfigs.bind(admin)
+    admin.alterConfigs = async (changes) => {
+      admin.alterConfigs = alterConfigs
+      const topic = { name: 'new', partitions: 1, configs: chooseConfigs(withHole.source, {}) }
+      const other = restoreTopic({ ...withHole, topic, admin, client, onProgress: killAt(3) })
+      await expect(other).rejects.toThrow('killed')
+      return alterConfigs(changes)
+    }
+    await expect(restore(cluster, log.store)).rejects.toThrow('Offsets 1 to 1 of new-0 differ')
+  }),
+)
+
+test(
+  'a restore that began with tiering does not continue without it, which would delete restored records',
+  { tags: 'thorough' },
+  withLog(async (cluster, log) => {
+    for (const at of [0, 1]) await log.upload([batchAt([at])])
+    await expect(restore(cluster, log.store, killAt(1))).rejects.toThrow('killed')
+    const configs = { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' }
+    const checked = checkTarget(cluster.admin, { name: 'new', partitions: 1, configs })
+    await expect(checked).rejects.toThrow('is tiered')
   }),
 )
 

@@ -19,6 +19,9 @@ const WHILE_RESTORING: Configs = {
 }
 /** It is valid only with the final retention. */
 const COPY_DISABLE = 'remote.log.copy.disable'
+const TIERED = 'remote.storage.enable'
+
+const isTrue = (text: string | null | undefined): boolean => text?.trim().toLowerCase() === 'true'
 
 export interface NewRestoredTopic {
   readonly name: string
@@ -64,11 +67,16 @@ export async function checkTarget(admin: Admin, topic: NewRestoredTopic): Promis
     )
   if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw created.failure
   const existing = await admin.describeTopic(name)
-  const keys = Object.keys(WHILE_RESTORING)
+  const keys = [...Object.keys(WHILE_RESTORING), TIERED]
   const entries = valueOf((await admin.describeConfigs([{ type: 'topic', name, keys }]))[0]!)
-  if (!keys.every((key) => entries.find((it) => it.name === key)?.value === WHILE_RESTORING[key]))
+  const current = new Map(entries.map((entry) => [entry.name, entry.value]))
+  if (Object.entries(WHILE_RESTORING).some(([key, value]) => current.get(key) !== value))
     throw new RestoreError(
       `Topic ${name} already exists, and is not an unfinished restore. Choose another name with --as.`,
+    )
+  if (isTrue(current.get(TIERED)) && !isTrue(configs[TIERED]))
+    throw new RestoreError(
+      `The unfinished restore of topic ${name} is tiered, and ${TIERED}=false would delete restored records. ${START_OVER}`,
     )
   if (existing.partitions.length === topic.partitions)
     return { existing, replicationFactor: existing.partitions[0]!.replicas.length }
@@ -102,15 +110,20 @@ export async function restoreTopic(restore: Restore): Promise<void> {
       onProgress: (endOffset) => restore.onProgress(partition, endOffset),
     }
   })
+  const verifiedEnds = new Map<PartitionWrite, number>()
   if (existing !== undefined) {
-    await forEachLimited(writes, PARALLEL_PARTITIONS, verifyPartition)
+    await forEachLimited(writes, PARALLEL_PARTITIONS, async (write) => {
+      verifiedEnds.set(write, await verifyPartition(write))
+    })
     // Another process may have finished the restore meanwhile, and the topic must then stay open.
     const set = Object.fromEntries(
       Object.entries(early).filter(([key]) => !(key in WHILE_RESTORING)),
     )
     valueOf((await admin.alterConfigs([{ type: 'topic', name, set }]))[0]!)
   }
-  await forEachLimited(writes, PARALLEL_PARTITIONS, writePartition)
+  await forEachLimited(writes, PARALLEL_PARTITIONS, (write) =>
+    writePartition(write, verifiedEnds.get(write) ?? 0),
+  )
   await commitOffsets(restore)
   const remove = Object.keys(WHILE_RESTORING).filter((key) => !(key in configs))
   valueOf((await admin.alterConfigs([{ type: 'topic', name, set: configs, remove }]))[0]!)

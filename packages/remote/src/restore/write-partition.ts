@@ -4,7 +4,7 @@
  *
  * Something else can still take an offset, such as the abort marker of a rejected producer. Later batches in flight
  * may then succeed after the one that failed. So nothing is in flight between two pieces, and after any failure the
- * log is compared with the store, back to the last piece that has restored records.
+ * log is compared with the store, back to where it was last known to be right.
  */
 import { crc32 } from 'node:zlib'
 import { backoffMs, partitionNameOf, sleep } from '@samsa/base'
@@ -39,23 +39,26 @@ export interface PartitionWrite {
   onProgress(endOffset: number): void
 }
 
-export const writePartition = (write: PartitionWrite): Promise<void> =>
-  retry(write, (writer, endOffset) => writer.continueAt(endOffset))
+/** `verifiedEnd` is the result of `verifyPartition`, or 0 for a new topic. */
+export const writePartition = (write: PartitionWrite, verifiedEnd: number): Promise<void> =>
+  retry(write, verifiedEnd, (writer, endOffset) => writer.continueAt(endOffset))
 
 /**
  * Rejects unless all that the partition has is what this plan would have written. An earlier run may have had another
  * plan, such as one without a segment that has been repaired since, or the topic may be no restore at all.
+ * Returns the offset up to which it has compared.
  */
-export const verifyPartition = (write: PartitionWrite): Promise<void> =>
-  retry(write, (writer, endOffset) => writer.verifyAll(endOffset))
+export const verifyPartition = (write: PartitionWrite): Promise<number> =>
+  retry(write, 0, (writer, endOffset) => writer.verifyAll(endOffset).then(() => endOffset))
 
-async function retry(
+async function retry<Result>(
   write: PartitionWrite,
-  attempt: (writer: PartitionWriter, endOffset: number) => Promise<void>,
-): Promise<void> {
+  verifiedEnd: number,
+  attempt: (writer: PartitionWriter, endOffset: number) => Promise<Result>,
+): Promise<Result> {
   const { admin, client, target } = write
   const { clock, operationMsMax = STALL_MS_DEFAULT } = client
-  const writer = new PartitionWriter(write)
+  const writer = new PartitionWriter(write, verifiedEnd)
   let furthest = -1
   let [failures, stalledSinceMs] = [0, 0]
   try {
@@ -102,9 +105,12 @@ class PartitionWriter {
   readonly #restorer: BatchRestorer
   #queued: BatchToRestore[] = []
   #queuedEnd = 0
+  /** The log is known to be right below this offset. Above it, another run with another plan may have written. */
+  #verifiedEnd: number
 
-  constructor(write: PartitionWrite) {
+  constructor(write: PartitionWrite, verifiedEnd: number) {
     this.#write = write
+    this.#verifiedEnd = verifiedEnd
     this.#restorer = new BatchRestorer(write.client)
   }
 
@@ -112,7 +118,8 @@ class PartitionWriter {
     const { admin, from, plan, target } = this.#write
     this.#queued = []
     this.#queuedEnd = this.endOffset = endOffset
-    await this.#verify(endOffset, 'last piece')
+    await this.#verify(endOffset)
+    this.#verifiedEnd = endOffset
     this.#skipTo(plan.startOffset)
     await this.#flush()
     if (plan.startOffset > 0)
@@ -138,7 +145,7 @@ class PartitionWriter {
       (await admin.listOffsets([{ ...target, at: 'earliest' }]))[0]!,
     )
     if (logStart > plan.startOffset) throw differs(target, plan.startOffset, logStart)
-    if (await this.#verify(endOffset, 'all')) return
+    if (await this.#verify(endOffset)) return
     // The restore deletes what is below its start, and nothing has shown that these records are its own.
     const to = Math.min(endOffset, plan.startOffset)
     if (logStart < to && (await this.#digestLog(logStart, to)).batches > 0)
@@ -166,12 +173,13 @@ class PartitionWriter {
     while (this.#queued.length > 0) {
       await this.#restorer.write(this.#write.target, this.#queued.splice(0, IN_FLIGHT_MAX))
       this.endOffset = this.#queued[0]?.baseOffset ?? this.#queuedEnd
+      this.#verifiedEnd = this.endOffset
     }
     this.#write.onProgress(this.endOffset)
   }
 
-  /** Returns whether any records were compared. */
-  async #verify(endOffset: number, extent: 'last piece' | 'all'): Promise<boolean> {
+  /** Compares what is not verified yet, and at least the last piece with records. Returns whether it found any. */
+  async #verify(endOffset: number): Promise<boolean> {
     const { from, plan, target } = this.#write
     let hasRecords = false
     const written = plan.pieces.filter(({ startOffset }) => startOffset < endOffset)
@@ -184,7 +192,7 @@ class PartitionWriter {
           if (baseOffset < to) expected.add(baseOffset, new BatchView(bytes))
       if (!expected.equals(await this.#digestLog(start, to))) throw differs(target, start, to)
       hasRecords ||= expected.batches > 0
-      if (hasRecords && extent === 'last piece') break
+      if (hasRecords && start <= this.#verifiedEnd) break
       to = start
     }
     return hasRecords
