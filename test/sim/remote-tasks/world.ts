@@ -145,6 +145,7 @@ export class TierBroker {
   readonly replica: FakeReplica
   readonly store: SegmentStore
   readonly numbers: Record<ManagerKey, number> = {
+    'log.initial.task.delay.ms': 0,
     'remote.log.manager.task.interval.ms': INTERVAL_MS,
     'remote.log.manager.task.retry.backoff.ms': 500,
     'remote.log.manager.task.retry.backoff.max.ms': 5000,

@@ -12,7 +12,11 @@ import type { Manifest, SegmentStore } from '../segments/types.ts'
 import { completeEpochs, lastEpochOf } from './history.ts'
 import type { SourcePartition } from './list-source.ts'
 import { isDamage, readBatches } from './read-batches.ts'
+import { cutReplacedRecords } from './replaced-records.ts'
 import { Transactions } from './transactions.ts'
+
+/** How far the clocks of two leaders are taken to differ at most. */
+const CLOCK_SKEW_MS_MAX = 300_000
 
 export interface RestoreSource {
   readonly store: SegmentStore
@@ -48,7 +52,9 @@ export async function planPartition(
   onRead: (bytes: number) => void,
 ): Promise<PartitionPlan> {
   const { object, manifests } = source
-  const spans = listSpans(source)
+  const spans = await cutReplacedRecords(listSpans(source), ({ segment }) =>
+    readBatches(from.store, segment, manifests.get(segment)!, from.tools.checksum),
+  )
   const startOffset = object?.logStartOffset ?? spans[0]?.startOffset ?? offset(0)
   const damage = [...source.damage]
   const pieces: Piece[] = []
@@ -103,8 +109,12 @@ export async function planPartition(
 /** The parts of the segments that belong to the history of the partition's last leader. */
 export function listSpans({ object, manifests }: SourcePartition): SegmentSpan[] {
   const segments = [...manifests.keys()]
-  // A delayed request of an earlier leader can overwrite the object.
-  const isCurrent = segments.every((one) => lastEpochOf(one) <= (object?.leaderEpoch ?? -1))
+  // A delayed request of an earlier leader can overwrite the object. But a higher epoch from long before the object
+  // is of a history that the cluster lost when it was restored from a backup.
+  const recent = segments.filter(
+    ({ eventTimestampMs }) => eventTimestampMs > (object?.writtenMs ?? 0) - CLOCK_SKEW_MS_MAX,
+  )
+  const isCurrent = recent.every((one) => lastEpochOf(one) <= (object?.leaderEpoch ?? -1))
   const leaderEpochs = completeEpochs(isCurrent ? (object?.leaderEpochs ?? []) : [], segments)
   const logEndOffset = offset(Number.MAX_SAFE_INTEGER)
   const [logStartOffset, localLogStartOffset] = [offset(0), logEndOffset]

@@ -35,6 +35,8 @@ export interface TaskContext {
   readonly slowIntervalMs: number
   /** How long a request to the store may still take effect after it has failed or was cancelled. */
   readonly settleMs: number
+  /** No retention applies before this monotonic time, so that one restored from a backup can be corrected first. */
+  readonly firstExpiryMs: number
   readonly jobSettings: Omit<JobSettings, 'signal'>
   count(topic: string, counter: keyof TierCounters, amount?: number): void
 }

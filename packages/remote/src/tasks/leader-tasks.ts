@@ -213,7 +213,7 @@ export class LeaderTasks {
       config: log.config,
       nowMs: context.host.clock.wallMs(),
     })
-    if (start > log.logStartOffset) {
+    if (start > log.logStartOffset && context.host.clock.monotonicMs() >= context.firstExpiryMs) {
       await log.deleteRecordsBefore(start)
       this.#jobs.delete.request()
     }
@@ -330,6 +330,6 @@ function describeGap(name: string, { from, kind, to }: CheckedGap): string {
       : 'their remote segments are lost, and an aborted transaction may have ended in them'
   return (
     `Offsets ${from} to ${to - 1} of ${name} cannot be read: ${why}. Restore the objects and restart the broker, ` +
-    `or delete the records below offset ${to}.`
+    `or delete the records below offset ${to}, including any that can still be read.`
   )
 }

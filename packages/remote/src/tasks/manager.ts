@@ -173,6 +173,7 @@ class Manager implements RemoteLogManager {
       intervalMs,
       slowIntervalMs: intervalMs * ROUNDS_PER_SLOW_ROUND,
       settleMs: Math.max(2 * intervalMs, SETTLE_MS_MIN),
+      firstExpiryMs: clock.monotonicMs() + host.number('log.initial.task.delay.ms'),
       jobSettings: {
         clock,
         random,

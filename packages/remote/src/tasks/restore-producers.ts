@@ -18,7 +18,7 @@ export async function restoreProducers(term: Term): Promise<void> {
   )?.segment
   if (segment === undefined) {
     throw new TierError(
-      `no remote segment has offset ${at - 1}. If its objects are lost, delete the records below offset ${at}.`,
+      `no remote segment has offset ${at - 1}. If its objects are lost, delete the records below offset ${at}, including any that can still be read.`,
     )
   }
   const manifest = await store.readManifest(segment, signal)

@@ -112,8 +112,8 @@ export class Term {
     log.tier.forgetHighestRemoteOffset()
     throw new TierError(
       `${store.directoryOf(partition)} in ${store.objects.location} lacks the segments that were copied. Give all ` +
-        'brokers the same bucket or shared folder and the same rsm.config.key.prefix as before. If the objects ' +
-        `are lost, delete the records below offset ${last.endOffset + 1}.`,
+        'brokers the same bucket or shared folder and the same rsm.config.key.prefix as before. ' +
+        adviseOnLostCopies(log.localLogStartOffset, last.endOffset + 1),
     )
   }
 
@@ -153,6 +153,17 @@ export class Term {
       bookmark,
     }
   }
+}
+
+/** Deleting records ends the problem, but would also delete those whose only copy is now on disk. */
+function adviseOnLostCopies(localStart: number, copiedEnd: number): string {
+  const deleteRecords = `delete the records below offset ${copiedEnd}`
+  if (copiedEnd <= localStart) return `If the objects are lost, ${deleteRecords}.`
+  return (
+    `Offsets ${localStart} to ${copiedEnd - 1} are still on disk. If the objects of all of the topic's partitions are ` +
+    'lost, disable its tiering, and enable it a few minutes later to copy them again. Otherwise save those records, ' +
+    `and then ${deleteRecords}.`
+  )
 }
 
 async function hasManifest(

@@ -61,6 +61,7 @@ export interface TopicTiering {
 }
 
 export type ManagerKey =
+  | 'log.initial.task.delay.ms'
   | 'remote.log.manager.task.interval.ms'
   | 'remote.log.manager.task.retry.backoff.ms'
   | 'remote.log.manager.task.retry.backoff.max.ms'

@@ -1,0 +1,190 @@
+/** Follows the advice in tiered storage's problem reports, and checks what it costs. */
+import { Producer } from '@samsa/client'
+import { createSegmentStore } from '@samsa/remote'
+import { chooseConfigs, planRestore, readSourceTopic, restoreTopic } from '@samsa/remote/tools'
+import { expect, test } from 'vitest'
+import { copy, removeRecursively } from '../cluster/cluster-node.ts'
+import { DATA } from '../support/simulated-node.ts'
+import { inTieredCluster, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
+
+const labels = (from: number, to: number, prefix = ''): string[] =>
+  range(from, to).map((at) => `${prefix}${at}`)
+const thorough = { tags: 'thorough' }
+
+const problemsOf = async (cluster: TieredCluster): Promise<string> =>
+  (await cluster.describe(2, 't')).problems.join('\n')
+
+const untilAdvised = (cluster: TieredCluster, advice: string): Promise<void> =>
+  cluster.until(`b2 says "${advice}"`, async () => (await problemsOf(cluster)).includes(advice))
+
+const untilHealthy = (cluster: TieredCluster): Promise<void> =>
+  cluster.until('b2 has no problem', async () => (await problemsOf(cluster)) === '')
+
+function deleteObjects({ bucket }: TieredCluster, keys: RegExp): void {
+  for (const key of bucket.objects.keys()) if (keys.test(key)) bucket.objects.delete(key)
+}
+
+async function copyAllNodes(cluster: TieredCluster, from: string, to: string): Promise<void> {
+  for (const name of ['b2', 'c1']) {
+    await cluster.stop(name)
+    const { disk } = cluster.simulation.host(name).restart()
+    if (to === DATA) await removeRecursively(disk, DATA)
+    await copy(disk, from, to)
+  }
+  if (to === DATA) await cluster.sleep(310_000)
+  for (const name of ['c1', 'b2']) await cluster.boot(name)
+}
+
+async function produceAfterRestart(
+  cluster: TieredCluster,
+  values: readonly string[],
+): Promise<void> {
+  await using producer = new Producer(cluster.client)
+  await cluster.produce('t', values, { producer })
+}
+
+async function restoreAs({ admin, bucket, client }: TieredCluster, name: string): Promise<void> {
+  const store = createSegmentStore(bucket.connect(client.clock), client)
+  const source = await readSourceTopic(store, (await store.listTopics())[0]!)
+  const from = { store, tools: client.tools }
+  const plan = await planRestore(from, source, () => {})
+  expect(plan.partitions[0]!.damage).toEqual([])
+  const topic = { name, partitions: 1, replicationFactor: 1, configs: chooseConfigs(source, {}) }
+  await restoreTopic({ from, plan, topic, admin, client, onProgress: () => {} })
+}
+
+test.for([0, 2])(
+  'a cluster from a backup copies again once the partition object is deleted, and serves and restores nothing of a lost history with %i restarts',
+  thorough,
+  (restarts) =>
+    inTieredCluster(['b2'], async (cluster) => {
+      await cluster.fill('t')
+      await copyAllNodes(cluster, DATA, '/backup')
+      for (const _ of range(0, restarts)) {
+        await cluster.stop('b2')
+        await cluster.boot('b2')
+      }
+      await produceAfterRestart(cluster, labels(21, 41, 'lost'))
+      await cluster.untilMoved('t', 36)
+      await copyAllNodes(cluster, '/backup', DATA)
+      await produceAfterRestart(cluster, labels(21, 29, 'new'))
+      await untilAdvised(cluster, 'delete that object.')
+      deleteObjects(cluster, /samsa-partition/)
+      await cluster.untilMoved('t', 28)
+      await untilHealthy(cluster)
+      const kept = [...labels(0, 21), ...labels(21, 29, 'new')]
+      expect(await cluster.consume('t')).toEqual(kept)
+      await restoreAs(cluster, 'restored')
+      expect(await cluster.consume('restored')).toEqual(kept.slice(0, 28))
+    }),
+)
+
+test('a leader whose objects are lost advises deleting only the records that are', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    await cluster.fill('t')
+    await cluster.untilMoved('t', 20)
+    deleteObjects(cluster, /\/0\//)
+    await cluster.produce('t', range(21, 29))
+    await untilAdvised(cluster, 'If the objects are lost, delete the records below offset 20.')
+    await cluster.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 20 }])
+    await cluster.untilMoved('t', 28)
+    await untilHealthy(cluster)
+    expect(await cluster.consume('t')).toEqual(labels(20, 29))
+  }),
+)
+
+test(
+  'records whose objects are lost, but which are still on disk, are copied again',
+  thorough,
+  () =>
+    inTieredCluster(['b2'], async (cluster) => {
+      const configure = async (set: Record<string, string>): Promise<void> =>
+        expect(await cluster.configure({ type: 'topic', name: 't', set })).toBe('')
+      const untilSegments = (count: number): Promise<void> =>
+        cluster.until(`${count} segments are in the bucket`, () => {
+          const keys = [...cluster.bucket.objects.keys()]
+          return keys.filter((key) => key.endsWith('rsm-manifest')).length === count
+        })
+      await cluster.createTopic('t', [[2]], { ...TIERED, 'local.retention.bytes': '-2' })
+      await cluster.produce('t', range(0, 21))
+      await untilSegments(5)
+      await cluster.sleep(5000)
+      deleteObjects(cluster, /\/0\//)
+      await cluster.produce('t', range(21, 25))
+      await untilAdvised(cluster, 'lacks the segments that were copied')
+      expect(await problemsOf(cluster)).toContain('Offsets 0 to 19 are still on disk')
+      await configure({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' })
+      await cluster.sleep(60_000)
+      await configure({ 'remote.storage.enable': 'true', 'local.retention.bytes': '1' })
+      await untilSegments(6)
+      await cluster.untilMoved('t', 24)
+      await untilHealthy(cluster)
+      expect(await cluster.consume('t')).toEqual(labels(0, 25))
+    }),
+)
+
+test(
+  'log.initial.task.delay.ms leaves time to raise the retention of remote records',
+  thorough,
+  () =>
+    inTieredCluster(['b2'], async (cluster) => {
+      await cluster.fill('t')
+      await cluster.stop('b2')
+      await cluster.boot(
+        'b2',
+        'log.initial.task.delay.ms=40000',
+        'log.retention.check.interval.ms=40000',
+      )
+      await cluster.configure({ type: 'topic', name: 't', set: { 'retention.ms': '1' } })
+      await cluster.sleep(15_000)
+      expect(await cluster.offset('t', 'earliest')).toBe(0)
+      await cluster.until('it expires', async () => (await cluster.offset('t', 'earliest')) >= 20)
+    }),
+)
+
+test('a cluster that is given the prefix of another deletes none of its segments', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    const { objects } = cluster.bucket
+    await cluster.fill('t')
+    await cluster.untilMoved('t', 20)
+    const segments = [...objects.keys()].filter((key) => key.startsWith('t-'))
+    for (const name of ['b2', 'c1']) {
+      await cluster.stop(name)
+      await removeRecursively(cluster.simulation.host(name).restart().disk, DATA)
+    }
+    const store = cluster.bucket.connect(cluster.client.clock)
+    await store.put('samsa-cluster.json', Buffer.from('{"version":1,"clusterId":"other"}'))
+    for (const name of ['c1', 'b2']) await cluster.boot(name)
+    await cluster.createTopic('t', [[2]])
+    await produceAfterRestart(cluster, labels(0, 9, 'new'))
+    await untilAdvised(cluster, 'delete that object if no other cluster uses the prefix')
+    deleteObjects(cluster, /samsa-cluster/)
+    await cluster.untilMoved('t', 8)
+    await untilHealthy(cluster)
+    expect(await cluster.consume('t')).toEqual(labels(0, 9, 'new'))
+    await cluster.admin.deleteTopics(['t'])
+    await cluster.until('only its own objects are gone', () => objects.size === segments.length + 1)
+    expect([...objects.keys()]).toEqual(expect.arrayContaining(segments))
+  }),
+)
+
+test.for([
+  { lost: /\/0\//, advice: 'If the objects are lost, delete the records below offset 20.', at: 20 },
+  { lost: /\/0\/0+8-.*log$/, advice: 'below offset 12, including any that can', at: 12 },
+])(
+  'deleting the records below $at ends a gap that lost metadata and objects have left',
+  thorough,
+  ({ lost, advice, at }) =>
+    inTieredCluster(['b2'], async (cluster) => {
+      await cluster.fill('t')
+      await cluster.untilMoved('t', 20)
+      deleteObjects(cluster, lost)
+      await cluster.admin.deleteTopics(['__remote_log_metadata'])
+      await untilAdvised(cluster, advice)
+      await cluster.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: at }])
+      await cluster.produce('t', range(21, 29))
+      await cluster.untilMoved('t', 28)
+      expect(await cluster.consume('t')).toEqual(labels(at, 29))
+      expect(await problemsOf(cluster)).not.toContain('t-0')
+    }),
+)
