@@ -142,6 +142,25 @@ test(
     }),
 )
 
+test(
+  'log.initial.task.delay.ms keeps the objects of a topic whose tiering is disabled',
+  thorough,
+  () =>
+    inTieredCluster(['b2'], async (cluster) => {
+      const listSegments = (): string[] =>
+        [...cluster.bucket.objects.keys()].filter((key) => key.endsWith('.log'))
+      await cluster.fill('t')
+      await cluster.stop('b2')
+      await cluster.boot('b2', 'log.initial.task.delay.ms=40000')
+      const before = listSegments()
+      const set = { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' }
+      await cluster.configure({ type: 'topic', name: 't', set })
+      await cluster.sleep(15_000)
+      expect([before.length > 0, listSegments()]).toEqual([true, before])
+      await cluster.until('they are deleted', async () => listSegments().length === 0)
+    }),
+)
+
 test('a cluster that is given the prefix of another deletes none of its segments', thorough, () =>
   inTieredCluster(['b2'], async (cluster) => {
     const { objects } = cluster.bucket

@@ -83,9 +83,11 @@ export class Cleaner {
   }
 
   #isDue(entry: PartitionSegments): boolean {
-    const { host, settleMs, slowIntervalMs } = this.#context
+    const { host, settleMs, slowIntervalMs, firstExpiryMs } = this.#context
     const { cleanup, sinceMs, isDone } = this.#progressOf(entry)
     if (cleanup === 'none') return false
+    // A controller from a backup can bring back a disabling that was undone later.
+    if (cleanup === 'disabled' && host.clock.monotonicMs() < firstExpiryMs) return false
     const waitedMs = host.clock.monotonicMs() - (sinceMs ?? -Infinity)
     if (cleanup === 'unknown') return waitedMs >= (isDone ? slowIntervalMs : settleMs)
     if (entry.finished().length > 0) return true
