@@ -47,7 +47,8 @@ test(
       if (topic.isEqual) await topic.finish()
       await topic.delete()
       topics.push(topic)
-    }).finally(() => annotate(JSON.stringify(counts)))
+    })
+    await annotate(JSON.stringify(counts))
     for (const {
       topics: { ours },
     } of topics)

@@ -248,16 +248,20 @@ export class ComparedTopic {
       if (timestamp >= 0 && this.model.mayFindDeleted(timestamp)) continue
       const name = timestamp < 0 ? String(timestamp) : 'by time'
       const description = `list ${timestamp}${isCommitted ? ' committed' : ''}`
-      const { offset } = await this.#compare(`ListOffsets ${name}`, description, async (topic) => {
-        const { leaderEpoch, ...found } = await topic.listOffset(timestamp, isCommitted)
-        // Apache Kafka remembers the last copied offset after its deletion, until it restarts.
-        if (timestamp === Lookup.LATEST_TIERED && Number(found['offset']) < logStart)
-          return { errorCode: found['errorCode']! }
-        if (timestamp === Lookup.LATEST) found['offset'] = atLeast(logStart, found['offset'])
-        // Each broker gives its markers the current time.
-        const isMarker = Number(found['timestamp']) >= this.#createdMs
-        return { ...found, epoch: leaderEpoch!, ...(isMarker && { timestamp: 'now' }) }
-      })
+      const { offset } = await this.#compare<JsonObject>(
+        `ListOffsets ${name}`,
+        description,
+        async (topic) => {
+          const { leaderEpoch, ...found } = await topic.listOffset(timestamp, isCommitted)
+          // Apache Kafka remembers the last copied offset after its deletion, until it restarts.
+          if (timestamp === Lookup.LATEST_TIERED && Number(found['offset']) < logStart)
+            return { errorCode: found['errorCode']! }
+          if (timestamp === Lookup.LATEST) found['offset'] = atLeast(logStart, found['offset'])
+          // Each broker gives its markers the current time.
+          const isMarker = Number(found['timestamp']) >= this.#createdMs
+          return { ...found, epoch: leaderEpoch!, ...(isMarker && { timestamp: 'now' }) }
+        },
+      )
       if (timestamp >= 0 && Number(offset) >= 0 && Number(offset) < localStart)
         this.#count('found a remote record by time')
     }
