@@ -21,18 +21,20 @@ export async function loadEpochs(
   const hasFile = names.includes(LEADER_EPOCH_FILE)
   const stored = hasFile ? await readStoredEpochs(environment, log.path) : undefined
   const entries = log.manifest?.epochs ?? stored
-  if (entries !== undefined && !isBehind) {
+  const firstBase = segments.at(0)?.baseOffset ?? 0
+  // The offsets of a gap may be in remote storage too, with epochs that no local batch shows.
+  const from = Math.max(firstBase, gaps.at(-1)?.to ?? 0)
+  // After a crash, a manifest may end before the log does. Recovery adds only the epochs of local batches.
+  const lacksRemoteEpochs = config.isTiered && (log.manifest?.logEndOffset ?? from) < from
+  if (entries !== undefined && !isBehind && !lacksRemoteEpochs) {
     const epochs = new LeaderEpochCache(entries)
     epochs.noteWritten(stored ?? [])
     return epochs
   }
   // After a crash, skip the segments from the recovery point on, because recovery rebuilds their leader epochs anyway.
   const scanned = segments.all.slice(0, hints.isCleanStop ? Infinity : firstToRecover(log))
-  const firstBase = segments.at(0)?.baseOffset ?? 0
-  if (!config.isTiered || hints.logStartOffset >= firstBase)
+  if (!config.isTiered || hints.logStartOffset >= (lacksRemoteEpochs ? from : firstBase))
     return rebuildEpochs(environment, scanned, config)
-  // The offsets of a gap may be in remote storage too, with epochs that no local batch shows.
-  const from = Math.max(firstBase, gaps.at(-1)?.to ?? 0)
   const later = scanned.filter(({ baseOffset }) => baseOffset >= from)
   const epochs = await rebuildEpochs(environment, later, config)
   epochs.replace([...findEpochsBelow(from, log, stored, epochs), ...epochs.entries])

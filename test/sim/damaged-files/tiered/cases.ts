@@ -55,21 +55,24 @@ export async function listTieredCases(setup: Setup, seed: number): Promise<Runna
       !(setup.role === 'follower' && group === 'bucket') &&
       !(setup.stop === 'kill' && /\*\.(time)?index$/.test(name)),
   )
-  return listCases(cluster, seed, kinds).map((one) => {
-    const kind = one.kind as TieredKind
-    const deleted = (kind.losesSnapshot === true ? snapshots : []).map((path): Change => [
-      path,
-      undefined,
-    ])
-    const directory = kind.group === 'log directory' ? ` in ${one.directory}` : ''
-    const name = `${kind.name.replace(/^tiered /, '')} ${one.damage}${directory}`
-    return {
-      name: `tiered ${setup.role} ${setup.stop} ${name}`,
-      kind: kind.name,
-      damage: one.damage,
-      run: (say) => new TieredCase({ ...one, changes: [...one.changes, ...deleted] }, say).run(),
-    }
-  })
+  const cases = listCases(cluster, seed, tieredKinds)
+  return cases
+    .filter(({ kind }) => kinds.includes(kind as TieredKind))
+    .map((one) => {
+      const kind = one.kind as TieredKind
+      const deleted = (kind.losesSnapshot === true ? snapshots : []).map((path): Change => [
+        path,
+        undefined,
+      ])
+      const directory = kind.group === 'log directory' ? ` in ${one.directory}` : ''
+      const name = `${kind.name.replace(/^tiered /, '')} ${one.damage}${directory}`
+      return {
+        name: `tiered ${setup.role} ${setup.stop} ${name}`,
+        kind: kind.name,
+        damage: one.damage,
+        run: (say) => new TieredCase({ ...one, changes: [...one.changes, ...deleted] }, say).run(),
+      }
+    })
 }
 
 class TieredCase {
