@@ -129,7 +129,7 @@ export const tieredMutants: readonly Mutant[] = [
     file: `${tasks}/delete-segments.ts`,
     find: '[...failures.map(({ segment }) => segment), ...segments.filter(isRecent)]',
     replace: 'segments.filter(isRecent)',
-    likeliestSuite: TIERED_SIMULATION,
+    likeliestSuite: DELETIONS,
   },
   {
     name: 'recent-copy-is-deleted-only-once',

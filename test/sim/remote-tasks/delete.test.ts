@@ -9,7 +9,7 @@ import {
   SegmentState,
   writePartitionObject,
 } from '@samsa/remote'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { inTierWorld, SEGMENT_BYTES, type TierBroker, type TierWorld } from './world.ts'
 
 const SNAPSHOT = '/tier/remote-log-metadata-0.state'
@@ -36,6 +36,21 @@ const kindAt = ({ manager, replica }: TierBroker, at: number): string =>
   manager.index.locate(replica, offset(at)).kind
 
 describe('expiry of remote segments', () => {
+  it(
+    'repeats a deletion that the store has refused for single objects',
+    { tags: 'thorough' },
+    inTierWorld(async (world) => {
+      const first = await world.first.startWithRemote(3)
+      // A recent copy would be deleted twice anyway.
+      await world.pass(11_000)
+      vi.spyOn(first.store, 'delete').mockImplementationOnce(async (segments) =>
+        segments.map((segment) => ({ segment, message: 'Access denied.' })),
+      )
+      await first.replica.deleteRecordsBefore(offset(30))
+      await world.until(() => world.stored.length === 0)
+    }),
+  )
+
   it(
     'deletes an object that a late request of its upload creates again',
     { tags: 'thorough' },

@@ -140,13 +140,9 @@ async function checkLeftovers(world: CampaignWorld): Promise<void> {
   // The segments of a lost history can lie beyond the log end, and then stay until the topic is deleted.
   if (!ledger.hasLostHistory && random.chance(0.5)) {
     const ends = await world.offsets('latest')
-    // The first deletions fail for some of their objects, and must be repeated.
-    bucket.faults = { partialDelete: 1 }
     await admin.deleteRecords(
       ends.map((beforeOffset, partition) => ({ topic: TOPIC, partition, beforeOffset })),
     )
-    await world.sleep(2000)
-    bucket.faults = {}
     await world.eventually('no segment is left below the log start', () =>
       findLeftover(/samsa-(cluster|partition)\.json$/),
     )
