@@ -67,6 +67,7 @@ describe('expiry of remote segments', () => {
 
   it(
     'counts a segment that is both local and remote once on a new leader',
+    { tags: 'thorough' },
     inTierWorld(async (world) => {
       const { second } = world
       await (await world.first.startWithRemote(4)).stop()

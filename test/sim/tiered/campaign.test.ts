@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { selectCases } from '../../support/thorough.ts'
 import { runSeed } from './campaign.ts'
 
-test.for(selectCases([1], [2, 3, 4, 5, 6]))(
+test.for([1, 2, 3, 4, 5, 6])(
   'seed %i: a tiered topic keeps its records and leaves no object behind while brokers and the bucket fail',
+  { tags: 'thorough' },
   async (seed) => {
     const { events, failure } = await runSeed(seed)
     expect(failure).toBeUndefined()

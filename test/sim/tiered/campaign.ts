@@ -177,7 +177,7 @@ async function run(world: CampaignWorld, faults: number): Promise<void> {
 export async function runSeed(seed: number, say?: (line: string) => void): Promise<SeedResult> {
   const world = new CampaignWorld(seed, say)
   const { simulation, events } = world
-  // The first seeds have fewer faults, which keeps them cheap enough for `pnpm test`.
+  // The first seeds have fewer faults, so a bug that needs none shows quickly.
   const failure = await simulation
     .complete(() => run(world, seed <= 2 ? 2 : FAULTS), RUN_MS_MAX)
     .then(

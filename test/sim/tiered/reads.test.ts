@@ -65,7 +65,7 @@ test('a slow bucket delays no local partition, and its download is there for the
     expect(await later).toMatchObject([{ offsets: [0, 1, 2, 3] }])
   }))
 
-test('one fetch reads several remote partitions at once, within its size limit', () =>
+test('one fetch reads several remote partitions at once, within its size limit', thorough, () =>
   alone(async (cluster) => {
     await cluster.fill(
       't',
@@ -78,7 +78,8 @@ test('one fetch reads several remote partitions at once, within its size limit',
     const fetched = await cluster.fetch('b2', wanted, { maxBytes: 4800 })
     expect(fetched.map(({ offsets }) => offsets.length)).toEqual([4, 4, 4, 4, 0, 0, 0, 0])
     expect([...read].filter((key) => key.includes('/7/'))).toEqual([])
-  }))
+  }),
+)
 
 test('read_committed skips transactions whose abort markers are in a later remote segment or on the disk', () =>
   alone(async (cluster) => {
@@ -104,25 +105,29 @@ test('read_committed skips transactions whose abort markers are in a later remot
     for (const producer of [first!, second!, third!]) await producer.close()
   }))
 
-test('while the metadata is loading, a fetch is held and then gets a retriable error, and a lookup waits', () =>
-  inTieredCluster(['b3'], async (cluster) => {
-    await cluster.fill('first', [[3]])
-    await cluster.boot('b2')
-    await cluster.fill('t')
-    await cluster.stop('b3')
-    await cluster.stop('b2')
-    await cluster.boot('b2')
-    await cluster.produce('t', [21])
-    expect(await cluster.fetch('b2', [['t', 0]])).toMatchObject([
-      { error: 'REPLICA_NOT_AVAILABLE' },
-    ])
-    expect(await cluster.timeOf(cluster.fetch('b2', [['t', 0]]))).toBeGreaterThanOrEqual(500)
-    expect(await cluster.lookUp('b2', 't', 1, 2000)).toBe('REQUEST_TIMED_OUT')
-    const waiting = cluster.lookUp('b2', 't', 1, 50_000)
-    await cluster.boot('b3')
-    expect(await waiting).toBe(0)
-    expect(await cluster.consume('t')).toEqual(labels(0, 22))
-  }))
+test(
+  'while the metadata is loading, a fetch is held and then gets a retriable error, and a lookup waits',
+  thorough,
+  () =>
+    inTieredCluster(['b3'], async (cluster) => {
+      await cluster.fill('first', [[3]])
+      await cluster.boot('b2')
+      await cluster.fill('t')
+      await cluster.stop('b3')
+      await cluster.stop('b2')
+      await cluster.boot('b2')
+      await cluster.produce('t', [21])
+      expect(await cluster.fetch('b2', [['t', 0]])).toMatchObject([
+        { error: 'REPLICA_NOT_AVAILABLE' },
+      ])
+      expect(await cluster.timeOf(cluster.fetch('b2', [['t', 0]]))).toBeGreaterThanOrEqual(500)
+      expect(await cluster.lookUp('b2', 't', 1, 2000)).toBe('REQUEST_TIMED_OUT')
+      const waiting = cluster.lookUp('b2', 't', 1, 50_000)
+      await cluster.boot('b3')
+      expect(await waiting).toBe(0)
+      expect(await cluster.consume('t')).toEqual(labels(0, 22))
+    }),
+)
 
 test('lookups by time find remote and local records, whatever their order', () =>
   alone(async (cluster) => {
