@@ -46,6 +46,7 @@ describe('expiry of remote segments', () => {
       vi.spyOn(first.store, 'delete').mockImplementationOnce(async (segments) =>
         segments.map((segment) => ({ segment, message: 'Access denied.' })),
       )
+      expect(world.stored).toHaveLength(3)
       await first.replica.deleteRecordsBefore(offset(30))
       await world.until(() => world.stored.length === 0)
     }),
