@@ -1,10 +1,18 @@
 import type { Disk } from '@samsa/base'
-import { type BatchTools, buildEndMarker, type Checksum } from '@samsa/protocol'
+import {
+  type BatchTools,
+  type BatchView,
+  buildBatch,
+  buildEndMarker,
+  type Checksum,
+  CLUSTER_METADATA,
+} from '@samsa/protocol'
 import { LogMarkersLostError, LogOldFormatError } from '../errors.ts'
 import { LOG_SUFFIX, offsetFileName } from '../files/names.ts'
 import { listedLocalStart } from '../manifest/manifest-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
-import { NO_COORDINATOR_EPOCH } from '../producer/control-marker.ts'
+import { endTransactionMarkerOf, NO_COORDINATOR_EPOCH } from '../producer/control-marker.ts'
+import { firstOffsetsOf } from '../recovery/undecided-gaps.ts'
 import {
   decideMarker,
   type InterruptedTransaction,
@@ -14,6 +22,7 @@ import {
 import { readMarkerEvidence, readSnapshotAfter } from './marker-evidence.ts'
 import { type SegmentPart, segmentParts } from './segment-parts.ts'
 import type { PartitionSurvey } from './survey.ts'
+import { type LaterMarker, reopenAborted, TIERED_REMEDY } from './tiered-repair.ts'
 
 /** A byte range in a segment file that contains only valid batches. */
 export interface Run {
@@ -63,44 +72,96 @@ export async function planRepair(
   const scan = new RepairScan(disk, tools.checksum, survey)
   await scan.run()
   const ended = new Map<InterruptedTransaction, EndedTransaction>()
-  for (const gap of scan.gaps.filter(({ transactions }) => transactions.length > 0)) {
+  const isTiered = mayBeTiered(survey)
+  const all = [...scan.gaps, ...scan.holes]
+  for (const gap of all.filter(({ transactions }) => isTiered || transactions.length > 0)) {
+    const spanning = new Set(gap.transactions.map(({ producerId }) => producerId))
     const evidence = await readMarkerEvidence(disk, tools.checksum, survey, gap)
     for (const transaction of gap.transactions.filter((it) => !ended.has(it))) {
       const outcome = decideMarker(transaction, gap, evidence)
       if (outcome === undefined) continue
       const { firstOffset, producerEpoch, producerId, timestamp } = transaction
       ended.set(transaction, { producerId, firstOffset, outcome })
-      if (outcome === 'unknown' && isAbortedLater(survey, scan.gaps, gap, transaction)) continue
+      if (isTiered && outcome === 'unknown' && isAbortedLater(survey, scan.gaps, gap, transaction))
+        continue
+      spanning.delete(producerId)
       const baseOffset = gap.markersFrom + gap.markers.length
       if (baseOffset >= gap.to && !gap.isAtEnd) throw new LogMarkersLostError(survey.path, gap.to)
       const fields = { baseOffset, producerId, producerEpoch, leaderEpoch: gap.leaderEpoch }
       const type = outcome === 'commit' ? 'commit' : 'abort'
       gap.markers.push(buildEndMarker(tools, type, NO_COORDINATOR_EPOCH, timestamp, fields))
     }
+    if (!isTiered || gap.isAtEnd || gap.to <= survey.logStartOffset) continue
+    // Only the indexes after the gap count here, and a start rebuilds those from the snapshot at their own segment.
+    const later = await readMarkerEvidence(
+      disk,
+      tools.checksum,
+      { ...survey, earlierGaps: [] },
+      gap,
+    )
+    // A transaction may have begun in this gap and been aborted in a later one.
+    const hasAny =
+      scan.hasTransactions || firstOffsetsOf(later.snapshot?.producers ?? []).length > 0
+    if (hasAny && all.some(({ from, to }) => from > gap.from && to > later.completeUpTo))
+      throw new LogMarkersLostError(survey.path, gap.to, TIERED_REMEDY)
+    const next = scan.segments.find(({ baseOffset }) => baseOffset > gap.from)
+    const free = { from: gap.markersFrom + gap.markers.length, to: next?.baseOffset ?? gap.to }
+    gap.markers.push(...reopenAborted(tools, survey.path, gap, later, free, [...spanning]))
   }
+  if (survey.manifest?.isTiered === true) fillEmptySegments(tools, scan.segments, all)
   const { faults, gaps, segments } = scan
   return { segments, faults, gaps, transactions: [...ended.values()] }
 }
 
+function mayBeTiered({ manifest, name }: PartitionSurvey): boolean {
+  return manifest === undefined ? name !== `${CLUSTER_METADATA}-0` : manifest.isTiered === true
+}
+
 /**
- * Whether a tiered log should leave an abort to the producer's next marker. Remote storage may have the gap's original
- * batches, which replace a marker in it once local retention has passed. The later marker would then abort nothing.
+ * Whether a tiered log leaves an abort to the producer's next marker. The gap's original batches may replace a marker in
+ * it, and the later marker would then abort nothing. Throws `LogMarkersLostError` if that marker may be lost too.
  */
 function isAbortedLater(
-  { manifest }: PartitionSurvey,
+  { path }: PartitionSurvey,
   gaps: readonly OffsetRange[],
   gap: OffsetRange,
   { nextMarker }: InterruptedTransaction,
 ): boolean {
-  if (manifest?.isTiered !== true || nextMarker?.isCommit !== false) return false
-  return !gaps.some(({ from }) => from > gap.from && from < nextMarker.nextOffset)
+  if (gaps.some(({ from }) => from > gap.from && from < (nextMarker?.nextOffset ?? Infinity)))
+    throw new LogMarkersLostError(path, gap.to, TIERED_REMEDY)
+  return nextMarker?.isCommit === false
+}
+
+/** An empty segment is never copied, and the hole in remote storage would pass for lost objects. */
+function fillEmptySegments(
+  tools: BatchTools,
+  segments: readonly SegmentPlan[],
+  gaps: readonly ScannedGap[],
+): void {
+  for (const [index, { pieces }] of segments.slice(0, -1).entries()) {
+    if (pieces.some((piece) => 'end' in piece || piece.markers.length > 0)) continue
+    const baseOffset = segments[index + 1]!.baseOffset - 1
+    const gap = gaps.find((it) => it.from + it.markers.length <= baseOffset && baseOffset < it.to)
+    if (gap === undefined) continue
+    const fields = { baseOffset, leaderEpoch: gap.leaderEpoch, lastOffsetDelta: 0 }
+    pieces.push({ ...gap, markers: [buildBatch(tools, fields, [])] })
+  }
+}
+
+interface ScannedGap extends Gap {
+  readonly leaderEpoch: number
+  readonly isAtEnd: boolean
+  readonly laterMarkers: Map<number, LaterMarker>
 }
 
 /** Splits a log into valid batches and gaps. Offsets that compaction has removed are not a gap. */
 class RepairScan {
   readonly segments: SegmentPlan[] = []
-  readonly gaps: (Gap & { readonly leaderEpoch: number; readonly isAtEnd: boolean })[] = []
+  readonly gaps: ScannedGap[] = []
+  /** Offsets that are missing at the end of a tiered log's segment, although no marker is lost in them. */
+  readonly holes: ScannedGap[] = []
   faults = 0
+  hasTransactions = false
   readonly #disk: Disk
   readonly #checksum: Checksum
   readonly #survey: PartitionSurvey
@@ -138,7 +199,7 @@ class RepairScan {
   /** In a tiered log, transactions that began in remote storage may end in a local gap. */
   async #continueRemoteRecords(firstBase: number | undefined): Promise<void> {
     const { isBehind, logStartOffset, manifest } = this.#survey
-    if (manifest !== undefined && manifest.isTiered !== true) return
+    if (!mayBeTiered(this.#survey)) return
     const listed = isBehind ? undefined : listedLocalStart(manifest, logStartOffset)
     if (listed !== undefined && listed < (firstBase ?? Infinity)) {
       this.segments.push({ baseOffset: listed, pieces: [], lostBytes: 0 })
@@ -150,8 +211,7 @@ class RepairScan {
       manifest?.epochs.findLast(({ startOffset }) => startOffset < at)?.epoch ?? -1
     const snapshot = await readSnapshotAfter(this.#disk, this.#checksum, this.#survey, at)
     if (snapshot?.at === at) this.#open.load(snapshot.producers)
-    // Without a manifest, only the checkpoints show that records precede the first segment.
-    else this.#lacksProducers = manifest !== undefined || this.#survey.recoveryPoint > 0
+    else this.#lacksProducers = true
   }
 
   async #scanSegment(baseOffset: number, nextBase: number | undefined): Promise<void> {
@@ -192,7 +252,7 @@ class RepairScan {
       return
     }
     this.#reach(batch.baseOffset)
-    this.#open.take(batch)
+    if (batch.isTransactional) this.#takeTransactional(batch)
     this.#nextOffset = batch.nextOffset
     this.#leaderEpoch = batch.leaderEpoch
     const last = plan.pieces.at(-1)
@@ -200,10 +260,36 @@ class RepairScan {
     else plan.pieces.push({ position, end })
   }
 
+  #takeTransactional(batch: BatchView): void {
+    this.hasTransactions = true
+    this.#open.take(batch)
+    if (!batch.isControl) return
+    const { baseOffset: offset, producerEpoch, producerId } = batch
+    for (const { laterMarkers } of [...this.gaps, ...this.holes]) {
+      if (laterMarkers.has(producerId)) continue
+      const isCommit = endTransactionMarkerOf(batch)?.isCommit === true
+      laterMarkers.set(producerId, { offset, isCommit, producerEpoch })
+    }
+  }
+
   /** Moves on to the next offset that is known to be intact. */
   #reach(at: number): void {
+    const { logStartOffset, manifest, path } = this.#survey
+    if (at > this.#nextOffset && at <= (listedLocalStart(manifest, logStartOffset) ?? 0))
+      throw new LogMarkersLostError(path, at, SET_ASIDE_FIRST)
     if (at > this.#nextOffset && (this.#unreadable.length > 0 || this.#isKnownGap(at))) {
       this.#addGap(at, false)
+    } else if (
+      at > this.#nextOffset &&
+      manifest?.isTiered === true &&
+      this.segments.at(-1)!.baseOffset > this.#nextOffset
+    ) {
+      this.#add(this.holes, {
+        to: at,
+        transactions: [],
+        markersFrom: this.#nextOffset,
+        isAtEnd: false,
+      })
     }
     if (this.#unreadable.length > 0) this.#unreadable = []
     this.#nextOffset = at
@@ -244,10 +330,18 @@ class RepairScan {
     const knownEnd = Math.max(from, this.#survey.expectedEndOffset)
     const offsetMax = (segment?.baseOffset ?? from) + SEGMENT_OFFSETS_MAX - transactions.length
     const markersFrom = isAtEnd && knownEnd <= offsetMax ? knownEnd : from
-    const leaderEpoch = this.#leaderEpoch
-    const gap = { from, to, transactions, markersFrom, markers: [], leaderEpoch, isAtEnd }
-    this.gaps.push(gap)
-    segment?.pieces.push(gap)
+    if (transactions.length > 0) this.hasTransactions = true
+    this.#add(this.gaps, { to, transactions, markersFrom, isAtEnd })
+  }
+
+  #add(
+    list: ScannedGap[],
+    fields: Pick<ScannedGap, 'to' | 'transactions' | 'markersFrom' | 'isAtEnd'>,
+  ): void {
+    const [from, leaderEpoch] = [this.#nextOffset, this.#leaderEpoch]
+    const gap = { ...fields, from, leaderEpoch, markers: [], laterMarkers: new Map() }
+    list.push(gap)
+    this.segments.findLast(({ baseOffset }) => baseOffset <= from)?.pieces.push(gap)
   }
 }
 
@@ -282,6 +376,8 @@ const MARKER_BYTES_MAX = 96
 /** An offset index stores offsets as 32-bit distances from the segment's base offset. */
 const SEGMENT_OFFSETS_MAX = 0x7fffffff
 
+const SET_ASIDE_FIRST =
+  'Start the node, which sets aside the segments that local retention had deleted, and repair the partition then.'
 const RESTORE_FIRST =
   'Start the node, which restores the first producer snapshot of a tiered topic from remote storage, and repair the ' +
   'partition then. If it reports that it cannot, restore the partition from another replica or a backup.'

@@ -74,7 +74,9 @@ export async function unlistSegments(core: LogCore, from: number, to: number): P
   const { manifest } = core
   if (manifest === undefined) return
   const segments = manifest.segments.filter((it) => it.baseOffset < from || it.baseOffset >= to)
-  await shrink(core, { ...manifest, segments })
+  // In a tiered log's manifest, segments that compaction has unlisted would pass for offloaded ones.
+  const { isTiered: _, ...untiered } = manifest
+  await shrink(core, { ...(core.config.isTiered ? manifest : untiered), segments })
 }
 
 /**

@@ -2,6 +2,9 @@ import { findEnd } from '../manifest/compare-segments.ts'
 import type { Segment } from '../segment/segment.ts'
 import { type LoadingLog, removeSegments } from './loading-log.ts'
 
+const SET_ASIDE =
+  'renaming segments that retention had deleted to *.log.offloaded; delete these files unless remote storage has lost their records'
+
 /**
  * Removes empty segments that start inside the segment before them. Apache Kafka and earlier releases leave one behind
  * if a roll fails and later batches still fit into the old segment. It would hide those batches.
@@ -28,8 +31,9 @@ export async function removeUnusedSegments(log: LoadingLog): Promise<void> {
 }
 
 /**
- * Removes segments that a tiered log's retention has unlisted, if offsets are missing after them. A power failure or a
+ * Sets aside segments that a tiered log's retention has unlisted, if offsets are missing after them. A power failure or a
  * restore has brought them back, and readers and rebuilt transaction indexes would skip the remote records in the hole.
+ * Their `.log` files are only renamed, because nothing here shows that remote storage still has them.
  */
 export async function removeOffloadedSegments(log: LoadingLog): Promise<void> {
   const { config, environment, manifest, path, segments } = log
@@ -41,8 +45,11 @@ export async function removeOffloadedSegments(log: LoadingLog): Promise<void> {
     const sizes = new Map([[baseOffset, sizeBytes]])
     const { nextOffset } = await findEnd(environment.disk, { path, sizes }, baseOffset)
     if (nextOffset === segments.at(count)!.baseOffset) continue
-    environment.logger.log('warn', 'removing segments that retention had deleted', { path, count })
-    await removeSegments(log, segments.remove(0, count))
+    environment.logger.log('warn', SET_ASIDE, { path, count })
+    const removed = segments.remove(0, count)
+    for (const { log: file } of removed)
+      await environment.disk.rename(file.path, `${file.path}.offloaded`)
+    await removeSegments(log, removed)
     return environment.disk.syncDirectory(path)
   }
 }

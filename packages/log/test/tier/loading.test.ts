@@ -4,6 +4,8 @@ import { offset } from '@samsa/base'
 import { partitionsIn, repairPartition, verifyDirectory } from '@samsa/log/inspect'
 import { expect, test } from 'vitest'
 import { formatOffsetCheckpoint } from '../../src/checkpoint/offset-checkpoint.ts'
+import type { Log } from '../../src/partition/log.ts'
+import { unlistSegments } from '../../src/partition/update-manifest.ts'
 import { batchOf } from '../support/batches.ts'
 import { append } from '../support/log-calls.ts'
 import { tools } from '../support/log-fixture.ts'
@@ -197,7 +199,7 @@ test.each([[[2]], [[1, 2]]])(
 )
 
 test(
-  'an offloaded segment that is copied back before a hole is removed again',
+  'an offloaded segment that is copied back before a hole is set aside',
   { tags: 'thorough' },
   async () => {
     await using node = await TieredNode.start()
@@ -207,6 +209,7 @@ test(
     writeFileSync(node.path(0), older)
     await node.open()
     expect([...node.offsets, node.log.tier.lacksProducers]).toEqual([0, 20, 40, false])
+    expect(readFileSync(node.path(0, '.log.offloaded'))).toEqual(older)
   },
 )
 
@@ -236,6 +239,17 @@ test(
     await node.manager.close()
     await node.open({ ...tiered, isTiered: false, deletesRemoteOnDisable: true })
     await node.log.flush('flush')
+    expect(readFileSync(node.path('segment-manifest'), 'utf8')).not.toContain('isTiered')
+  },
+)
+
+test(
+  'segments that compaction has unlisted after tiering ended do not pass for offloaded ones',
+  { tags: 'thorough' },
+  async () => {
+    await using node = await TieredNode.start()
+    node.manager.updateConfig('t', { ...tiered, isTiered: false })
+    await unlistSegments((node.log as Log).core, 0, 11)
     expect(readFileSync(node.path('segment-manifest'), 'utf8')).not.toContain('isTiered')
   },
 )
