@@ -3,6 +3,7 @@ import { Producer } from '@samsa/client'
 import type { SimulatedBucket } from '@samsa/object-store/simulated'
 import { createSegmentStore } from '@samsa/remote'
 import { checkStore } from '@samsa/remote/tools'
+import { removeRecursively } from '../../cluster/cluster-node.ts'
 import type { ClusterWorld } from '../../cluster/cluster-world.ts'
 import { type DamageCase, listCases, type Outcome, type RunnableCase } from '../cases.ts'
 import type { Change } from '../damages.ts'
@@ -219,7 +220,16 @@ class TieredCase {
   async #checkRepair(): Promise<void> {
     const world = this.#world
     await world.nodes[0]!.stop()
-    await repairAndStart(world)
+    await repairAndStart(world).catch(async (error: Error) => {
+      // With no batch left after a kill, nothing shows how transactions ended, and the advice is to start from the bucket.
+      const isRefused = error.message.includes('move its directory away')
+      if (!isRefused || this.#one.damage !== 'empty all') throw error
+      await removeRecursively(world.nodes[0]!.host.doors.disk, this.#one.directory)
+      await repairAndStart(world)
+      // A restart clears the report of that loss.
+      await world.nodes[0]!.stop()
+      await repairAndStart(world)
+    })
     await this.#writeAndCopy()
     const advice = (await fetchProblems(world)).filter((it) => it.endsWith('delete that object.'))
     for (const key of this.#bucket.objects.keys())
