@@ -51,7 +51,7 @@ export function reopenAborted(
     })
 }
 
-export const TIERED_REMEDY =
+export const TIERED_REMEDY: string =
   'Restore the partition from another replica or a backup. Otherwise, either move its directory away, which keeps ' +
   'only the records in remote storage, or start the node, delete the records before that offset, and repair it then.'
 const REBUILD_FIRST =
