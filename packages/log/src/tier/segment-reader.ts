@@ -1,5 +1,5 @@
 import { DiskError, offset, type Offset } from '@samsa/base'
-import { createCheckTask } from '../check/check-task.ts'
+import { type CheckOutput, createCheckTask } from '../check/check-task.ts'
 import { LogSegmentChangedError, LogSegmentDamagedError } from '../errors.ts'
 import { transferred } from '../files/atomic-file.ts'
 import type { LogFile } from '../files/file-table.ts'
@@ -90,23 +90,34 @@ export class SegmentReader {
   async checkBatches(): Promise<void> {
     const { segment } = this
     const { environment } = this.#core
-    const task = createCheckTask(environment)
-    let buffer = new Uint8Array(segment.isDamaged ? 0 : Math.min(CHUNK_BYTES, segment.sizeBytes))
+    let chunkBytes = CHUNK_BYTES
     let from = segment.baseOffset
     for (let position = 0; position < segment.sizeBytes && !segment.isDamaged;) {
-      const bytes = buffer.subarray(0, Math.min(buffer.length, segment.sizeBytes - position))
-      await this.read(segment.log, position, bytes)
-      const input = { bytes, offsets: { from, to: this.nextOffset } }
-      const found = await this.whileUnchanged(() => environment.compute.run(task, input))
+      const sizeBytes = Math.min(chunkBytes, segment.sizeBytes - position)
+      const found = await this.#checkChunk(position, sizeBytes, from)
       const { validBytes, nextBytes, nextOffset, isCorrupt } = found
       environment.metrics.checkedBytes.add(validBytes)
       position += validBytes
       if (nextOffset >= 0) from = offset(nextOffset)
       const isTorn = position + nextBytes > segment.sizeBytes || validBytes + nextBytes === 0
       if (isCorrupt || isTorn) this.#core.noteCorrupt(segment, position, from)
-      else if (nextBytes > buffer.length) buffer = new Uint8Array(nextBytes)
+      else chunkBytes = Math.max(CHUNK_BYTES, nextBytes)
     }
     if (segment.isDamaged)
       throw new LogSegmentDamagedError(segment.log.path, 'a batch in it is corrupt')
+  }
+
+  /** The bytes are read into shared memory, so that the event loop does not copy them for the compute thread. */
+  async #checkChunk(position: number, sizeBytes: number, from: Offset): Promise<CheckOutput> {
+    const { environment } = this.#core
+    const lease = environment.memory.leaseShared(sizeBytes)
+    try {
+      await this.read(this.segment.log, position, lease.bytes)
+      const task = createCheckTask(environment)
+      const input = { bytes: lease.bytes, offsets: { from, to: this.nextOffset } }
+      return await this.whileUnchanged(() => environment.compute.run(task, input))
+    } finally {
+      lease.release()
+    }
   }
 }
