@@ -1,5 +1,6 @@
 import type { LeaderEpoch, Offset } from '@samsa/base'
 import type { EpochEntry } from './epoch/leader-epoch-cache.ts'
+import type { OffsetRange } from './manifest/offset-range.ts'
 
 /** A segment that takes no more appends. */
 export interface ClosedSegment {
@@ -97,6 +98,12 @@ export interface LogTier {
    * segment that has the offset before it. Throws LOG_FILE_FORMAT.
    */
   restoreEarlierEpochs(leaderEpochCheckpoint: Uint8Array): void
+  /** The losses in the middle of the log that are neither restored nor accepted. */
+  lostGaps(): readonly OffsetRange[]
+  /** Adds the leader epochs of a remote segment's checkpoint that begin in a gap. Throws `LogFileFormatError`. */
+  addEpochsIn(gap: OffsetRange, leaderEpochCheckpoint: Uint8Array): void
+  /** Takes back the leader epochs from before a repair, because no local batch shows those that begin in a gap. */
+  restoreGapEpochs(known: readonly EpochEntry[]): void
 
   /**
    * Whether the producer snapshot at the local log start is lost, so that transactions which began in remote storage are

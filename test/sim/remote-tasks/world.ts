@@ -112,6 +112,9 @@ export class FakeReplica implements TieredReplica, TieredLog {
       restoreProducers: () => Promise.reject(new Error('not used')),
       findOpenTransactions: () => this.openInSnapshots,
       restart: () => Promise.reject(new Error('not used')),
+      lostGaps: () => [],
+      addEpochsIn: () => {},
+      restoreGapEpochs: () => {},
       restoreEarlierEpochs: (file) => (this.epochs = JSON.parse(Buffer.from(file).toString())),
     }
   }

@@ -68,6 +68,16 @@ function* describeDamage(log: PartitionLog, directory: string): Generator<string
   if (batch !== undefined)
     yield `${name} has a corrupt batch at offset ${batch.offset}. ${advice()}`
   for (const gap of log.undecidedGaps) {
+    if (gap.producerIds.length === 0) {
+      yield (
+        `read_committed consumers of ${name} stop at offset ${gap.stableOffset}, because aborted transactions may ` +
+        `have begun in the lost ${formatOffsetRange(gap)}, and the producer snapshot after them is lost too. Copying ` +
+        'and local retention stop there. Restore the partition from another replica or a backup. Otherwise, either ' +
+        'stop the broker and move the partition directory away, which keeps only the records in remote storage, or ' +
+        `delete the records before offset ${gap.to}`
+      )
+      continue
+    }
     yield (
       `read_committed consumers of ${name} stop at offset ${gap.stableOffset}, because the marker of the ` +
       `transaction that begins there may be in the lost ${formatOffsetRange(gap)}. ` +

@@ -21,6 +21,8 @@ export const MANIFEST_FILE = 'segment-manifest'
 export const QUORUM_CHECKPOINT_FILE = 'quorum-checkpoint'
 export const LOST_MARKERS_FILE = 'lost-markers'
 export const LOST_RECORDS_FILE = 'lost-records'
+/** See docs/formats/remote-log-state.md. */
+export const TIERED_LOGS_FILE = 'remote-log-used'
 export const META_PROPERTIES_FILE = 'meta.properties'
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 export const RECOVERY_POINT_FILE = 'recovery-point-offset-checkpoint'

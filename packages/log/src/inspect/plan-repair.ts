@@ -5,7 +5,6 @@ import {
   buildBatch,
   buildEndMarker,
   type Checksum,
-  CLUSTER_METADATA,
 } from '@samsa/protocol'
 import { LogMarkersLostError, LogOldFormatError } from '../errors.ts'
 import { LOG_SUFFIX, offsetFileName } from '../files/names.ts'
@@ -22,7 +21,12 @@ import {
 import { readMarkerEvidence, readSnapshotAfter } from './marker-evidence.ts'
 import { type SegmentPart, segmentParts } from './segment-parts.ts'
 import type { PartitionSurvey } from './survey.ts'
-import { type LaterMarker, reopenAborted, TIERED_REMEDY } from './tiered-repair.ts'
+import {
+  ensureGapsAreKnown,
+  type LaterMarker,
+  reopenAborted,
+  TIERED_REMEDY,
+} from './tiered-repair.ts'
 
 /** A byte range in a segment file that contains only valid batches. */
 export interface Run {
@@ -71,8 +75,9 @@ export async function planRepair(
 ): Promise<RepairPlan> {
   const scan = new RepairScan(disk, tools.checksum, survey)
   await scan.run()
+  ensureGapsAreKnown(survey)
   const ended = new Map<InterruptedTransaction, EndedTransaction>()
-  const isTiered = mayBeTiered(survey)
+  const isTiered = survey.mayBeTiered
   const all = [...scan.gaps, ...scan.holes]
   for (const gap of all.filter(({ transactions }) => isTiered || transactions.length > 0)) {
     const spanning = new Set(gap.transactions.map(({ producerId }) => producerId))
@@ -87,7 +92,7 @@ export async function planRepair(
       spanning.delete(producerId)
       const baseOffset = gap.markersFrom + gap.markers.length
       if (baseOffset >= gap.to && !gap.isAtEnd) throw new LogMarkersLostError(survey.path, gap.to)
-      const fields = { baseOffset, producerId, producerEpoch, leaderEpoch: gap.leaderEpoch }
+      const fields = { baseOffset, producerId, producerEpoch, leaderEpoch: gap.epochAt(baseOffset) }
       const type = outcome === 'commit' ? 'commit' : 'abort'
       gap.markers.push(buildEndMarker(tools, type, NO_COORDINATOR_EPOCH, timestamp, fields))
     }
@@ -111,10 +116,6 @@ export async function planRepair(
   if (survey.manifest?.isTiered === true) fillEmptySegments(tools, scan.segments, all)
   const { faults, gaps, segments } = scan
   return { segments, faults, gaps, transactions: [...ended.values()] }
-}
-
-function mayBeTiered({ manifest, name }: PartitionSurvey): boolean {
-  return manifest === undefined ? name !== `${CLUSTER_METADATA}-0` : manifest.isTiered === true
 }
 
 /**
@@ -143,13 +144,14 @@ function fillEmptySegments(
     const baseOffset = segments[index + 1]!.baseOffset - 1
     const gap = gaps.find((it) => it.from + it.markers.length <= baseOffset && baseOffset < it.to)
     if (gap === undefined) continue
-    const fields = { baseOffset, leaderEpoch: gap.leaderEpoch, lastOffsetDelta: 0 }
+    const fields = { baseOffset, leaderEpoch: gap.epochAt(baseOffset), lastOffsetDelta: 0 }
     pieces.push({ ...gap, markers: [buildBatch(tools, fields, [])] })
   }
 }
 
 interface ScannedGap extends Gap {
-  readonly leaderEpoch: number
+  /** Returns the leader epoch for a batch that is written in the gap. */
+  readonly epochAt: (at: number) => number
   readonly isAtEnd: boolean
   readonly laterMarkers: Map<number, LaterMarker>
 }
@@ -199,7 +201,7 @@ class RepairScan {
   /** In a tiered log, transactions that began in remote storage may end in a local gap. */
   async #continueRemoteRecords(firstBase: number | undefined): Promise<void> {
     const { isBehind, logStartOffset, manifest } = this.#survey
-    if (!mayBeTiered(this.#survey)) return
+    if (!this.#survey.mayBeTiered) return
     const listed = isBehind ? undefined : listedLocalStart(manifest, logStartOffset)
     if (listed !== undefined && listed < (firstBase ?? Infinity)) {
       this.segments.push({ baseOffset: listed, pieces: [], lostBytes: 0 })
@@ -339,7 +341,12 @@ class RepairScan {
     fields: Pick<ScannedGap, 'to' | 'transactions' | 'markersFrom' | 'isAtEnd'>,
   ): void {
     const [from, leaderEpoch] = [this.#nextOffset, this.#leaderEpoch]
-    const gap = { ...fields, from, leaderEpoch, markers: [], laterMarkers: new Map() }
+    const { manifest } = this.#survey
+    // A tiered log keeps the epochs that begin in a gap, and a batch with an earlier one would make followers diverge.
+    const kept = manifest?.isTiered === true && !fields.isAtEnd ? manifest.epochs : []
+    const epochAt = (at: number): number =>
+      Math.max(leaderEpoch, kept.findLast(({ startOffset }) => startOffset <= at)?.epoch ?? -1)
+    const gap = { ...fields, from, epochAt, markers: [], laterMarkers: new Map() }
     list.push(gap)
     this.segments.findLast(({ baseOffset }) => baseOffset <= from)?.pieces.push(gap)
   }

@@ -176,7 +176,7 @@ async function rewriteLogFile(
 async function recover(
   dependencies: LogDependencies,
   directory: string,
-  { logStartOffset, manifest, name }: PartitionSurvey,
+  { isBehind, logStartOffset, manifest, mayBeTiered, name, path }: PartitionSurvey,
 ): Promise<Offset> {
   const log = await openPartitionLog({
     ...dependencies,
@@ -187,12 +187,15 @@ async function recover(
       ...defaultLogConfig,
       isCompacted: manifest?.isCompacted ?? true,
       // This keeps the log start offset and the earlier epochs. If the topic is not tiered, the next start drops them.
-      isTiered: manifest === undefined || manifest.isTiered === true,
+      isTiered: mayBeTiered,
     },
     recoveryPoint: offset(0),
     logStartOffset: offset(logStartOffset),
   })
   const { logEndOffset } = log
+  if (manifest?.isTiered === true && !isBehind) log.tier.restoreGapEpochs(manifest.epochs)
   await log.close()
+  // Only the topic's config can tell, and a manifest would keep the log tiered against it.
+  if (mayBeTiered && manifest === undefined) await removeManifest(dependencies.doors.disk, path)
   return logEndOffset
 }

@@ -1,4 +1,5 @@
 import type { Disk } from '@samsa/base'
+import { CLUSTER_METADATA } from '@samsa/protocol'
 import { type LostRange, readLostRanges } from '../checkpoint/lost-records-file.ts'
 import {
   CLEAN_SHUTDOWN_FILE,
@@ -6,6 +7,7 @@ import {
   MANIFEST_FILE,
   offsetFileName,
   offsetOfFileName,
+  TIERED_LOGS_FILE,
 } from '../files/names.ts'
 import { listPartitionFiles } from '../files/partition-files.ts'
 import {
@@ -38,6 +40,8 @@ export interface PartitionSurvey extends FoundSegments, SegmentComparison {
   readonly name: string
   readonly exists: boolean
   readonly manifest: SegmentManifest | undefined
+  /** What the manifest says; without one, whether the log directory shows that the node has had tiering. */
+  readonly mayBeTiered: boolean
   readonly undecided: readonly UndecidedGap[]
   /** Lost offsets that a node has found earlier, and that may have held a transaction marker. */
   readonly earlierGaps: readonly OffsetRange[]
@@ -62,10 +66,11 @@ export async function surveyDirectory(
 /** Compares a partition's directory, which may be missing, with its manifest. Rejects with `DiskError`. */
 export async function surveyPartition(
   disk: Disk,
-  { checkpoints, directory, isCleanStop, lost }: DirectorySurvey,
+  parent: DirectorySurvey,
   name: string,
   report: Report,
 ): Promise<PartitionSurvey> {
+  const { checkpoints, directory, isCleanStop, lost } = parent
   const path = `${directory}/${name}`
   const files = await listPartitionFiles(disk, path)
   const names = files ?? []
@@ -94,6 +99,8 @@ export async function surveyPartition(
     ...comparison,
     name,
     manifest,
+    mayBeTiered:
+      manifest === undefined ? showsTiering(parent, name, found) : manifest.isTiered === true,
     undecided: undecided ?? [],
     earlierGaps:
       undecided ??
@@ -105,4 +112,19 @@ export async function surveyPartition(
     isEndUnknown: files === undefined ? !isCleanStop : comparison.isEndUnknown,
     expectedEndOffset: Math.max(checkpointedEnd(checkpoints, name), manifest?.logEndOffset ?? 0),
   }
+}
+
+const APACHE_TIERING = /^(remote-log-index-cache|__remote_log_metadata-\d+)$/
+
+function showsTiering(
+  { checkpoints, isCleanStop, names }: DirectorySurvey,
+  name: string,
+  { sizes }: FoundSegments,
+): boolean {
+  if (name === `${CLUSTER_METADATA}-0`) return false
+  if (names.some((it) => it === TIERED_LOGS_FILE || APACHE_TIERING.test(it))) return true
+  // Apache Kafka may have those in another log directory. It checkpoints such a log start offset only for a tiered log.
+  const start = checkpoints.isForeign ? checkpoints.logStartOffsets.get(name) : undefined
+  const [firstBase = 0] = sizes.keys()
+  return start === 0 || (isCleanStop && (start ?? Infinity) < firstBase)
 }

@@ -1,7 +1,8 @@
 import { type BatchTools, buildBatch } from '@samsa/protocol'
 import { LogMarkersLostError } from '../errors.ts'
-import type { OffsetRange } from '../manifest/offset-range.ts'
+import { hidesTransactions, type OffsetRange } from '../manifest/offset-range.ts'
 import type { MarkerEvidence } from './lost-markers.ts'
+import type { PartitionSurvey } from './survey.ts'
 
 /*
  * Remote storage may have a gap's original batches, which replace the repaired ones once local retention has passed. The
@@ -15,7 +16,7 @@ export interface LaterMarker {
 }
 
 export interface RepairedGap extends OffsetRange {
-  readonly leaderEpoch: number
+  readonly epochAt: (at: number) => number
   /** Each producer's first readable marker after the gap. */
   readonly laterMarkers: ReadonlyMap<number, LaterMarker>
 }
@@ -28,7 +29,7 @@ export interface RepairedGap extends OffsetRange {
 export function reopenAborted(
   tools: BatchTools,
   path: string,
-  { from, laterMarkers, leaderEpoch, to }: RepairedGap,
+  { epochAt, from, laterMarkers, to }: RepairedGap,
   { aborted, completeUpTo }: MarkerEvidence,
   free: OffsetRange,
   spanning: readonly number[],
@@ -47,10 +48,26 @@ export function reopenAborted(
       if (marker?.offset !== lastOffset || baseOffset < free.from || baseOffset >= free.to)
         throw new LogMarkersLostError(path, to, TIERED_REMEDY)
       const producer = { producerId, producerEpoch: marker.producerEpoch, isTransactional: true }
-      return buildBatch(tools, { ...producer, baseOffset, leaderEpoch, lastOffsetDelta: 0 }, [])
+      return buildBatch(
+        tools,
+        { ...producer, baseOffset, leaderEpoch: epochAt(baseOffset), lastOffsetDelta: 0 },
+        [],
+      )
     })
 }
 
+/** Throws `LogMarkersLostError` unless a gap's leader epochs are listed, and a snapshot has shown its transactions. */
+export function ensureGapsAreKnown(survey: PartitionSurvey): void {
+  const { gaps, isBehind, logStartOffset, manifest, path, undecided } = survey
+  const hiding = undecided.findLast((gap) => hidesTransactions(gap) && gap.to > logStartOffset)
+  if (hiding !== undefined) throw new LogMarkersLostError(path, hiding.to, TIERED_REMEDY)
+  const to = gaps.at(-1)?.to
+  if (to !== undefined && manifest?.isTiered === true && (isBehind || manifest.logEndOffset < to))
+    throw new LogMarkersLostError(path, to, EPOCHS_FIRST)
+}
+
+const EPOCHS_FIRST =
+  'Start the node, which restores the leader epochs of those batches from remote storage, stop it, and repair the partition then.'
 export const TIERED_REMEDY: string =
   'Restore the partition from another replica or a backup. Otherwise, either move its directory away, which keeps ' +
   'only the records in remote storage, or start the node, delete the records before that offset, and repair it then.'

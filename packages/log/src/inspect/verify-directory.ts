@@ -2,7 +2,7 @@ import type { Disk } from '@samsa/base'
 import type { BatchTools } from '@samsa/protocol'
 import { covers, formatOffsetRange } from '../checkpoint/lost-records-file.ts'
 import { META_PROPERTIES_FILE } from '../files/names.ts'
-import type { OffsetRange } from '../manifest/offset-range.ts'
+import { hidesTransactions, type OffsetRange } from '../manifest/offset-range.ts'
 import { verifyMetaProperties } from '../meta/meta-properties.ts'
 import type { Report } from './finding.ts'
 import type { FoundPartitions } from './partitions-in.ts'
@@ -85,7 +85,10 @@ function* describeLosses(
   for (const gap of survey.gaps.filter(isNew)) {
     yield `${formatOffsetRange(gap)} are lost, because a segment is missing, cut short or an older copy`
   }
-  for (const gap of undecided.filter(({ from }) => from > logStartOffset)) {
+  for (const gap of undecided.filter((it) => hidesTransactions(it) && it.to > logStartOffset)) {
+    yield `aborted transactions may have begun in the lost ${formatOffsetRange(gap)}`
+  }
+  for (const gap of undecided.filter((it) => !hidesTransactions(it) && it.from > logStartOffset)) {
     yield `the marker of the transaction that begins at offset ${gap.stableOffset} may be in the lost ${formatOffsetRange(gap)}`
   }
   const isListed = checkpoints.recoveryPoints.has(name) || checkpoints.highWatermarks.has(name)

@@ -6,6 +6,7 @@ import type { OffsetRange } from '../manifest/offset-range.ts'
 import type { Log } from '../partition/log.ts'
 import { discardManifest } from '../partition/update-manifest.ts'
 import { findUndecidedGaps, firstOffsetsOf } from '../recovery/undecided-gaps.ts'
+import { findHidingGaps } from '../tier/hiding-gaps.ts'
 import type { LogLoss, PartitionAssignments } from '../types.ts'
 import { runOrFailDirectory } from './fail-directory.ts'
 import type { LoadedDirectory } from './load-directory.ts'
@@ -46,7 +47,16 @@ export async function settleLosses(settlement: LossSettlement): Promise<readonly
   const byLog = new Map(losses.map((loss) => [loss.log, loss]))
   for (const [log, gaps] of unlisted) {
     if (log.isOffline) continue
-    const hasEarlierGaps = gaps.length > 0 || (log.core.damage.undecided?.length ?? 0) > 0
+    const { core } = log
+    if (core.config.isTiered) {
+      await runOrFailDirectory(core.identity.directory, async () => {
+        const hiding = await findHidingGaps(core, lostRecords.unrepaired(log.name))
+        core.undecided = [...core.undecided, ...hiding]
+      })
+      if (log.isOffline) continue
+    }
+    const hasEarlierGaps =
+      gaps.length + core.undecided.length + (core.damage.undecided?.length ?? 0) > 0
     if (!byLog.has(log) && !log.core.damage.hasChanged && !hasEarlierGaps) continue
     await runOrFailDirectory(log.core.identity.directory, () => relist(log, byLog.get(log), gaps))
   }
@@ -111,7 +121,8 @@ async function relist(
   const gaps = [...core.damage.gaps, ...(loss === undefined ? [] : skippedEndOf(loss))]
   const hasGaps = gaps.length + unlisted.length + (core.damage.undecided?.length ?? 0) > 0
   core.undecided = await findUndecidedGaps(core, gaps, unlisted)
-  if (hasGaps) await writeLostMarkers(core.environment.disk, log.path, core.undecided)
+  if (hasGaps || core.undecided.length > 0)
+    await writeLostMarkers(core.environment.disk, log.path, core.undecided)
   core.isManifestStale = true
   try {
     await log.extendTo(offset(gaps.at(-1)?.to ?? 0))

@@ -8,6 +8,11 @@ export interface OffsetRange {
 export interface UndecidedGap extends OffsetRange {
   /** The first offset of the oldest of those transactions. The last stable offset does not pass it. */
   readonly stableOffset: number
-  /** The producers of those transactions. */
+  /** The producers of those transactions; none if the gap `hidesTransactions`. */
   readonly producerIds: readonly number[]
+}
+
+/** Whether aborted transactions of unknown producers may have begun in the gap, so that its remote copy must not be read. */
+export function hidesTransactions({ producerIds }: UndecidedGap): boolean {
+  return producerIds.length === 0
 }

@@ -15,7 +15,7 @@ import type { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import { LogCorruptBatchError, LogOfflineError, LogPostponedError } from '../errors.ts'
 import { offlineError, toPostponedError } from '../files/disk-faults.ts'
 import type { SegmentManifest } from '../manifest/manifest-file.ts'
-import type { OffsetRange, UndecidedGap } from '../manifest/offset-range.ts'
+import { hidesTransactions, type OffsetRange, type UndecidedGap } from '../manifest/offset-range.ts'
 import type { ProducerEntry } from '../producer/producer-entry.ts'
 import type { ProducerState } from '../producer/producer-state.ts'
 import type { ProducerSnapshots } from '../producer/snapshots.ts'
@@ -264,7 +264,9 @@ export class LogCore implements AppendState {
   get undecidedGaps(): readonly UndecidedGap[] {
     // Every follower fetch reads this, so the usual case allocates nothing.
     if (this.undecided.length === 0) return this.undecided
-    return this.undecided.filter(({ from }) => from > this.logStartOffset)
+    return this.undecided.filter(
+      (gap) => (hidesTransactions(gap) ? gap.to : gap.from) > this.logStartOffset,
+    )
   }
 
   lastStableOffset(highWatermark: Offset): Offset {

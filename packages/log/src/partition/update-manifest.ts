@@ -1,7 +1,7 @@
 import { METADATA_TOPIC_ID } from '@samsa/base'
-import { renameOver, replaceFile } from '../files/atomic-file.ts'
+import { renameOver, replaceFile, writeNewFile } from '../files/atomic-file.ts'
 import { isFullDisk } from '../files/disk-faults.ts'
-import { MANIFEST_FILE } from '../files/names.ts'
+import { MANIFEST_FILE, TIERED_LOGS_FILE } from '../files/names.ts'
 import { formatManifest, removeManifest, type SegmentManifest } from '../manifest/manifest-file.ts'
 import type { LogCore } from './log-core.ts'
 
@@ -52,10 +52,19 @@ export function describeLog(core: LogCore): SegmentManifest {
 export async function writeManifest(core: LogCore, described: SegmentManifest): Promise<void> {
   const manifest = { ...described, snapshots: core.snapshots.checksums }
   const { environment, identity } = core
+  if (manifest.isTiered === true && core.manifest?.isTiered !== true) await markDirectory(core)
   await renameOver(environment.disk, identity.path, MANIFEST_FILE, formatManifest(manifest))
   core.manifest = manifest
   core.isManifestStale = false
   core.isDirectoryDirty = true
+}
+
+/** Tells `samsa log repair` that a log in this log directory may be tiered, even if it has lost its manifest. */
+async function markDirectory({ environment: { disk }, identity }: LogCore): Promise<void> {
+  const path = `${identity.directory.path}/${TIERED_LOGS_FILE}`
+  if ((await disk.status(path)) !== undefined) return
+  await writeNewFile(disk, path, [])
+  await disk.syncDirectory(identity.directory.path)
 }
 
 /** Records a log start offset that DeleteRecords has raised. On a full disk, only the checkpoint will have it. */

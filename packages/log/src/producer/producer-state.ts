@@ -1,4 +1,4 @@
-import { type Offset, offset, type ProducerId } from '@samsa/base'
+import { NO_OFFSET, type Offset, offset, type ProducerId } from '@samsa/base'
 import type { BatchView } from '@samsa/protocol'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { ActiveProducer } from '../types.ts'
@@ -51,6 +51,13 @@ export class ProducerState {
   load(producers: readonly ProducerEntry[]): void {
     for (const entry of producers) this.producers.set(entry.producerId, entry)
     this.transactions.load(producers)
+  }
+
+  /** Adds a snapshot's open transactions whose producers have none here, because their first batches are lost. */
+  addTransactions(producers: readonly ProducerEntry[]): void {
+    const isOpen = (entry?: ProducerEntry): boolean =>
+      (entry?.currentTransactionFirstOffset ?? NO_OFFSET) !== NO_OFFSET
+    this.load(producers.filter((it) => isOpen(it) && !isOpen(this.producers.get(it.producerId))))
   }
 
   /**

@@ -22,8 +22,9 @@ export async function loadEpochs(
   const stored = hasFile ? await readStoredEpochs(environment, log.path) : undefined
   const entries = log.manifest?.epochs ?? stored
   const firstBase = segments.at(0)?.baseOffset ?? 0
-  // The offsets of a gap may be in remote storage too, with epochs that no local batch shows.
-  const from = Math.max(firstBase, gaps.at(-1)?.to ?? 0)
+  // The offsets of a gap that was synced may be in remote storage too, with epochs that no local batch shows.
+  const synced = gaps.findLast(({ to }) => hints.isCleanStop || to <= hints.recoveryPoint)
+  const from = Math.max(firstBase, synced?.to ?? 0)
   // After a crash, a manifest may end before the log does. Recovery adds only the epochs of local batches.
   const lacksRemoteEpochs = config.isTiered && (log.manifest?.logEndOffset ?? from) < from
   if (entries !== undefined && !isBehind && !lacksRemoteEpochs) {

@@ -71,6 +71,7 @@ export async function loadLog(
     pendingSnapshots: [],
     knownEndOffset: manifest?.logEndOffset ?? 0,
     isManifestBehind: false,
+    gaps: [],
   }
   return loadSegments(log, files)
 }
@@ -167,6 +168,7 @@ async function compareWithManifest(
   const found = { ...log.hints, path: log.path, names, sizes }
   const comparison = await compareSegments(log.environment.disk, log.manifest, found)
   log.isManifestBehind = comparison.isBehind
+  log.gaps = comparison.gaps
   return comparison
 }
 

@@ -4,6 +4,7 @@ import type { LogEnvironment } from '../environment.ts'
 import { unlinkIfThere } from '../files/atomic-file.ts'
 import type { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
 import type { SegmentManifest } from '../manifest/manifest-file.ts'
+import type { OffsetRange } from '../manifest/offset-range.ts'
 import type { PendingSnapshot } from '../partition/log-core.ts'
 import type { ProducerState } from '../producer/producer-state.ts'
 import type { ProducerSnapshots } from '../producer/snapshots.ts'
@@ -51,6 +52,7 @@ export interface LoadingLog {
   /** An offset that the log is known to have reached. */
   knownEndOffset: number
   isManifestBehind: boolean
+  gaps: readonly OffsetRange[]
 }
 
 export function listedExtent(

@@ -52,11 +52,18 @@ async function recoverFrom(
   // Remove the leader epochs of the range being recovered. Recovery rebuilds them from the batches, and stale
   // entries would prevent that.
   epochs.truncateFromEnd(start)
-  await snapshots.remove((at) => at > start)
+  // Remote storage may have a gap's batches, and only the snapshot after it shows the transactions that began there.
+  const followsGap = (at: Offset): boolean =>
+    log.config.isTiered && log.gaps.some(({ to }) => to === at)
+  await snapshots.remove((at) => at > start && !followsGap(at))
   await loadProducers(log, producers, snapshots, start)
   let logEndOffset: number = start
   for (let index = first; index < log.segments.length; index += 1) {
     const segment = log.segments.at(index)!
+    if (index > first && followsGap(segment.baseOffset)) {
+      const after = await snapshots.loadNewest(segment.baseOffset, () => {})
+      if (after?.at === segment.baseOffset) producers.addTransactions(after.producers)
+    }
     if (index > first) queueSnapshot(log, producers, segment.baseOffset)
     await log.transactionIndexes.clear(segment)
     const recovered = await recoverSegment(log.environment, segment, log.config, {

@@ -1,6 +1,6 @@
 import { NO_OFFSET, offset } from '@samsa/base'
 import { distinctGaps } from '../manifest/lost-markers-file.ts'
-import type { OffsetRange, UndecidedGap } from '../manifest/offset-range.ts'
+import { hidesTransactions, type OffsetRange, type UndecidedGap } from '../manifest/offset-range.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import type { ProducerEntry } from '../producer/producer-entry.ts'
 import { ProducerState } from '../producer/producer-state.ts'
@@ -20,7 +20,12 @@ export async function findUndecidedGaps(
   const undecided: UndecidedGap[] = []
   for (const gap of core.undecidedGaps) {
     const open = await findOpenAcross(core, gap)
-    if (open.some(({ producerId }) => gap.producerIds.includes(producerId))) undecided.push(gap)
+    // Restored segments do not bring back what the transaction indexes have lost.
+    if (
+      hidesTransactions(gap) ||
+      open.some(({ producerId }) => gap.producerIds.includes(producerId))
+    )
+      undecided.push(gap)
   }
   for (const gap of [...unlisted, ...gaps]) {
     const after = await core.snapshots.loadNewest(offset(gap.to), () => {})
@@ -38,7 +43,10 @@ export async function findUndecidedGaps(
 }
 
 /** Returns the producers whose transactions begin before a gap, and have no marker up to its end. */
-async function findOpenAcross(core: LogCore, { from, to }: OffsetRange): Promise<ProducerEntry[]> {
+export async function findOpenAcross(
+  core: LogCore,
+  { from, to }: OffsetRange,
+): Promise<ProducerEntry[]> {
   const { config, environment, segments, snapshots } = core
   if (from <= core.logStartOffset) return []
   const loaded = await snapshots.loadNewest(offset(from), () => {})

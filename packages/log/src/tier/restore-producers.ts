@@ -75,6 +75,16 @@ async function replayFrom(
   const state = new ProducerState(segments.first.baseOffset)
   const undecided = [...core.undecided]
   state.load(copyOf(core, producers))
+  // Only the snapshot after a gap shows the transactions that began in it.
+  const begun = new Map<number, readonly ProducerEntry[]>()
+  for (const at of [...snapshots.offsets]) {
+    const loaded = await snapshots.loadNewest(at, () => {})
+    if (loaded?.at !== at) continue
+    begun.set(
+      at,
+      loaded.producers.filter((it) => it.currentTransactionFirstOffset !== NO_OFFSET),
+    )
+  }
   core.pendingSnapshots = []
   await snapshots.remove(() => true)
   for (const gap of gaps) undecided.push(...(await findUndecided(core, producers, gap)))
@@ -89,6 +99,7 @@ async function replayFrom(
     )
     await syncEntries(environment, transactionIndex.entries)
     if (end === undefined) break
+    state.addTransactions(begun.get(end) ?? [])
     const bytes = encodeProducerSnapshot(state.producers.values(), environment.checksum)
     core.pendingSnapshots.push({ at: end, bytes })
   }

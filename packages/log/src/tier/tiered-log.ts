@@ -4,6 +4,7 @@ import { formatOffsetRange, type LostRange } from '../checkpoint/lost-records-fi
 import { type EpochEntry, LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import { LogSegmentChangedError, LogSegmentDamagedError } from '../errors.ts'
 import { checksumOfEntries } from '../index/transaction-index.ts'
+import type { OffsetRange } from '../manifest/offset-range.ts'
 import type { Flusher } from '../partition/flusher.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { largestTimestampOf } from '../partition/retention.ts'
@@ -207,6 +208,31 @@ export class TieredLog implements LogTier {
     this.#host.flusher.flushInBackground()
   }
 
+  lostGaps(): readonly OffsetRange[] {
+    return this.#host.lostRanges().filter(({ isGap }) => isGap)
+  }
+
+  addEpochsIn({ from, to }: OffsetRange, leaderEpochCheckpoint: Uint8Array): void {
+    const earlier = this.#epochsBelow(offset(from))
+    const within = this.#parseEpochs(leaderEpochCheckpoint).filter(
+      ({ epoch, startOffset }) =>
+        epoch > (earlier.at(-1)?.epoch ?? -1) && from <= startOffset && startOffset < to,
+    )
+    if (within.length === 0) return
+    this.restoreGapEpochs([...earlier, ...within])
+    this.#host.flusher.flushInBackground()
+  }
+
+  restoreGapEpochs(known: readonly EpochEntry[]): void {
+    const { epochs, logEndOffset, logStartOffset } = this.#core
+    const kept = known.filter(
+      (it) => it.epoch <= epochs.latestEpoch && it.startOffset < logEndOffset,
+    )
+    const later = epochs.entries.filter(({ epoch }) => epoch > (kept.at(-1)?.epoch ?? -1))
+    epochs.replace([...kept, ...later])
+    epochs.truncateFromStart(logStartOffset)
+  }
+
   get lacksProducers(): boolean {
     return this.#core.lacksProducers
   }
@@ -227,7 +253,7 @@ export class TieredLog implements LogTier {
     await this.#host.runExclusively(async () => {
       core.ensureOnline()
       if (!core.lacksProducers || core.localLogStartOffset !== at) return
-      const gaps = this.#host.lostRanges().filter(({ isGap }) => isGap)
+      const gaps = this.lostGaps()
       await core
         .withRetries(() => restoreProducers(core, producers, gaps))
         .catch((error: unknown) => {

@@ -169,3 +169,23 @@ test(
     expect(node.directories.folders()).toContain('a t-0')
   },
 )
+
+test(
+  'a restore keeps the abort of a transaction that began in a gap',
+  { tags: 'thorough' },
+  async () => {
+    await using node = await TieredNode.startWithAbort()
+    await node.log.roll()
+    for (const batch of [transactional(8), markerOf(8, 'abort')]) {
+      await appendAsCoordinator(node.log, batch)
+      await node.log.roll()
+    }
+    await node.manager.close()
+    for (const path of [node.path(1, '.snapshot'), node.path(4)]) rmSync(path)
+    await node.open()
+    await node.log.tier.restoreProducers(await remoteUpTo(1))
+    expect(await node.log.abortedTransactions(offset(4), offset(5))).toMatchObject([
+      { producerId: 8, firstOffset: 4 },
+    ])
+  },
+)

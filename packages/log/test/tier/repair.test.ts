@@ -1,11 +1,13 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import { repairPartition } from '@samsa/log/inspect'
+import { BatchView } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { batchOf } from '../support/batches.ts'
+import { append } from '../support/log-calls.ts'
 import { appendAsCoordinator, markerOf, transactional } from '../support/transactions.ts'
-import { TieredNode } from './support.ts'
+import { tiered, TieredNode } from './support.ts'
 
 const thorough = { tags: 'thorough' }
 const REFUSED = /aborted records could be read as committed/
@@ -108,4 +110,139 @@ test('a repaired segment without records is copied like any other', thorough, as
   await node.open()
   expect(node.log.tier.closedSegments(offset(1))[0]).toMatchObject({ baseOffset: 1, nextOffset: 4 })
   expect(await node.log.tier.viewSegment(offset(1))).toMatchObject({ nextOffset: 4 })
+})
+
+const untiered = { ...tiered, isTiered: false }
+
+/** Returns a stopped node that never had tiering. Its log starts at 1, and has a corrupt marker and no side files. */
+async function stoppedUntiered(): Promise<TieredNode> {
+  const node = await TieredNode.start('empty', untiered)
+  for (const batch of [batchOf(), transactional(9), markerOf(9, 'abort'), batchOf()]) {
+    await appendAsCoordinator(node.log, batch)
+    await node.log.roll()
+  }
+  await node.manager.close()
+  for (const path of [
+    node.path(0),
+    node.path('segment-manifest'),
+    ...node.pathsEndingIn('.snapshot'),
+  ])
+    rmSync(path)
+  corrupt(node.path(2))
+  return node
+}
+
+test(
+  'a log without a manifest is repaired as usual if nothing shows tiering',
+  thorough,
+  async () => {
+    await using node = await stoppedUntiered()
+    expect(await repair(node)).toMatchObject({ transactions: [{ outcome: 'abort' }] })
+    await node.open(untiered)
+    expect([node.log.config.isTiered, ...node.offsets]).toEqual([false, 1, 1, 4])
+  },
+)
+
+test.each(['remote-log-index-cache', '__remote_log_metadata-7', 'log-start-offset-checkpoint'])(
+  "Apache Kafka's %s shows that a log may be tiered",
+  thorough,
+  async (name) => {
+    await using node = await stoppedUntiered()
+    const path = join(node.directories.paths[0]!, name)
+    if (name.endsWith('checkpoint')) writeFileSync(path, '0\n1\nt 0 0\n')
+    else mkdirSync(path)
+    await expect(repair(node)).rejects.toThrow(REFUSED)
+  },
+)
+
+test('a repair does not make a log tiered that only may have been', thorough, async () => {
+  await using node = await stoppedUntiered()
+  mkdirSync(join(node.directories.paths[0]!, 'remote-log-index-cache'))
+  rmSync(node.path(2))
+  await repair(node)
+  await node.open(untiered)
+  expect([node.log.config.isTiered, ...node.offsets]).toEqual([false, 1, 1, 4])
+})
+
+test('a repair keeps the leader epochs that begin in a gap', thorough, async () => {
+  await using node = await TieredNode.start()
+  await node.manager.close()
+  for (const base of [10, 20]) rmSync(node.path(base))
+  await repair(node)
+  await node.open()
+  expect(node.epochs).toBe('0@0 1@10 2@20 3@30')
+})
+
+test("the batch that a repair writes has its offset's leader epoch", thorough, async () => {
+  await using node = await TieredNode.start()
+  await node.manager.close()
+  writeFileSync(node.path(10), '')
+  await repair(node)
+  expect(new BatchView(readFileSync(node.path(10))).leaderEpoch).toBe(1)
+})
+
+test('a gap after the end of an older manifest is left to a start', thorough, async () => {
+  await using node = await TieredNode.start()
+  const older = readFileSync(node.path('segment-manifest'))
+  for (const leaderEpoch of [4, 4]) {
+    await append(node.log, batchOf(), { leaderEpoch })
+    await node.log.roll()
+  }
+  await node.manager.close()
+  rmSync(node.path(40))
+  writeFileSync(node.path('segment-manifest'), older)
+  await expect(repair(node)).rejects.toThrow(/Start the node/)
+  await node.open()
+  await node.manager.close()
+  await repair(node)
+})
+
+test.each([
+  ['abort', 1],
+  ['commit', 5],
+] as const)(
+  'a gap without the snapshot after it and before a later %s has the last stable offset %i',
+  thorough,
+  async (type, stableOffset) => {
+    await using node = await stoppedWith(
+      batchOf(),
+      transactional(9),
+      transactional(9),
+      markerOf(9, type),
+    )
+    for (const path of [node.path(1), node.path(2, '.snapshot')]) rmSync(path)
+    for (const _ of ['at the first start', 'at the next']) {
+      await node.open()
+      expect(node.log.lastStableOffset(node.log.logEndOffset)).toBe(stableOffset)
+      await node.manager.close()
+    }
+    if (type === 'abort') await expect(repair(node)).rejects.toThrow(REFUSED)
+    else await repair(node)
+  },
+)
+
+test.each([
+  ['a power failure before their flush', false, []],
+  ['a crash and a restore of older files', true, [{ producerId: 9, firstOffset: 40 }]],
+])('records that are lost by %s hold back no reader', thorough, async (_, isFlushed, aborted) => {
+  await using node = await TieredNode.start()
+  await node.manager.writeCheckpoints()
+  const checkpoint = join(node.directories.paths[0]!, 'recovery-point-offset-checkpoint')
+  const paths = [checkpoint, node.path('segment-manifest'), node.path('leader-epoch-checkpoint')]
+  const older = paths.map((path) => readFileSync(path))
+  for (const batch of [transactional(9), markerOf(9, 'abort')]) {
+    await append(node.log, batch, { leaderEpoch: 4, origin: 'coordinator' })
+    await node.log.roll()
+  }
+  await node.log.flush('flush')
+  await node.manager.abandon()
+  for (const [index, path] of paths.entries()) writeFileSync(path, older[index]!)
+  writeFileSync(node.path(40), '')
+  if (!isFlushed) for (const base of [41, 42]) rmSync(node.path(base, '.snapshot'))
+  await node.open()
+  expect([node.epochs, node.log.lastStableOffset(node.log.logEndOffset)]).toEqual([
+    '0@0 1@10 2@20 3@30 4@41',
+    42,
+  ])
+  expect(await node.log.abortedTransactions(offset(40), offset(41))).toMatchObject(aborted)
 })

@@ -27,9 +27,12 @@ export class TieredNode implements AsyncDisposable {
   }
 
   /** Starts a node whose log has closed segments at 0, 10, 20 and 30, in epochs 0 to 3, unless it is to be empty. */
-  static async start(content: 'filled' | 'empty' = 'filled'): Promise<TieredNode> {
+  static async start(
+    content: 'filled' | 'empty' = 'filled',
+    logConfig: LogConfig = tiered,
+  ): Promise<TieredNode> {
     const node = new TieredNode(await Directories.make())
-    await node.open()
+    await node.open(logConfig)
     for (let at = 0; content === 'filled' && at < 40; at += 10) {
       const timestamp = 1000 + at
       await append(node.log, sequenced(at / 2, 5, { timestamp }), { leaderEpoch: at / 10 })

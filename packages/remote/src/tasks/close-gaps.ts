@@ -48,7 +48,10 @@ export async function closeGaps(term: Term): Promise<readonly CheckedGap[]> {
     term.ensureCurrent()
     return findGaps(segments, shapeOf(log))
   }
-  if ((await currentGaps()).length === 0) return []
+  const hasGaps = (await currentGaps()).length > 0
+  await restoreLostEpochs(term)
+  // Local records lack their epochs too if a start has dropped those before a local gap.
+  if (!hasGaps) return restoreEpochs(term).then(() => [])
   await context.claim.check(signal)
   const stored = await readIntactPartitionObject(store, partition, signal)
   if (stored !== undefined) await raiseStart(term, stored.logStartOffset)
@@ -144,6 +147,29 @@ export async function restoreEpochs(term: Term): Promise<void> {
   const checkpoint = await store.readIndex(segment, manifest, 'leaderEpoch', signal)
   term.ensureCurrent()
   log.tier.restoreEarlierEpochs(checkpoint)
+}
+
+/** Recovery lets the epoch after a local gap begin there. If the bucket has it earlier, the gap's copy is this log's. */
+async function restoreLostEpochs(term: Term): Promise<void> {
+  const { context, log, partition, signal } = term
+  const { store } = context.host
+  for (const gap of log.tier.lostGaps()) {
+    const next = log.tier.leaderEpochs.find(({ startOffset }) => startOffset === gap.to)
+    if (next === undefined || next === log.tier.leaderEpochs[0]) continue
+    const [last, segments] = [offset(gap.to - 1), context.metadata.segmentsOf(partition)]
+    const segment = [last, next.startOffset]
+      .flatMap(
+        (at) =>
+          segments?.containing(at).filter((it) => epochAt(it.leaderEpochs, at) === next.epoch) ??
+          [],
+      )
+      .at(0)
+    if (segment === undefined) continue
+    const manifest = await store.readManifest(segment, signal)
+    const checkpoint = await store.readIndex(segment, manifest, 'leaderEpoch', signal)
+    term.ensureCurrent()
+    log.tier.addEpochsIn(gap, checkpoint)
+  }
 }
 
 interface Unrecorded {

@@ -64,4 +64,5 @@ export const tieredKinds: readonly TieredKind[] = [
   ...narrow('log directory', '[^/]+$', /offset-checkpoint|\*-checkpoint/),
   { name: 'remote-log-metadata-N.state', group: 'log directory', pattern: SNAPSHOT },
   { name: 'remote-log-prefix', group: 'log directory', pattern: /\/remote-log-prefix$/ },
+  { name: 'remote-log-used', group: 'log directory', pattern: /\/remote-log-used$/ },
 ]

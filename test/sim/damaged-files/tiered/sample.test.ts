@@ -12,6 +12,7 @@ describe('a single node with a tiered topic that was killed', { tags: 'thorough'
   test.for([
     'partition: segment-manifest older copy',
     'partition: a segment with its side files delete first',
+    'partition: partition directory older copy',
     'metadata topic: *.log empty all',
   ])('reports "%s", exposes nothing and keeps its remote records', async (name) => {
     expect(await cases.find((one) => one.name.endsWith(name))!.run()).toBe('reported')

@@ -1,0 +1,57 @@
+import { offset } from '@samsa/base'
+import type { BatchView } from '@samsa/protocol'
+import type { AbortedTransaction } from '../index/aborted-transaction.ts'
+import { findEnd } from '../manifest/compare-segments.ts'
+import type { OffsetRange, UndecidedGap } from '../manifest/offset-range.ts'
+import type { LogCore } from '../partition/log-core.ts'
+import { endTransactionMarkerOf } from '../producer/control-marker.ts'
+import { ProducerState } from '../producer/producer-state.ts'
+import { replayProducers } from '../recovery/replay-producers.ts'
+import { findOpenAcross } from '../recovery/undecided-gaps.ts'
+
+/**
+ * Finds the gaps of a loaded tiered log in which an aborted transaction may have begun unseen. Only the snapshot after a
+ * gap shows those. Whatever is rebuilt without it lacks their aborts, and remote storage may have their records. Call
+ * before the first flush, which writes rebuilt snapshots. Rejects with `DiskError`.
+ */
+export async function findHidingGaps(
+  core: LogCore,
+  lost: readonly OffsetRange[],
+): Promise<UndecidedGap[]> {
+  const { config, environment, identity, logEndOffset, logStartOffset, segments, snapshots } = core
+  const syncedTo = Math.max(core.manifest?.logEndOffset ?? Infinity, core.recoveryPoint)
+  const gaps: UndecidedGap[] = []
+  for (const [index, { baseOffset, sizeBytes }] of segments.all.slice(0, -1).entries()) {
+    const to = segments.at(index + 1)!.baseOffset
+    // A power failure can cut short a segment that was never synced, and so never copied.
+    if (to <= logStartOffset || to > syncedTo) continue
+    // A corrupt snapshot is dropped when it is read, and only those after a known loss are worth reading.
+    if (lost.some((gap) => gap.to === to)) await snapshots.loadNewest(to, () => {})
+    if (snapshots.offsets.includes(to)) continue
+    const found = { path: identity.path, sizes: new Map([[baseOffset, sizeBytes]]) }
+    const { nextOffset: from } = await findEnd(environment.disk, found, baseOffset)
+    if (from >= to) continue
+    const known = await findOpenAcross(core, { from, to })
+    const later = new FirstMarkers(offset(to))
+    for (const { producerId } of known) later.ended.add(producerId)
+    await replayProducers(environment, segments, config, later, logEndOffset)
+    // A later loss may have held the abort marker.
+    if (later.hasAbort || lost.some((gap) => gap.from > to))
+      gaps.push({ from, to, stableOffset: from, producerIds: [] })
+  }
+  return gaps
+}
+
+/** Notes whether the first marker of a producer that has not `ended` a transaction yet is an abort. */
+class FirstMarkers extends ProducerState {
+  readonly ended = new Set<number>()
+  hasAbort = false
+
+  override replay(batch: BatchView): AbortedTransaction | undefined {
+    if (batch.isControl && batch.hasProducerId && !this.ended.has(batch.producerId)) {
+      this.ended.add(batch.producerId)
+      this.hasAbort ||= endTransactionMarkerOf(batch)?.isCommit !== true
+    }
+    return super.replay(batch)
+  }
+}
