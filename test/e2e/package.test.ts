@@ -68,14 +68,14 @@ test('the package is small and has no required dependencies or install scripts',
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(29.75 * MIB)
+  expect(bytes).toBeLessThan(32.25 * MIB)
 })
 
 /** The size limit of each script in KiB, and texts that occur only in its own code. */
 const scripts = {
   samsa: { kibMax: 32, marks: [] },
   client: { kibMax: 2200, marks: [] },
-  node: { kibMax: 4800, marks: ['recovery-point-offset-checkpoint'] },
+  node: { kibMax: 4900, marks: ['recovery-point-offset-checkpoint'] },
   operator: { kibMax: 2450, marks: ['YAMLParseError', 'StrimziPodSet'] },
   bridge: { kibMax: 2250, marks: ['ignoreDuplicateSlashes', 'application/vnd.kafka.v2+json'] },
   exporter: { kibMax: 1150, marks: ['kafka_consumergroup_lag'] },

@@ -18,6 +18,7 @@ test.for([
       ...{ logStartOffset: 0, localLogStartOffset: 0, logEndOffset: 0, latestLeaderEpoch: -1 },
       config: { isTiered: true },
       appendQueueBytes: 0,
+      undecidedGaps: [],
       tier: { restart: () => restarted.promise },
       activeProducers: () => [
         { producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, currentTransactionFirstOffset: 5 },
