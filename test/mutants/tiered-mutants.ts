@@ -73,7 +73,7 @@ export const tieredMutants: readonly Mutant[] = [
     name: 'remote-size-retention-goes-too-far',
     file: `${tasks}/plans.ts`,
     find: '&& laterBytes >= config.retentionBytes',
-    replace: '&& laterBytes + bytesOf(span) >= config.retentionBytes',
+    replace: '&& laterBytes + estimateBytes(span) >= config.retentionBytes',
   },
   {
     name: 'unlimited-remote-retention-expires',

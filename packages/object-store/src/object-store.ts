@@ -4,7 +4,7 @@ import { BrokerError } from '@samsa/base'
 /** S3's minimum size for each part of a multipart upload but the last. */
 export const PART_BYTES_MIN: number = 5 * 1024 * 1024
 export const PARTS_MAX = 10_000
-export const KEY_BYTES_MAX = 1024
+const KEY_BYTES_MAX = 1024
 /** The most keys in a DeleteObjects request, and the most entries in a page of a listing. */
 export const KEYS_PER_REQUEST_MAX = 1000
 

@@ -69,10 +69,9 @@ export class S3Store implements ObjectStore, ObjectWriter {
   constructor(options: S3Options) {
     const { bucket, endpoint, region } = options
     const url = new URL(endpoint ?? `https://${hostOfService('s3', region)}`)
-    if (options.isPathStyle) url.pathname = `${url.pathname.replace(/\/$/, '')}/${bucket}`
-    else url.hostname = `${bucket}.${url.hostname}`
+    if (!options.isPathStyle) url.hostname = `${bucket}.${url.hostname}`
     // A URL ignores the assignment for an IP address. The first directory of each key would then be taken as the bucket.
-    if (!options.isPathStyle && !url.hostname.startsWith(`${bucket.toLowerCase()}.`))
+    if (options.isPathStyle || !url.hostname.startsWith(`${bucket.toLowerCase()}.`))
       url.pathname = `${url.pathname.replace(/\/$/, '')}/${bucket}`
     this.location = `s3://${bucket}`
     this.#options = options

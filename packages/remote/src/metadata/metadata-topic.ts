@@ -14,7 +14,7 @@ import type { RemotePartition } from '../segments/types.ts'
 import { Job, type JobSettings } from '../work/job.ts'
 import { type Problems, type Report, TierError } from '../work/problems.ts'
 import { encodeEvent, type MetadataEvent, metadataPartitionOf, partitionKeyOf } from './events.ts'
-import { PartitionSegments } from './partition-segments.ts'
+import type { PartitionSegments } from './partition-segments.ts'
 import { type ShardEnvironment, ShardReader } from './shard-reader.ts'
 import type { Bookmark } from './shard.ts'
 import type { TopicSettings } from './topic-settings.ts'
@@ -111,10 +111,7 @@ export class MetadataTopic {
 
   /** Undefined while the partition's records are not loaded. */
   segmentsOf(partition: RemotePartition): PartitionSegments | undefined {
-    const shard = this.#find(partition)?.loaded
-    return (
-      shard && (shard.partitions.get(partitionKeyOf(partition)) ?? new PartitionSegments(partition))
-    )
+    return this.#find(partition)?.loaded?.segmentsOf(partition)
   }
 
   /** Whether the loaded records mention the partition. */
@@ -146,8 +143,7 @@ export class MetadataTopic {
   /** Returns the partition's segments with every change that was committed before the call. */
   catchUp(partition: RemotePartition): Promise<PartitionSegments> {
     return this.#use(partition, async (shard) => {
-      const { partitions } = await shard.catchUp()
-      return partitions.get(partitionKeyOf(partition)) ?? new PartitionSegments(partition)
+      return (await shard.catchUp()).segmentsOf(partition)
     })
   }
 
@@ -156,7 +152,7 @@ export class MetadataTopic {
     return this.#use(partition, async (reader) => {
       const shard = reader.loaded ?? (await reader.catchUp())
       await reader.readTo(shard, await this.append(events))
-      return shard.partitions.get(partitionKeyOf(partition)) ?? new PartitionSegments(partition)
+      return shard.segmentsOf(partition)
     })
   }
 

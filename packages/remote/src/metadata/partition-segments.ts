@@ -6,7 +6,7 @@ import { DeletionState, type RemoteSegment, SegmentState } from './types.ts'
 const { COPY_STARTED, COPY_FINISHED, DELETE_STARTED, DELETE_FINISHED } = SegmentState
 
 /** Whether Apache Kafka applies an update record with the state `to`. A state may repeat, as after a retry. */
-export function isValidUpdate(from: SegmentState, to: SegmentState): boolean {
+function isValidUpdate(from: SegmentState, to: SegmentState): boolean {
   if (to === COPY_FINISHED) return from === COPY_STARTED || from === COPY_FINISHED
   if (to === DELETE_STARTED) return from !== DELETE_FINISHED
   return to === DELETE_FINISHED && from === DELETE_STARTED

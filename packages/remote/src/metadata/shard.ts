@@ -31,6 +31,12 @@ export class Shard {
     this.id = id
   }
 
+  /** For a partition without records, returns an empty entry that is not kept. */
+  segmentsOf(partition: RemotePartition): PartitionSegments {
+    return this.partitions.get(partitionKeyOf(partition)) ?? new PartitionSegments(partition)
+  }
+
+  /** Creates the entry if the partition has none. */
   entryOf(partition: RemotePartition): PartitionSegments {
     const key = partitionKeyOf(partition)
     let entry = this.partitions.get(key)

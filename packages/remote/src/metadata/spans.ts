@@ -1,4 +1,5 @@
 import { type LeaderEpoch, NO_LEADER_EPOCH, offset, type Offset } from '@samsa/base'
+import type { SegmentInfo } from '../segments/types.ts'
 import { floorIndex } from './partition-segments.ts'
 import type { EpochStart, RemoteSegment, SegmentSpan } from './types.ts'
 
@@ -19,6 +20,14 @@ export interface OffsetRange {
 export function epochAt(epochs: readonly EpochStart[], at: number): LeaderEpoch {
   return epochs[floorIndex(epochs, at)]?.epoch ?? NO_LEADER_EPOCH
 }
+
+/** The highest leader epoch that a segment lists. */
+export const lastEpochOf = ({ leaderEpochs }: SegmentInfo): LeaderEpoch =>
+  leaderEpochs.at(-1)?.epoch ?? NO_LEADER_EPOCH
+
+/** The leader epoch of the last offset of a segment. */
+export const endEpochOf = ({ leaderEpochs, endOffset }: SegmentInfo): LeaderEpoch =>
+  epochAt(leaderEpochs, endOffset)
 
 /**
  * Returns the first offsets of a segment for which it and the log have the same leader epochs. One offset with the
@@ -89,3 +98,9 @@ export function gapsIn(chain: readonly SegmentSpan[], { from, to }: OffsetRange)
 
 export const overlaps = (segment: Omit<SegmentSpan, 'segment'>, range: OffsetRange): boolean =>
   segment.startOffset < range.to && segment.endOffset >= range.from
+
+/** Estimates a span's size by its share of the segment's offsets, so that an overlap is not counted twice. */
+export function estimateBytes({ segment, startOffset, endOffset }: SegmentSpan): number {
+  const share = (endOffset - startOffset + 1) / (segment.endOffset - segment.startOffset + 1)
+  return Math.floor(segment.sizeBytes * share)
+}

@@ -10,7 +10,7 @@ import type {
   RestartPoint,
   SavedPartition,
 } from '@samsa/replica'
-import { epochAt } from '../metadata/spans.ts'
+import { endEpochOf, epochAt } from '../metadata/spans.ts'
 import { METADATA_TOPIC, type RemoteSegment } from '../metadata/types.ts'
 import { startRemoteLogManager } from '../tasks/manager.ts'
 import type {
@@ -229,7 +229,7 @@ class Tier implements NodeTier {
   restartPoints(log: PartitionLog, epoch: LeaderEpoch, at: Offset): readonly RestartPoint[] {
     return (this.#manager?.index.segmentsAt(log, epoch, at) ?? []).map((segment) => ({
       nextOffset: offset(segment.endOffset + 1),
-      lastEpoch: epochAt(segment.leaderEpochs, segment.endOffset),
+      lastEpoch: endEpochOf(segment),
       load: () => this.#loadEnd(log, segment),
     }))
   }
@@ -249,7 +249,7 @@ class Tier implements NodeTier {
     if (newest.endOffset < log.logEndOffset) return null
     if (this.#isCopied(log)) return newest
     // Otherwise a log with a later epoch is the newer history, and the segment is left over from a lost one.
-    if (epochAt(newest.leaderEpochs, newest.endOffset) < log.latestLeaderEpoch) return null
+    if (endEpochOf(newest) < log.latestLeaderEpoch) return null
     const isEmpty = log.logEndOffset === log.logStartOffset
     return isEmpty || index.firstOffset(log) >= log.logEndOffset ? newest : null
   }
@@ -274,7 +274,7 @@ class Tier implements NodeTier {
     const saved = await this.#manager!.readSavedOffsets(log)
     const start = Math.max(log.logStartOffset, saved?.logStartOffset ?? 0)
     if (!isCopied && start < log.logEndOffset) return undefined
-    const lastEpoch = epochAt(newest.leaderEpochs, newest.endOffset)
+    const lastEpoch = endEpochOf(newest)
     // A blank log has no epoch of its own to show that the segment is left over from a lost history.
     if (!isCopied && epochAt(saved?.leaderEpochs ?? [], log.logEndOffset) > lastEpoch)
       return undefined

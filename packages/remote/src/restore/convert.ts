@@ -12,7 +12,7 @@ import {
   patchProducer,
 } from '@samsa/protocol'
 import type { PartitionPlan, Piece, RestoreSource } from './plan-partition.ts'
-import { readBatches } from './read-batches.ts'
+import { isDense, readBatches } from './read-batches.ts'
 
 export interface RecordsToRestore extends BatchToRestore {
   readonly bytes: Uint8Array
@@ -33,8 +33,7 @@ export async function* readPiece(
       if (batch.isControl || batch.lastOffset < startOffset || batch.baseOffset >= to) return []
       if (batch.recordsCount === 0 || plan.transactions.isExcluded(batch)) return []
       const isWhole = batch.baseOffset >= startOffset && batch.nextOffset <= to
-      const isDense = batch.recordsCount === batch.lastOffsetDelta + 1 && !batch.hasDeleteHorizon
-      return isWhole && isDense ? [strip(batch, tools)] : rebuild(batch, startOffset, to, tools)
+      return isWhole && isDense(batch) ? [strip(batch, tools)] : rebuild(batch, startOffset, to, tools)
     })
   }
 }

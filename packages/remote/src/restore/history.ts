@@ -1,10 +1,6 @@
-import { NO_LEADER_EPOCH } from '@samsa/base'
-import { epochAt } from '../metadata/spans.ts'
+import { epochAt, lastEpochOf } from '../metadata/spans.ts'
 import type { EpochStart } from '../metadata/types.ts'
 import type { SegmentInfo } from '../segments/types.ts'
-
-export const lastEpochOf = ({ leaderEpochs }: Pick<SegmentInfo, 'leaderEpochs'>): number =>
-  leaderEpochs.at(-1)?.epoch ?? NO_LEADER_EPOCH
 
 /**
  * Extends the leader epochs of a log back to its oldest segment, from the manifests alone. Without known epochs, the

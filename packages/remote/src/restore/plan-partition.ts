@@ -5,11 +5,10 @@
  */
 import { formatCount, messageOf, offset, type Offset } from '@samsa/base'
 import type { BatchTools } from '@samsa/protocol'
-import { chainOf, type OffsetRange, spansOf } from '../metadata/spans.ts'
+import { chainOf, estimateBytes, lastEpochOf, type OffsetRange, spansOf } from '../metadata/spans.ts'
 import type { SegmentSpan } from '../metadata/types.ts'
-import { bytesOf } from '../tasks/plans.ts'
 import type { Manifest, SegmentStore } from '../segments/types.ts'
-import { completeEpochs, lastEpochOf } from './history.ts'
+import { completeEpochs } from './history.ts'
 import type { SourcePartition } from './list-source.ts'
 import { isDamage, readBatches } from './read-batches.ts'
 import { cutReplacedRecords } from './replaced-records.ts'
@@ -38,8 +37,6 @@ export interface PartitionPlan {
   /** Whether the end is the start of a transaction whose marker is not in the store. */
   readonly endsAtTransaction: boolean
   readonly sizeBytes: number
-  /** Offsets before the end that no intact segment has. */
-  readonly holes: readonly OffsetRange[]
   /** One sentence for each loss that a missing or corrupt object causes. */
   readonly damage: readonly string[]
   readonly pieces: readonly Piece[]
@@ -58,7 +55,6 @@ export async function planPartition(
   const startOffset = object?.logStartOffset ?? spans[0]?.startOffset ?? offset(0)
   const damage = [...source.damage]
   const pieces: Piece[] = []
-  const holes: OffsetRange[] = []
   const transactions = new Transactions()
   let at: Offset = startOffset
   let usable = spans
@@ -80,10 +76,8 @@ export async function planPartition(
       chain = chainOf(usable, at).reverse()
       continue
     }
-    if (span.startOffset > at) {
-      holes.push({ from: at, to: span.startOffset })
-      damage.push(...failures, describeHole(holes.at(-1)!, undecided))
-    }
+    if (span.startOffset > at)
+      damage.push(...failures, describeHole({ from: at, to: span.startOffset }, undecided))
     failures = []
     pieces.push(piece)
     at = offset(span.endOffset + 1)
@@ -98,8 +92,7 @@ export async function planPartition(
     endOffset,
     highWatermark: object?.highWatermark,
     endsAtTransaction: endOffset < at,
-    sizeBytes: kept.reduce((sum, piece) => sum + bytesOf(piece), 0),
-    holes,
+    sizeBytes: kept.reduce((sum, piece) => sum + estimateBytes(piece), 0),
     damage,
     pieces: kept,
     transactions,
@@ -107,7 +100,7 @@ export async function planPartition(
 }
 
 /** The parts of the segments that belong to the history of the partition's last leader. */
-export function listSpans({ object, manifests }: SourcePartition): SegmentSpan[] {
+function listSpans({ object, manifests }: SourcePartition): SegmentSpan[] {
   const segments = [...manifests.keys()]
   // A delayed request of an earlier leader can overwrite the object. But a higher epoch from long before the object
   // is of a history that the cluster lost when it was restored from a backup.

@@ -22,6 +22,10 @@ const BATCH_BYTES_MAX = 256 * 1024 * 1024
 export const isDamage = (error: unknown): boolean =>
   codeOf(error) === 'REMOTE_OBJECT_CORRUPT' || codeOf(error) === 'STORE_NOT_FOUND'
 
+/** Whether a batch has a record at each of its offsets and no delete horizon, as before any compaction. */
+export const isDense = (batch: BatchView): boolean =>
+  batch.recordsCount === batch.lastOffsetDelta + 1 && !batch.hasDeleteHorizon
+
 /**
  * Reads a segment from its start, a few MiB of whole batches at a time. It uses no index, because indexes have no
  * checksum. Rejects with REMOTE_OBJECT_CORRUPT unless the CRCs match, and the offsets, which no CRC covers, ascend

@@ -5,7 +5,7 @@
 import { offset } from '@samsa/base'
 import type { BatchView } from '@samsa/protocol'
 import type { SegmentSpan } from '../metadata/types.ts'
-import { isDamage } from './read-batches.ts'
+import { isDamage, isDense } from './read-batches.ts'
 
 type ReadSegment = (span: SegmentSpan) => AsyncIterable<readonly BatchView[]>
 
@@ -49,10 +49,7 @@ function listOverlaps(spans: readonly SegmentSpan[]): (readonly [SegmentSpan, Se
 async function* denseBatches(
   chunks: AsyncIterable<readonly BatchView[]>,
 ): AsyncGenerator<BatchView, undefined> {
-  for await (const batches of chunks)
-    yield* batches.filter(
-      (it) => it.recordsCount === it.lastOffsetDelta + 1 && !it.hasDeleteHorizon,
-    )
+  for await (const batches of chunks) yield* batches.filter(isDense)
 }
 
 /** Returns Infinity if the segments agree, or one is damaged. It reads both to the end, where a corrupt offset may show. */

@@ -11,7 +11,7 @@ import {
 
 export const MANIFEST_BYTES_MAX: number = 4 * 1024 * 1024
 /** `segment.index.bytes` is 10 MiB by default, and the snapshot of a million producers has 46 MB. */
-export const INDEX_BYTES_MAX: number = 256 * 1024 * 1024
+const INDEX_BYTES_MAX = 256 * 1024 * 1024
 /** The order in the `.indexes` object. */
 export const INDEX_KINDS: readonly IndexKind[] = [
   'offset',

@@ -173,17 +173,16 @@ export class Cleaner {
     const context = this.#context
     const recorded = entry.all()
     const { segments } = await context.host.store.listSegments(entry.partition, this.#signal)
+    if (segments.length > 0) return
     // Custom metadata can point to objects under an earlier prefix, which the listing does not show.
-    for (const segment of segments.length > 0
-      ? []
-      : recorded.filter((one) => one.customMetadata !== null)) {
+    for (const segment of recorded.filter((one) => one.customMetadata !== null)) {
       const isThere = await context.host.store.readManifest(segment, this.#signal).then(
         () => true,
         (error: unknown) => !isStoreError(error, 'STORE_NOT_FOUND'),
       )
       if (isThere) return
     }
-    if (segments.length > 0 || this.planFor(entry) !== 'unknown') return
+    if (this.planFor(entry) !== 'unknown') return
     const states = [SegmentState.DELETE_STARTED, SegmentState.DELETE_FINISHED]
     const events = recorded.flatMap((segment) =>
       states.map((state) => updateOf(context, segment, state)),

@@ -14,7 +14,7 @@ import {
 } from '../metadata/spans.ts'
 import { METADATA_TOPIC, type RemoteSegment, SegmentState } from '../metadata/types.ts'
 import type { ListedSegment } from '../segments/types.ts'
-import { codeOf, TierError } from '../work/problems.ts'
+import { isUnreadableObject, TierError } from '../work/problems.ts'
 import { updateOf } from './context.ts'
 import { STEP_SEGMENTS } from './delete-segments.ts'
 import { readIntactPartitionObject } from './own-objects.ts'
@@ -223,7 +223,7 @@ async function readSegment(
     const state = SegmentState.COPY_STARTED
     return { ...info, ...name, sizeBytes, customMetadata: null, isTransactionIndexEmpty, state }
   } catch (error) {
-    if (String(codeOf(error)).startsWith('REMOTE_OBJECT_')) return undefined
+    if (isUnreadableObject(error)) return undefined
     throw error
   }
 }

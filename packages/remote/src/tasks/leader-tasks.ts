@@ -1,7 +1,7 @@
 import { offset, type Offset, partitionNameOf, type Uuid } from '@samsa/base'
 import type { ClosedSegment } from '@samsa/log'
 import type { PartitionSegments } from '../metadata/partition-segments.ts'
-import { chainOf, gapsIn, type OffsetRange, spansOf } from '../metadata/spans.ts'
+import { chainOf, estimateBytes, gapsIn, type OffsetRange, spansOf } from '../metadata/spans.ts'
 import { type RemoteSegment, type SegmentSpan, SegmentState } from '../metadata/types.ts'
 import { Job } from '../work/job.ts'
 import type { Report, TierProblem } from '../work/problems.ts'
@@ -10,7 +10,6 @@ import { confirmImage } from './context.ts'
 import { copySegment } from './copy-segment.ts'
 import { deleteSegments, STEP_SEGMENTS } from './delete-segments.ts'
 import {
-  bytesOf,
   findCopiedEnd,
   findLostHistory,
   isCopyDue,
@@ -176,7 +175,7 @@ export class LeaderTasks {
     this.#sizes = {
       remoteBytes: sizeOf(all.filter(({ state }) => state !== SegmentState.COPY_STARTED)),
       remoteSegments: all.length,
-      chainBytes: chain.reduce((sum, span) => sum + bytesOf(span), 0),
+      chainBytes: chain.reduce((sum, span) => sum + estimateBytes(span), 0),
       chainEnd: this.#endOf(chain),
       computationMs: clock.monotonicMs() - startMs,
     }

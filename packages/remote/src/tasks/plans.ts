@@ -4,8 +4,10 @@ import { floorIndex, type PartitionSegments } from '../metadata/partition-segmen
 import {
   chainOf,
   epochAt,
+  estimateBytes,
   gapsIn,
   isWhole,
+  lastEpochOf,
   type LogShape,
   type OffsetRange,
   spanOf,
@@ -93,12 +95,6 @@ export function isCopyDue(lag: CopyLag, ageMs: number, laterBytes: number): bool
   return lag.bytes !== undefined && laterBytes >= lag.bytes
 }
 
-/** Estimates a span's size by its share of the segment's offsets, so that an overlap is not counted twice. */
-export function bytesOf({ segment, startOffset, endOffset }: SegmentSpan): number {
-  const share = (endOffset - startOffset + 1) / (segment.endOffset - segment.startOffset + 1)
-  return Math.floor(segment.sizeBytes * share)
-}
-
 export interface RetentionInput {
   /** The chain from the log start offset on. */
   readonly chain: readonly SegmentSpan[]
@@ -115,11 +111,11 @@ export function planLogStart(input: RetentionInput): Offset {
   const { chain, log, config, nowMs } = input
   let start = log.logStartOffset
   if (!config.isDeleted) return start
-  let laterBytes = chain.reduce((sum, span) => sum + bytesOf(span), input.laterLocalBytes)
+  let laterBytes = chain.reduce((sum, span) => sum + estimateBytes(span), input.laterLocalBytes)
   for (const span of chain) {
     const skipsLocalRecords = span.startOffset > Math.max(start, log.localLogStartOffset)
     if (skipsLocalRecords || span.endOffset >= input.highWatermark) break
-    laterBytes -= bytesOf(span)
+    laterBytes -= estimateBytes(span)
     const isBeyondSize = config.retentionBytes >= 0 && laterBytes >= config.retentionBytes
     if (!isBeyondSize && !isTooOld(span.segment, config.retentionMs, nowMs)) break
     start = offset(span.endOffset + 1)
@@ -146,7 +142,7 @@ export function planDeletion(input: DeletionInput): RemoteSegment[] {
   const hasAllEpochs = first !== undefined && first.startOffset <= log.logStartOffset
   const isDue = (segment: RemoteSegment): boolean => {
     const { state, startOffset, endOffset } = segment
-    const lastEpoch = segment.leaderEpochs.at(-1)?.epoch ?? NO_LEADER_EPOCH
+    const lastEpoch = lastEpochOf(segment)
     if (lastEpoch > input.leaderEpoch) return false
     if (state !== SegmentState.COPY_FINISHED && !input.isSettled(segment)) return false
     if (state === SegmentState.DELETE_STARTED || endOffset < log.logStartOffset) return true

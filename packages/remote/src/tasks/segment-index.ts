@@ -1,6 +1,6 @@
 import { type LeaderEpoch, NO_OFFSET, offset, type Offset } from '@samsa/base'
 import type { MetadataTopic } from '../metadata/metadata-topic.ts'
-import { betterSpan, chainOf, epochAt, gapsIn, spansOf } from '../metadata/spans.ts'
+import { betterSpan, chainOf, endEpochOf, epochAt, gapsIn, spansOf } from '../metadata/spans.ts'
 import type { RemoteSegment, SegmentSpan } from '../metadata/types.ts'
 import type { RemotePartition } from '../segments/types.ts'
 import type { PartitionTasks } from './partition-tasks.ts'
@@ -67,12 +67,10 @@ export class SegmentIndex implements RemoteSegmentIndex {
   }
 
   newestSegment(partition: RemotePartition): RemoteSegment | null | undefined {
-    const lastEpochOf = ({ leaderEpochs, endOffset }: RemoteSegment): number =>
-      epochAt(leaderEpochs, endOffset)
     const segments = this.#metadata.segmentsOf(partition)?.finished()
     if (segments === undefined) return undefined
     const sorted = segments.toSorted(
-      (one, other) => lastEpochOf(one) - lastEpochOf(other) || one.endOffset - other.endOffset,
+      (one, other) => endEpochOf(one) - endEpochOf(other) || one.endOffset - other.endOffset,
     )
     return sorted.at(-1) ?? null
   }

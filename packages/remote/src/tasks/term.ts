@@ -2,7 +2,7 @@ import { type LeaderEpoch, SerialQueue } from '@samsa/base'
 import { isStoreError } from '@samsa/object-store/core'
 import { chainOf, epochAt, type LogShape, spansOf } from '../metadata/spans.ts'
 import type { RemotePartition, SegmentName, SegmentStore } from '../segments/types.ts'
-import { codeOf, TierError } from '../work/problems.ts'
+import { isUnreadableObject, TierError } from '../work/problems.ts'
 import { checkOwnership, type TaskContext } from './context.ts'
 import { type PartitionObject, partitionObjectKey, writePartitionObject } from './own-objects.ts'
 import type { TieredLog, TieredReplica } from './types.ts'
@@ -176,7 +176,7 @@ async function hasManifest(
     return true
   } catch (error) {
     if (isStoreError(error, 'STORE_NOT_FOUND')) return false
-    if (String(codeOf(error)).startsWith('REMOTE_OBJECT_')) return true
+    if (isUnreadableObject(error)) return true
     throw error
   }
 }

@@ -29,6 +29,10 @@ export class TierError extends BrokerError {
 
 export const codeOf = (error: unknown): unknown => (error as { code?: unknown } | undefined)?.code
 
+/** Whether an object exists, but is corrupt or has an unsupported format. */
+export const isUnreadableObject = (error: unknown): boolean =>
+  String(codeOf(error)).startsWith('REMOTE_OBJECT_')
+
 /** Sets one problem's message, or ends the problem. */
 export type Report = (message: string | undefined) => void
 
