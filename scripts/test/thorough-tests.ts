@@ -6,6 +6,8 @@ export const THOROUGH_TAG = 'thorough'
 /** Whole files are listed instead of tagged, so that `pnpm test` does not even load them. */
 const thoroughFiles = [
   'packages/cli/test/kafka-tools-partitions.test.ts',
+  'packages/log/test/transaction-crash.test.ts',
+  'packages/raft/test/core/survival.test.ts',
   'test/e2e/disaster-recovery-page.test.ts',
   'test/e2e/kill-compaction.test.ts',
   'test/e2e/oauth-listeners.test.ts',
@@ -13,7 +15,11 @@ const thoroughFiles = [
   'test/e2e/registry-acls.test.ts',
   'test/e2e/rolling-security.test.ts',
   'test/e2e/security-page.test.ts',
+  'test/sim/balancer/execution-crash.test.ts',
+  'test/sim/groups/group-faults.test.ts',
   'test/sim/mirror/exactly-once.test.ts',
+  'test/sim/storage/compaction-crash.test.ts',
+  'test/sim/storage/corruption.test.ts',
   // The two exceptions take milliseconds, and any change to the sources or the docs can break them.
   'test/tooling/!(mutants|shown-code).test.ts',
 ]

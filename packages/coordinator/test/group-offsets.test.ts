@@ -157,7 +157,7 @@ test('offsets of a deleted topic are removed, but not those of a recreated topic
   expect(bench.offsets('g').now).toEqual({ 'kept-0': 1 })
 })
 
-test('expiring many groups is spread over several event loop turns and batches', async () => {
+test('expiring many groups is spread over several event loop turns and batches', { tags: 'thorough' }, async () => {
   const bench = await GroupBench.start(dailyExpiry)
   const metadata = 'm'.repeat(100)
   for (let count = 0; count < 3000; count++)

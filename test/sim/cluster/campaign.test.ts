@@ -25,7 +25,7 @@ test.for(
       [655, 'a node has a failing disk'],
     ],
   ),
-)('a cluster of 3 keeps its guarantees from seed %i on, until %s', async ([firstSeed, event]) => {
+)('a cluster of 3 keeps its guarantees from seed %i on, until %s', { tags: 'thorough' }, async ([firstSeed, event]) => {
   // A change in the size of any message changes the faults that a seed has.
   const events: string[] = []
   for (let seed = firstSeed; seed < firstSeed + 60 && !events.includes(event); seed++) {
@@ -69,7 +69,7 @@ test.for(
   expect(events).toEqual(expect.arrayContaining(expected))
 })
 
-test('the same seed gives an identical cluster run, down to each door call', async () => {
+test('the same seed gives an identical cluster run, down to each door call', { tags: 'thorough' }, async () => {
   const [order] = orders
   const [one, other] = [await runSeed(order!), await runSeed(order!)]
   expect(one.hash).toBe(other.hash)

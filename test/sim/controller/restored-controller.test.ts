@@ -114,7 +114,7 @@ class Restore extends WrittenTopic {
 }
 
 describe('a voter with metadata that the restored majority has lost', () => {
-  test.for(['follower', 'leader'] as const)(
+  test.for(selectCases<'follower' | 'leader'>(['follower'], ['leader']))(
     'stops if it was the %s of an epoch that is used again, and keeps its records after the advised step',
     (role) => {
       const it = new Restore()
@@ -131,7 +131,7 @@ describe('a voter with metadata that the restored majority has lost', () => {
     },
   )
 
-  test('stops if the quorum is in a later epoch by now and only the records differ', () => {
+  test('stops if the quorum is in a later epoch by now and only the records differ', { tags: 'thorough' }, () => {
     const it = new Restore()
     return it.play(async () => {
       const { others, stale } = await it.fork('follower')

@@ -32,6 +32,7 @@ import { createServiceContext, readSettings } from '@samsa/service'
 import { expect, test } from 'vitest'
 import { getPage } from '../../support/http-page.ts'
 import { findFaults, parseScrape, type Scrape, select } from '../../support/scrapes.ts'
+import { selectCases } from '../../support/thorough.ts'
 import { type ClientWorld, inClientWorld } from '../support/client-world.ts'
 import { inCluster, type RoleCluster, STATIC_VOTERS } from '../support/role-cluster.ts'
 import { simulatedTools } from '../support/simulated-node.ts'
@@ -642,7 +643,7 @@ test(
   }),
 )
 
-test.each(['is killed', 'loses power', 'shuts down'] as const)(
+test.each(selectCases(['is killed'], ['loses power', 'shuts down']))(
   'no series is missing or repeated while a broker %s and returns',
   (fault) =>
     inCluster(async (cluster) => {

@@ -134,7 +134,7 @@ test('clients that auto-create the same topic concurrently cause no warning', as
   expect(lines.filter((line) => line.includes(' WARN '))).toEqual([])
 })
 
-test('a failed auto-creation is logged once a minute, however often clients request the topic', async () => {
+test('a failed auto-creation is logged once a minute, however often clients request the topic', { tags: 'thorough' }, async () => {
   const simulation = new Simulation({ seed: 1 })
   const host = simulation.host('node')
   const lines: string[] = []

@@ -7,7 +7,11 @@ import { type Scenario, scenarios } from './scenarios.ts'
 
 const SEEDS = isThorough ? 4 : 1
 
-test.for(scenarios.map((scenario): [string, Scenario] => [scenario.name, scenario]))(
+/** These slow variants of other scenarios run only in a thorough run. */
+const variants = new Set(['split-after-start', 'leader-killed-in-voter-change', 'disk-replaced', 'rolling-restart', 'leaders-with-one-friend'])
+const selected = scenarios.filter(({ name }) => isThorough || !variants.has(name))
+
+test.for(selected.map((scenario): [string, Scenario] => [scenario.name, scenario]))(
   'the quorum keeps committed records and recovers: %s',
   async ([, scenario]) => {
     const { failures } = await runQuorumCampaign(scenario, seedsFrom(1, SEEDS))

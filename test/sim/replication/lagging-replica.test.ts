@@ -1,6 +1,7 @@
 import { Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { getPage } from '../../support/http-page.ts'
+import { selectCases } from '../../support/thorough.ts'
 import { type ClusterNode, SECOND_DIRECTORY } from '../cluster/cluster-node.ts'
 import { ClusterWorld } from '../cluster/cluster-world.ts'
 
@@ -82,9 +83,10 @@ async function read({ operator }: ClusterWorld): Promise<Record<string, string>>
   return found
 }
 
-test.for(Object.entries(hindrances))(
+test.for(selectCases(['was down'], ['had a full disk']))(
   'a follower that %s while topics were compacted, trimmed and recreated can lead them afterwards',
-  async ([, hinder]) => {
+  async (fault) => {
+    const hinder = hindrances[fault]!
     const world = new ClusterWorld({ seed: 1, nodes: 3, properties })
     const { admin, nodes, operator, simulation } = world
     await simulation.complete(async () => {

@@ -373,7 +373,7 @@ describe('starting', () => {
 })
 
 test(
-  'every job is completed although leaders are killed, and jobs that lose their lock are aborted',
+  'every job is completed although leaders are killed, and jobs that lose their lock are aborted', { tags: 'thorough' },
   inCluster(async (cluster) => {
     const { simulation } = cluster
     const brokers = ['b4', 'b5', 'b6']

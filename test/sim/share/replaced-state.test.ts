@@ -195,7 +195,7 @@ test('after an unclean election, new records are delivered even if the log has g
   })
 })
 
-test('after a second unclean election, the records that the first one had lost are delivered', () => {
+test('after a second unclean election, the records that the first one had lost are delivered', { tags: 'thorough' }, () => {
   const partition = new LossyPartition()
   return partition.play(async () => {
     partition.failOver(1, 2)

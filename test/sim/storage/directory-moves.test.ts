@@ -1,6 +1,7 @@
 /** Tests moving the leader's replica between two log directories when one of them fails. */
 import { valueOf } from '@samsa/client'
 import { expect, test } from 'vitest'
+import { selectCases } from '../../support/thorough.ts'
 import { DATA } from '../support/simulated-node.ts'
 import { T0, HEALTHY_MS_MAX, WrittenTopic } from '../support/written-topic.ts'
 
@@ -23,12 +24,13 @@ async function directoriesOf({ world }: WrittenTopic): Promise<{ log?: string; c
   return Object.fromEntries(found)
 }
 
-test.for([
+test.for(selectCases([
   { fails: 'target', when: 'during', leaderId: 1 },
+], [
   { fails: 'source', when: 'during', leaderId: 2 },
   { fails: 'source', when: 'after', leaderId: 1 },
   { fails: 'target', when: 'after', leaderId: 2 },
-] as const)(
+]))(
   'the $fails fails $when the move: node $leaderId leads, nothing is lost, and the repaired node rejoins the ISR',
   ({ fails, leaderId, when }) => {
     const topic = new WrittenTopic(PROPERTIES)

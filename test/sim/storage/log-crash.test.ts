@@ -9,15 +9,13 @@ beforeAll(keepGuardsInstalled)
 const SEEDS = isThorough ? 60 : 8
 
 const modes = ['process', ...crashModes] as const
-/** The crash modes take turns, so that every event is tried in one mode. A thorough run tries it in all modes. */
-const STRIDE = isThorough ? 1 : modes.length
 
-for (const [index, mode] of modes.entries()) {
-  test(`a log keeps its guarantees after a crash at any event (${mode})`, async () => {
+for (const mode of modes) {
+  test(`a log keeps its guarantees after a crash at any event (${mode})`, { tags: 'thorough' }, async () => {
     const options = { seed: 11, steps: 24 }
     const events = await eventsOf(options)
     expect(events).toBeGreaterThan(80)
-    for (let event = 1 + (index % STRIDE); event <= events; event += STRIDE) {
+    for (let event = 1; event <= events; event += 1) {
       await crashAt(options, event, mode)
     }
   })

@@ -128,7 +128,7 @@ async function stepsOfMove() {
   })
 }
 
-test('after a kill at any step of a move, a start without either disk serves every record or none', async () => {
+test('after a kill at any step of a move, a start without either disk serves every record or none', { tags: 'thorough' }, async () => {
   const { steps, topic } = await stepsOfMove()
   const outcomes = new Set<string>()
   for (const [step, { acknowledged, image }] of steps.entries()) {

@@ -147,7 +147,7 @@ test('lookups by time find remote and local records, whatever their order', () =
     expect(await cluster.offset('t', 'newest')).toBe(21)
   }))
 
-test('a lookup that waits for the bucket ends when the leader moves', () =>
+test('a lookup that waits for the bucket ends when the leader moves', thorough, () =>
   inTieredCluster(['b2', 'b3'], async (cluster) => {
     await cluster.fill('t', [[2, 3]])
     cluster.bucket.delayMs = [20_000, 20_000]

@@ -337,7 +337,7 @@ describe('rights', () => {
   })
 })
 
-test('the cost per topic does not depend on the number of topics', async () => {
+test('the cost per topic does not depend on the number of topics', { tags: 'thorough' }, async () => {
   using node = await Node.with({})
   let count = 0
   /** Measures the time that a Metadata request takes per topic, as the fastest of three runs. */

@@ -1,6 +1,7 @@
 import { Admin } from '@samsa/client'
 import { initProducerIdApi, initProducerIdRequest } from '@samsa/protocol'
 import { expect, test } from 'vitest'
+import { selectCases } from '../../../support/thorough.ts'
 import { DATA } from '../../support/simulated-node.ts'
 import type { Change } from '../damages.ts'
 import { listMetadataCases } from './cases.ts'
@@ -24,7 +25,7 @@ const sample: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 }
 
-test.for(Object.keys(sample))(
+test.for(selectCases(['only-voter young kill', 'only-voter snapshots clean'], ['dynamic-controller young kill']))(
   'damaged metadata files lose nothing in silence: %s',
   async (setup) => {
     const cases = await listMetadataCases(setup, 1)
@@ -173,7 +174,7 @@ test('a voter without its quorum-state votes only after contact with all voters'
     await Promise.all([started, cluster.launch('c3')])
   }))
 
-test('the first voter does not lead alone without its segments, even if it has no quorum-checkpoint', () =>
+test('the first voter does not lead alone without its segments, even if it has no quorum-checkpoint', { tags: 'thorough' }, () =>
   play('dynamic-controller', async (cluster) => {
     await cluster.grow()
     await cluster.stop('b8', 'c1', 'c2', 'c3')
