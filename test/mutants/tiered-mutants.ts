@@ -58,7 +58,7 @@ export const tieredMutants: readonly Mutant[] = [
   {
     name: 'wrong-prefix-raises-the-log-start',
     file: `${tasks}/close-gaps.ts`,
-    find: 'if (isRightPlace || areAllDeleted) return',
+    find: 'if (isRightDirectory || areAllDeleted) return',
     replace: 'if (true) return',
     likeliestSuite: DELETIONS,
   },

@@ -47,7 +47,7 @@ export function openFolderStore(root: string, disk: Disk, random: Random): Objec
   const folder = new Folder(root, disk, random)
   const waiting = new Set<() => void>()
   let runningCount = 0
-  const waitForTurn = (signal: AbortSignal | undefined): Promise<void> =>
+  const waitForSlot = (signal: AbortSignal | undefined): Promise<void> =>
     new Promise((resolve, reject) => {
       const cancel = (): void => {
         waiting.delete(start)
@@ -65,7 +65,7 @@ export function openFolderStore(root: string, disk: Disk, random: Random): Objec
       signal?.addEventListener('abort', cancel)
     })
   const handle = async (call: StoreCall, signal: AbortSignal | undefined): Promise<unknown> => {
-    await waitForTurn(signal)
+    await waitForSlot(signal)
     try {
       return await performCall(folder, call)
     } catch (error) {

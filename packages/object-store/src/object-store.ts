@@ -22,7 +22,7 @@ export interface ObjectStore {
   put(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void>
   /** Creates an object. Returns false if one exists, which may come from an earlier attempt of the same call. */
   putIfAbsent(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<boolean>
-  /** Reads at least one byte's range. The result is shorter, or empty, only if the object ends before the range does. */
+  /** Reads a range of at least one byte. The result is shorter, or empty, only if the object ends before the range. */
   read(key: string, range: ReadRange, signal?: AbortSignal): Promise<Uint8Array>
   /** Lists one page of objects, in no particular order. */
   list(query: ListQuery, signal?: AbortSignal): Promise<ObjectPage>

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises'
 import { CommandError } from '../frame/command-error.ts'
 import { describeSystemError } from '../frame/system-error.ts'
-import { readStorePlace } from '../tier/store-place.ts'
+import { readStoreLocation } from '../tier/store-location.ts'
 
 /** Tiered storage for `samsa dev --tier`. */
 export interface DevTier {
@@ -11,9 +11,9 @@ export interface DevTier {
 }
 
 /** Creates the folder if the store is one. Segments move within seconds, so that a user can watch it happen. */
-export async function prepareTier(place: string, brokers: number): Promise<DevTier> {
+export async function prepareTier(location: string, brokers: number): Promise<DevTier> {
   const { storePropertiesOf } = await import('@samsa/remote/node')
-  const { folder, properties: store } = readStorePlace(place, storePropertiesOf)
+  const { folder, properties: store } = readStoreLocation(location, storePropertiesOf)
   if (folder !== undefined)
     await mkdir(folder, { recursive: true }).catch((error: unknown) => {
       const reason = describeSystemError(error, 'no such directory')
@@ -32,6 +32,6 @@ export async function prepareTier(place: string, brokers: number): Promise<DevTi
   ]
   return {
     overrides: properties.map((pair) => pair.join('=')),
-    greeting: ['', `Topics with remote.storage.enable=true are tiered to ${folder ?? place}`],
+    greeting: ['', `Topics with remote.storage.enable=true are tiered to ${folder ?? location}`],
   }
 }

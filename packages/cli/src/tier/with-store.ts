@@ -7,7 +7,7 @@ import {
 } from '@samsa/remote/tools'
 import { type Word, word } from '../frame/option.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { readStorePlace } from './store-place.ts'
+import { readStoreLocation } from './store-location.ts'
 
 export const storeWord: Word<string> = word(
   'STORE',
@@ -28,10 +28,10 @@ export function describeEmpty({ objects, prefix }: SegmentStore): string {
 
 export async function withStore<Value>(
   terminal: Terminal,
-  place: string,
+  location: string,
   task: (store: SegmentStore) => Promise<Value>,
 ): Promise<Value> {
-  const config = readStoreConfig(readStorePlace(place, storePropertiesOf).properties)
+  const config = readStoreConfig(readStoreLocation(location, storePropertiesOf).properties)
   const store = openSegmentStore(config, createNodeDoors(), { env: terminal.environment })
   try {
     await store.objects.check()

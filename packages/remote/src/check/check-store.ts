@@ -169,7 +169,7 @@ async function checkSegment(
     }
   }
   if (!readsRecords) return undefined
-  // These two have a checksum in the custom metadata.
+  // Reading these two indexes compares them with their checksums in the custom metadata.
   for (const kind of ['transaction', 'leaderEpoch'] as const)
     await store.readIndex(segment, manifest, kind)
   const reading = readBatches(store, segment, manifest, client.tools.checksum)

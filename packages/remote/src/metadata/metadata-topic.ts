@@ -73,7 +73,7 @@ export class MetadataTopic {
       ...options,
       reader: new PartitionReader(options.client),
       saves: new SerialQueue(),
-      onLoss: (what) => this.#noteLoss(what),
+      onLoss: (what) => this.#recordLoss(what),
     }
     const { signal } = this.#stop
     const backoff = { backoffMs: settings.retryMs, backoffMsMax: BACKOFF_MS_MAX }
@@ -196,11 +196,11 @@ export class MetadataTopic {
     this.#shards.clear()
     this.#dropProducer()
     this.#environment.reader.forget(METADATA_TOPIC)
-    this.#noteLoss(`${METADATA_TOPIC} ${isSameTopic ? 'has got more partitions' : 'was deleted'}`)
+    this.#recordLoss(`${METADATA_TOPIC} ${isSameTopic ? 'has got more partitions' : 'was deleted'}`)
     this.#options.onChange()
   }
 
-  #noteLoss(what: string): void {
+  #recordLoss(what: string): void {
     this.#lossMs = this.#options.clock.monotonicMs()
     this.#reportLoss(
       `${what}. Leaders record the segments that they need again, from the bucket. Other segments are kept, ` +
@@ -283,14 +283,14 @@ export class MetadataTopic {
     if (shards.length === 0) return
     if (leader < 0) throw new TierError(`its partition ${shards[0]!.id.partition} has no leader.`)
     const failures: unknown[] = []
-    const noteFailure = (error: unknown): void => void failures.push(error)
+    const recordFailure = (error: unknown): void => void failures.push(error)
     for (const shard of shards)
-      if (shard.loaded === undefined) await shard.catchUp().catch(noteFailure)
+      if (shard.loaded === undefined) await shard.catchUp().catch(recordFailure)
     const loaded = shards.filter((shard) => shard.loaded !== undefined)
     const targets = loaded.map(({ target }) => target)
-    const results = await reader.fetch(leader, targets, FETCH_WAIT_MS).catch(noteFailure)
+    const results = await reader.fetch(leader, targets, FETCH_WAIT_MS).catch(recordFailure)
     for (const [index, result] of results?.entries() ?? [])
-      await loaded[index]!.apply(targets[index]!, result).catch(noteFailure)
+      await loaded[index]!.apply(targets[index]!, result).catch(recordFailure)
     if (failures.length > 0) {
       await reader.describeTopics([METADATA_TOPIC])
       throw failures[0]

@@ -18,7 +18,7 @@ export interface Bookmark extends ShardId {
 
 export const checksumOf = (value: Uint8Array | null): number => crc32(value ?? '')
 
-/** The state that one partition of the metadata topic gives, up to `position`. */
+/** The state that results from replaying one partition of the metadata topic, up to `position`. */
 export class Shard {
   readonly id: ShardId
   readonly partitions: Map<string, PartitionSegments> = new Map()

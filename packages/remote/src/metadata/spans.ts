@@ -31,7 +31,7 @@ export const endEpochOf = ({ leaderEpochs, endOffset }: SegmentInfo): LeaderEpoc
 
 /**
  * Returns the first offsets of a segment for which it and the log have the same leader epochs. One offset with the
- * same epoch vouches for all before it, also for those whose epochs the log has forgotten.
+ * same epoch proves that all earlier records match, even if the log no longer has their epochs.
  */
 export function spanOf(segment: RemoteSegment, log: LogShape): SegmentSpan | undefined {
   const own = segment.leaderEpochs

@@ -14,7 +14,7 @@ const OFFSET_ENTRY_BYTES = 8
 const WINDOW_BYTES_MIN = 16_384
 
 /** The start of a batch in a segment file, or the file's end. */
-export interface Place {
+export interface BatchStart {
   readonly position: number
   /** The offset after the previous batch. */
   readonly offset: number
@@ -28,7 +28,7 @@ export interface Window {
   readonly bytes: Uint8Array
   /** The position of `bytes` in the file. */
   readonly position: number
-  readonly next: Place
+  readonly next: BatchStart
 }
 
 export interface ScanTools {
@@ -50,26 +50,26 @@ export class BatchScanner {
   readonly #tools: ScanTools
   readonly #from: number
   readonly #upTo: number
-  #place: Place | undefined
+  #cursor: BatchStart | undefined
   #isOver = false
 
-  /** `place` is where an earlier scan found that `from` begins. */
-  constructor(file: SegmentFile, tools: ScanTools, from: number, upTo: number, place?: Place) {
+  /** `start` is where an earlier scan found that `from` begins. */
+  constructor(file: SegmentFile, tools: ScanTools, from: number, upTo: number, start?: BatchStart) {
     this.#file = file
     this.#tools = tools
     this.#from = from
     this.#upTo = upTo
     this.emptyUpTo = upTo
-    this.#place = place
+    this.#cursor = start
   }
 
   /** Returns about `maxBytes` of batches, and at least one; undefined at the end. The caller releases the buffer. */
   async next(maxBytes: number): Promise<Window | undefined> {
     const file = this.#file
-    this.#place ??= await this.#seek()
+    this.#cursor ??= await this.#seek()
     let wantedBytes = Math.max(maxBytes, WINDOW_BYTES_MIN)
-    while (!this.#isOver && this.#place.position < file.sizeBytes) {
-      const { position } = this.#place
+    while (!this.#isOver && this.#cursor.position < file.sizeBytes) {
+      const { position } = this.#cursor
       const buffer = await this.#tools.memory.reserve(
         Math.min(wantedBytes, file.sizeBytes - position),
       )
@@ -81,10 +81,10 @@ export class BatchScanner {
         if (window === undefined) buffer.release()
       }
       if (window !== undefined) return window
-      if (!this.#isOver && this.#place.position === position)
+      if (!this.#isOver && this.#cursor.position === position)
         wantedBytes = await this.#measure(position)
     }
-    const { isAfterCorrupt, offset } = this.#place
+    const { isAfterCorrupt, offset } = this.#cursor
     if (!this.#isOver && isAfterCorrupt === true && offset !== file.segment.endOffset + 1)
       throw corruptError(file.segment, 'The last batch is corrupt')
     return undefined
@@ -96,15 +96,15 @@ export class BatchScanner {
     const batch = new BatchView(bytes)
     let start = -1
     while (!this.#isOver) {
-      batch.position = this.#place!.position - bufferPosition
+      batch.position = this.#cursor!.position - bufferPosition
       if (bufferPosition + batch.position === this.#file.sizeBytes) break
-      const state = this.#judge(batch, this.#file.sizeBytes - bufferPosition)
+      const state = this.#validate(batch, this.#file.sizeBytes - bufferPosition)
       if (state === 'partial' || (start >= 0 && state !== 'valid')) break
       const isSkipped = state !== 'misplaced' && batch.nextOffset <= this.#from
       if (state !== 'valid' && !isSkipped)
         throw corruptError(
           this.#file.segment,
-          `The batch at offset ${this.#place!.offset} is corrupt`,
+          `The batch at offset ${this.#cursor!.offset} is corrupt`,
         )
       this.#isOver = batch.nextOffset > this.#upTo
       if (this.#isOver) {
@@ -114,19 +114,19 @@ export class BatchScanner {
       if (!isSkipped && start < 0) start = batch.position
       this.#restoreEpoch(batch)
       const position = bufferPosition + batch.endPosition
-      this.#place = { position, offset: batch.nextOffset, isAfterCorrupt: state !== 'valid' }
+      this.#cursor = { position, offset: batch.nextOffset, isAfterCorrupt: state !== 'valid' }
       this.#isOver = state === 'valid' && batch.nextOffset === this.#upTo
     }
     if (start < 0) return undefined
-    const next = this.#place!
+    const next = this.#cursor!
     const position = bufferPosition + start
     return { buffer, bytes: bytes.subarray(start, next.position - bufferPosition), position, next }
   }
 
   /** `fileEnd` is relative to the batch's buffer. */
-  #judge(batch: BatchView, fileEnd: number): 'valid' | 'partial' | 'corrupt' | 'misplaced' {
+  #validate(batch: BatchView, fileEnd: number): 'valid' | 'partial' | 'corrupt' | 'misplaced' {
     const { bytes, position } = batch
-    const { isAfterCorrupt, offset } = this.#place!
+    const { isAfterCorrupt, offset } = this.#cursor!
     if (position + RECORD_BATCH_OVERHEAD > fileEnd) return 'misplaced'
     if (position + RECORD_BATCH_OVERHEAD > bytes.length) return 'partial'
     if (!this.#isPlausible(batch, fileEnd - position) || batch.baseOffset < offset)
@@ -173,7 +173,7 @@ export class BatchScanner {
       return sizeBytes + RECORD_BATCH_OVERHEAD
     throw corruptError(
       segment,
-      `The length of the batch at offset ${this.#place!.offset} is corrupt`,
+      `The length of the batch at offset ${this.#cursor!.offset} is corrupt`,
     )
   }
 
@@ -186,7 +186,7 @@ export class BatchScanner {
   }
 
   /** Finds a batch that begins at or before the first offset. After a bad index entry, it steps back ever further. */
-  async #seek(): Promise<Place> {
+  async #seek(): Promise<BatchStart> {
     const { startOffset } = this.#file.segment
     if (this.#from <= startOffset) return { position: 0, offset: startOffset }
     const index = await this.#file.index('offset')

@@ -10,7 +10,7 @@ export function corruptError(segment: RemoteSegment, what: string): SegmentStore
   return new SegmentStoreError('REMOTE_OBJECT_CORRUPT', `${what} in ${nameOf(segment)}.`)
 }
 
-/** Ends a read that needs metadata which is not there yet, or whose result nobody wants. It is not a problem. */
+/** Ends a read that needs metadata which is not there yet, or that was cancelled. Health reports leave it out. */
 export class NotReadyError extends TierError {
   constructor() {
     super('The remote metadata is still loading.')

@@ -1,7 +1,7 @@
 import type { Clock } from '@samsa/base'
 import { ChunkMemory } from './chunk-memory.ts'
 
-/** Reading ahead may evict what nobody has used for this long. */
+/** Reading ahead may evict entries that have been unused for this long. */
 const STALE_MS = 10_000
 const IDLE_MS_MAX = 60_000
 
@@ -31,7 +31,7 @@ interface Entry {
 
 /**
  * Downloaded parts of objects. A download counts toward the size limit from its start, and ends in the cache even if
- * nobody waits for it any more. Users copy what they need at once, so every finished entry can be evicted.
+ * no reader waits for it any more. Readers copy what they need at once, so every finished entry can be evicted.
  */
 export class ObjectCache {
   bytes = 0
@@ -42,7 +42,7 @@ export class ObjectCache {
   /** Least recently used first. */
   readonly #live = new Map<string, Entry>()
   /** Entries that a reader has passed. They are evicted before those that were read ahead for another reader. */
-  readonly #spent = new Map<string, Entry>()
+  readonly #consumed = new Map<string, Entry>()
   readonly #queue: { readonly sizeBytes: number; start(): void }[] = []
   #downloads = 0
   #memory: ChunkMemory | undefined
@@ -77,7 +77,7 @@ export class ObjectCache {
   }
 
   has(key: string): boolean {
-    return this.#loading.has(key) || this.#live.has(key) || this.#spent.has(key)
+    return this.#loading.has(key) || this.#live.has(key) || this.#consumed.has(key)
   }
 
   #find(key: string): Entry | undefined {
@@ -99,15 +99,15 @@ export class ObjectCache {
   }
 
   #enqueue(key: string, sizeBytes: number, load: (entry: Entry) => Promise<unknown>): Entry {
-    const turn = Promise.withResolvers<void>()
-    const value = turn.promise.then(() => load(entry))
+    const admission = Promise.withResolvers<void>()
+    const value = admission.promise.then(() => load(entry))
     const entry: Entry = { key, sizeBytes, value, usedMs: 0, memory: undefined, holders: 1 }
     this.#loading.set(key, entry)
     value.then(
       () => this.#finish(entry, true),
       () => this.#finish(entry, false),
     )
-    this.#queue.push({ sizeBytes, start: turn.resolve })
+    this.#queue.push({ sizeBytes, start: admission.resolve })
     this.#admit()
     return entry
   }
@@ -121,11 +121,11 @@ export class ObjectCache {
     return true
   }
 
-  spend(key: string): void {
+  markConsumed(key: string): void {
     const entry = this.#live.get(key)
     if (entry === undefined) return
     this.#live.delete(key)
-    this.#spent.set(key, entry)
+    this.#consumed.set(key, entry)
   }
 
   /** Forgets the entries whose keys begin like this, so that a repaired object is downloaded again. */
@@ -139,7 +139,7 @@ export class ObjectCache {
   }
 
   #evictIf(isEvicted: (entry: Entry) => boolean): void {
-    for (const entries of [this.#spent, this.#live])
+    for (const entries of [this.#consumed, this.#live])
       for (const entry of entries.values()) if (isEvicted(entry)) this.#evict(entries, entry)
   }
 
@@ -150,10 +150,10 @@ export class ObjectCache {
   }
 
   #touch(key: string): Entry | undefined {
-    const entry = this.#live.get(key) ?? this.#spent.get(key)
+    const entry = this.#live.get(key) ?? this.#consumed.get(key)
     if (entry === undefined) return undefined
     this.#live.delete(key)
-    this.#spent.delete(key)
+    this.#consumed.delete(key)
     this.#live.set(key, entry)
     entry.usedMs = this.#clock.monotonicMs()
     return entry
@@ -161,9 +161,9 @@ export class ObjectCache {
 
   #makeRoom(sizeBytes: number, usedBeforeMs: number): boolean {
     const fits = (): boolean => this.bytes + sizeBytes <= this.#limits.bytesMax()
-    for (const entry of this.#spent.values()) {
+    for (const entry of this.#consumed.values()) {
       if (fits()) return true
-      this.#evict(this.#spent, entry)
+      this.#evict(this.#consumed, entry)
     }
     for (const entry of this.#live.values()) {
       if (fits() || entry.usedMs >= usedBeforeMs) break

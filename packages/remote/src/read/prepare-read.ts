@@ -30,13 +30,13 @@ export async function prepareRead(context: ReadContext, plan: ReadPlan): Promise
   const { from, log, maxBytes, position, span } = plan
   const file = await SegmentFile.open(context, span.segment)
   const upTo = offset(Math.min(plan.upTo, span.endOffset + 1))
-  const place = position === undefined ? undefined : { position, offset: from }
-  const scanner = new BatchScanner(file, context, from, upTo, place)
+  const start = position === undefined ? undefined : { position, offset: from }
+  const scanner = new BatchScanner(file, context, from, upTo, start)
   const window = await scanner.next(maxBytes)
   if (window === undefined) return { window, nextOffset: offset(scanner.emptyUpTo), aborted: [] }
   const nextOffset = offset(window.next.offset)
   try {
-    file.spend(window.position, window.next.position)
+    file.markConsumed(window.position, window.next.position)
     void readAhead(context, plan, file, window.next.position).catch(() => undefined)
     const range = { segment: span.segment, bytes: window.bytes, from, upTo: nextOffset }
     const aborted = plan.isCommitted ? await findAborted(context, log, range) : []

@@ -36,7 +36,7 @@ export class ReadMemory {
     return this.#queue.length > 0
   }
 
-  /** Whether there is room for records that nobody has asked for yet. */
+  /** Whether there is room for records that no fetch has requested yet. */
   canSpare(sizeBytes: number): boolean {
     return !this.isShort && this.bytes + sizeBytes <= this.#bytesMax() / 2
   }

@@ -60,7 +60,7 @@ export class ReadReport {
   }
 
   /** Retention may have deleted the objects during the read, which is not a failure. */
-  noteFailure(log: PartitionLog, offset: number, error: unknown): void {
+  recordFailure(log: PartitionLog, offset: number, error: unknown): void {
     if (error instanceof NotReadyError || offset < log.logStartOffset) return
     const before = this.#failures.get(log)
     const isDamage = DAMAGE_CODES.includes(codeOf(error))
@@ -84,7 +84,7 @@ export class ReadReport {
     })
   }
 
-  noteSuccess(log: PartitionLog, from: number, to: number): void {
+  recordSuccess(log: PartitionLog, from: number, to: number): void {
     const failure = this.#failures.get(log)
     if (failure === undefined) return
     if (!failure.isDamage || (from <= failure.offset && failure.offset < to))

@@ -15,10 +15,10 @@ const TICK_MS = 250
 const READ_BYTES_MAX = 4_194_304
 const AHEAD_BYTES_MAX = 33_554_432
 const JOBS_MAX = 4096
-const TRAILS_MAX = 4096
+const READ_ENDS_MAX = 4096
 /** How long records wait for their reader. */
 const UNCLAIMED_MS_MAX = 10_000
-/** How long a failure is repeated without asking the store, and how long records are kept when memory is short. */
+/** How long a failure is returned again without a request to the store, and records are kept if memory is short. */
 const BRIEF_MS = 1000
 /**
  * How long records that one reader has taken wait for the others that claimed them. Those were woken at the same time,
@@ -27,10 +27,10 @@ const BRIEF_MS = 1000
 const SHARED_MS_MAX = 20
 
 /** The preparation of the records at one offset. It outlives the fetch that started it. */
-interface Job {
+interface ReadJob {
   readonly key: string
   readonly plan: ReadPlan
-  readonly streak: number
+  readonly sequentialReads: number
   readonly waiters: Set<() => void>
   /** The error code if it failed; undefined while it runs. */
   outcome: PreparedRead | number | undefined
@@ -42,10 +42,10 @@ interface Job {
 }
 
 /** Where a read has ended, and how many reads in a row have led there. */
-interface Trail {
+interface ReadEnd {
   readonly segmentId: string
   readonly position: number
-  readonly streak: number
+  readonly sequentialReads: number
 }
 
 /** The remote reads of fetches. A fetch never waits inside: it takes finished records, or is woken when they are ready. */
@@ -53,8 +53,8 @@ export class RemoteReads {
   readonly #context: ReadContext
   readonly #quota: FetchQuota
   readonly #cacheBytesMax: () => number
-  readonly #jobs = new Map<string, Job>()
-  readonly #trails = new Map<string, Trail>()
+  readonly #jobs = new Map<string, ReadJob>()
+  readonly #readEnds = new Map<string, ReadEnd>()
   /** Readers without a job, because the metadata is loading or a limit is reached. */
   readonly #idle = new Set<() => void>()
   readonly #due = new Set<() => void>()
@@ -116,11 +116,11 @@ export class RemoteReads {
     this.#wake(this.#idle)
   }
 
-  #start(replica: RemoteReplica, span: SegmentSpan, from: Offset, options: RemoteReadOptions): Job {
+  #start(replica: RemoteReplica, span: SegmentSpan, from: Offset, options: RemoteReadOptions): ReadJob {
     const { log } = replica
-    const trail = this.#trails.get(trailKeyOf(log, from))
-    const streak = trail?.streak ?? 0
-    // Reading ahead grows with a reader's streak, so that a look at one record downloads little.
+    const previous = this.#readEnds.get(offsetKeyOf(log, from))
+    const sequentialReads = previous?.sequentialReads ?? 0
+    // Reading ahead grows with each sequential read, so that fetching a single record downloads little.
     const fairBytes = this.#cacheBytesMax() / 2 / (this.#jobs.size + 1)
     const plan = {
       log,
@@ -129,18 +129,18 @@ export class RemoteReads {
       upTo: options.upTo,
       maxBytes: Math.min(options.maxBytes, READ_BYTES_MAX),
       isCommitted: options.isCommitted,
-      position: trail?.segmentId === span.segment.segmentId ? trail.position : undefined,
+      position: previous?.segmentId === span.segment.segmentId ? previous.position : undefined,
       aheadBytes: Math.min(
-        2 * streak * Math.min(options.maxBytes, CHUNK_BYTES),
+        2 * sequentialReads * Math.min(options.maxBytes, CHUNK_BYTES),
         AHEAD_BYTES_MAX,
         Math.floor(fairBytes),
       ),
     }
     const key = keyOf(replica, from, options)
-    const job: Job = {
+    const job: ReadJob = {
       key,
       plan,
-      streak,
+      sequentialReads,
       waiters: new Set(),
       outcome: undefined,
       endedMs: 0,
@@ -153,18 +153,18 @@ export class RemoteReads {
     return job
   }
 
-  async #run(job: Job): Promise<void> {
+  async #run(job: ReadJob): Promise<void> {
     const { cache, clock, memory, report } = this.#context
     const { from, log, span } = job.plan
     report.count(log, 'fetchRequests')
     try {
       job.outcome = await prepareRead(this.#context, job.plan)
-      report.noteSuccess(log, from, job.outcome.nextOffset)
+      report.recordSuccess(log, from, job.outcome.nextOffset)
     } catch (error) {
       job.outcome = errorCodeOf(error)
       if (!(error instanceof NotReadyError) && !this.#isClosed) {
         report.count(log, 'fetchErrors')
-        report.noteFailure(log, from, error)
+        report.recordFailure(log, from, error)
       }
       if (job.outcome === ErrorCode.CORRUPT_MESSAGE) cache.drop(span.segment.segmentId)
     }
@@ -176,7 +176,7 @@ export class RemoteReads {
 
   #take(
     replica: RemoteReplica,
-    job: Job,
+    job: ReadJob,
     { aborted, nextOffset, window }: PreparedRead,
     options: RemoteReadOptions,
   ): LogRead {
@@ -190,10 +190,10 @@ export class RemoteReads {
     this.#quota.charge(end)
     this.#context.report.count(log, 'fetchBytes', end)
     const { segmentId } = span.segment
-    this.#leaveTrail(log, next, {
+    this.#recordReadEnd(log, next, {
       segmentId,
       position: window.position + end,
-      streak: job.streak + 1,
+      sequentialReads: job.sequentialReads + 1,
     })
     this.#prepareNext(replica, next, options)
     return {
@@ -206,9 +206,9 @@ export class RemoteReads {
     }
   }
 
-  #leaveTrail(log: PartitionLog, at: Offset, trail: Trail): void {
-    this.#trails.set(trailKeyOf(log, at), trail)
-    if (this.#trails.size > TRAILS_MAX) this.#trails.delete(this.#trails.keys().next().value!)
+  #recordReadEnd(log: PartitionLog, at: Offset, end: ReadEnd): void {
+    this.#readEnds.set(offsetKeyOf(log, at), end)
+    if (this.#readEnds.size > READ_ENDS_MAX) this.#readEnds.delete(this.#readEnds.keys().next().value!)
   }
 
   /** A fetch that also has local records does not wait, so it finds remote ones only if they are prepared before. */
@@ -222,7 +222,7 @@ export class RemoteReads {
       this.#start(replica, location.span, from, { ...options, maxBytes })
   }
 
-  #drop(job: Job): void {
+  #drop(job: ReadJob): void {
     const { key, outcome, waiters } = job
     if (this.#jobs.get(key) === job) this.#jobs.delete(key)
     job.outcome = undefined
@@ -231,7 +231,7 @@ export class RemoteReads {
     if (typeof outcome === 'object') outcome.window?.buffer.release()
   }
 
-  /** Releases records that nobody waits for, oldest first, while memory is short. */
+  /** Releases records that no fetch waits for, oldest first, while memory is short. */
   #dropUnclaimed(): void {
     const { clock, memory } = this.#context
     const beforeMs = clock.monotonicMs() - BRIEF_MS
@@ -285,10 +285,10 @@ function keyOf(
   from: Offset,
   { isCommitted }: RemoteReadOptions,
 ): string {
-  return `${trailKeyOf(log, from)} ${leaderEpoch} ${log.latestLeaderEpoch} ${isCommitted}`
+  return `${offsetKeyOf(log, from)} ${leaderEpoch} ${log.latestLeaderEpoch} ${isCommitted}`
 }
 
-const trailKeyOf = ({ partition, topicId }: PartitionLog, at: Offset): string =>
+const offsetKeyOf = ({ partition, topicId }: PartitionLog, at: Offset): string =>
   `${topicId} ${partition} ${at}`
 
 /** Applies the limits of the reader that takes the records, which need not be the one that asked for them. */

@@ -13,7 +13,7 @@ const MANIFEST_COST_BYTES = 4096
 /** An index is smaller than its segment, unless that is tiny. A larger size is from a corrupt manifest. */
 const INDEX_SLACK_BYTES = 16_777_216
 
-interface PlacedChunk extends Chunk {
+interface FileChunk extends Chunk {
   readonly start: number
   readonly end: number
 }
@@ -94,11 +94,11 @@ export class SegmentFile {
     return position + aheadBytes - end
   }
 
-  /** Notes that a reader has passed these bytes. */
-  spend(position: number, end: number): void {
+  /** Marks the chunks that a reader has read to their end, so that the cache evicts them first. */
+  markConsumed(position: number, end: number): void {
     for (let at = position; at < end;) {
       const chunk = this.#chunkAt(at)
-      if (chunk.end <= end) this.#access.cache.spend(chunk.key)
+      if (chunk.end <= end) this.#access.cache.markConsumed(chunk.key)
       at = chunk.end
     }
   }
@@ -108,13 +108,13 @@ export class SegmentFile {
   }
 
   /** Returns the large chunk with this position if it was read ahead, and otherwise the ordinary one. */
-  #chunkAt(position: number): PlacedChunk {
+  #chunkAt(position: number): FileChunk {
     const large = this.#describeChunk(position, LARGE_CHUNK_BYTES)
     if (this.#isPlain && this.#access.cache.has(large.key)) return large
     return this.#describeChunk(position, this.#manifest.chunks?.chunkBytes ?? CHUNK_BYTES)
   }
 
-  #describeChunk(position: number, chunkBytes: number): PlacedChunk {
+  #describeChunk(position: number, chunkBytes: number): FileChunk {
     const { segment } = this
     const start = position - (position % chunkBytes)
     const sizeBytes = Math.min(chunkBytes, this.sizeBytes - start)

@@ -123,12 +123,12 @@ class Tier implements NodeTier {
   start(client: RemoteLogHost['client']): void {
     if (this.#isClosed) return
     this.#manager = startRemoteLogManager({ ...this.#host, client })
-    this.#manager.index.onChange(() => this.#noteChange())
+    this.#manager.index.onChange(() => this.#handleChange())
     this.refresh()
   }
 
   /** The listeners change replicas, which must not happen in the middle of the manager's work. */
-  #noteChange(): void {
+  #handleChange(): void {
     this.#reads.onIndexChange()
     if (this.#isChangeDue) return
     this.#isChangeDue = true
@@ -142,7 +142,7 @@ class Tier implements NodeTier {
     if (this.#manager === undefined) return
     this.#manager.refresh()
     this.#context.report.keepOnly(Array.from(this.#host.replicas(), ({ log }) => log))
-    this.#noteChange()
+    this.#handleChange()
   }
 
   noteDeletedTopic(topic: DeletedTopic): void {
@@ -295,11 +295,11 @@ class Tier implements NodeTier {
       const leaderEpochCheckpoint = bytesOf(await file.index('leaderEpoch'))
       const producerSnapshot = bytesOf(await file.index('producerSnapshot'))
       checkEpochs(segment, leaderEpochCheckpoint)
-      report.noteSuccess(log, segment.endOffset, segment.endOffset + 1)
+      report.recordSuccess(log, segment.endOffset, segment.endOffset + 1)
       return { nextOffset: offset(segment.endOffset + 1), leaderEpochCheckpoint, producerSnapshot }
     } catch (error) {
       report.count(log, 'startErrors')
-      report.noteFailure(log, segment.endOffset, error)
+      report.recordFailure(log, segment.endOffset, error)
       throw error
     } finally {
       // The log checks the snapshot, and a retry must not get the same corrupt bytes.

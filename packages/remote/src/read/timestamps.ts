@@ -49,7 +49,7 @@ export class TimeSearch {
         const { segment, startOffset } = this.#span!
         if (startOffset < log.logStartOffset) continue
         if (!(error instanceof NotReadyError)) cache.drop(segment.segmentId)
-        report.noteFailure(log, startOffset, error)
+        report.recordFailure(log, startOffset, error)
         return { errorCode: errorCodeOf(error) }
       }
     }
@@ -151,7 +151,7 @@ export class TimeSearch {
       } finally {
         window.buffer.release()
       }
-      file.spend(window.position, window.next.position)
+      file.markConsumed(window.position, window.next.position)
     }
   }
 

@@ -5,6 +5,6 @@ export class RestoreError extends BrokerError {
   readonly code = 'REMOTE_RESTORE_FAILED'
 }
 
-/** A topic that looks like an unfinished restore may be one that somebody has made read-only. */
+/** A topic that looks like an unfinished restore may be one that an administrator has made read-only. */
 export const START_OVER =
   'Choose another name with --as, or delete the topic if you do not need its records.'

@@ -11,7 +11,7 @@ import type { Manifest, SegmentStore } from '../segments/types.ts'
 import { completeEpochs } from './history.ts'
 import type { SourcePartition } from './list-source.ts'
 import { isDamage, readBatches } from './read-batches.ts'
-import { cutReplacedRecords } from './replaced-records.ts'
+import { truncateReplacedRecords } from './replaced-records.ts'
 import { Transactions } from './transactions.ts'
 
 /** How far the clocks of two leaders are taken to differ at most. */
@@ -49,7 +49,7 @@ export async function planPartition(
   onRead: (bytes: number) => void,
 ): Promise<PartitionPlan> {
   const { object, manifests } = source
-  const spans = await cutReplacedRecords(listSpans(source), ({ segment }) =>
+  const spans = await truncateReplacedRecords(listSpans(source), ({ segment }) =>
     readBatches(from.store, segment, manifests.get(segment)!, from.tools.checksum),
   )
   const startOffset = object?.logStartOffset ?? spans[0]?.startOffset ?? offset(0)

@@ -15,7 +15,7 @@ const uploadedMs = ({ segment }: SegmentSpan): number => segment.eventTimestampM
  * Where a segment has other records than one that was uploaded before it, ends all earlier uploads at that offset.
  * The spans are sorted by their start.
  */
-export async function cutReplacedRecords(
+export async function truncateReplacedRecords(
   sorted: readonly SegmentSpan[],
   read: ReadSegment,
 ): Promise<SegmentSpan[]> {

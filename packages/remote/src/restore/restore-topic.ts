@@ -17,7 +17,7 @@ const WHILE_RESTORING: Configs = {
   'retention.bytes': '-1',
   'retention.ms': '-1',
 }
-/** It is valid only with the final retention. */
+/** Brokers accept this config only together with the final retention, so it is set last. */
 const COPY_DISABLE = 'remote.log.copy.disable'
 const TIERED = 'remote.storage.enable'
 
@@ -39,7 +39,7 @@ export function chooseConfigs({ configs }: SourceTopic, overrides: Configs): Con
     ([key]) => !key.endsWith('.throttled.replicas'),
   )
   return {
-    'remote.storage.enable': 'true',
+    [TIERED]: 'true',
     'retention.bytes': '-1',
     'retention.ms': '-1',
     ...Object.fromEntries(stored),

@@ -68,7 +68,7 @@ async function retry<Result>(
           throw new RestoreError(`Topic ${target.topic} was deleted during the restore.`)
         return await attempt(writer, await admin.endOffset(target))
       } catch (error) {
-        if (!mayPass(error)) throw explain(error)
+        if (!isTransient(error)) throw explain(error)
         if (writer.endOffset > furthest) [failures, stalledSinceMs] = [0, clock.monotonicMs()]
         else if (clock.monotonicMs() - stalledSinceMs > operationMsMax) throw error
         furthest = Math.max(furthest, writer.endOffset)
@@ -81,10 +81,10 @@ async function retry<Result>(
 }
 
 /** The log can end above its high watermark for a moment, after a write whose response was lost. */
-const mayPass = (error: unknown): boolean =>
-  codeIn(error) === ErrorCode.OFFSET_OUT_OF_RANGE || isRetriable(error)
+const isTransient = (error: unknown): boolean =>
+  errorCodeIn(error) === ErrorCode.OFFSET_OUT_OF_RANGE || isRetriable(error)
 
-const codeIn = (error: unknown): number | undefined =>
+const errorCodeIn = (error: unknown): number | undefined =>
   error instanceof ClientError ? error.errorCode : undefined
 
 const advice: ReadonlyMap<number | undefined, string> = new Map([
@@ -94,7 +94,7 @@ const advice: ReadonlyMap<number | undefined, string> = new Map([
 ])
 
 function explain(error: unknown): unknown {
-  const text = advice.get(codeIn(error))
+  const text = advice.get(errorCodeIn(error))
   return text === undefined ? error : new RestoreError(`${(error as Error).message} ${text}`)
 }
 

@@ -31,7 +31,7 @@ export function encodeManifest(
   indexes: Readonly<Record<IndexKind, Uint8Array | undefined>>,
 ): Uint8Array {
   let end = 0
-  const places = INDEX_KINDS.map((kind) => {
+  const ranges = INDEX_KINDS.map((kind) => {
     const size = indexes[kind]?.length
     if (size === undefined) return [kind, null]
     end += size
@@ -47,7 +47,7 @@ export function encodeManifest(
       transformedChunkSize: chunkBytes,
       finalTransformedChunkSize: ((sizeBytes - 1) % chunkBytes) + 1,
     },
-    segmentIndexes: Object.fromEntries(places) as unknown,
+    segmentIndexes: Object.fromEntries(ranges) as unknown,
     compression: false,
     remoteLogSegmentMetadata: {
       remoteLogSegmentId: {
@@ -140,9 +140,9 @@ class ManifestReader {
     for (const kind of INDEX_KINDS) {
       // An absent field is not taken as null: a transaction index that is overlooked exposes aborted records.
       if (kind === 'transaction' && fields[kind] === null) continue
-      const place = this.#object(fields, kind)
-      this.#integer(place, 'position', position, position)
-      const sizeBytes = this.#integer(place, 'size', 0, INDEX_BYTES_MAX)
+      const range = this.#object(fields, kind)
+      this.#integer(range, 'position', position, position)
+      const sizeBytes = this.#integer(range, 'size', 0, INDEX_BYTES_MAX)
       indexes[kind] = { position, sizeBytes }
       position += sizeBytes
     }

@@ -194,7 +194,7 @@ function readCredentials(keys: KeyReader): Credentials {
 class KeyReader {
   readonly prefix: string
   readonly #properties: ReadonlyMap<string, string>
-  readonly #asked = new Set<string>()
+  readonly #readKeys = new Set<string>()
 
   constructor(properties: ReadonlyMap<string, string>) {
     this.prefix =
@@ -203,7 +203,7 @@ class KeyReader {
   }
 
   text(key: string): string | undefined {
-    this.#asked.add(key)
+    this.#readKeys.add(key)
     return this.#properties.get(this.prefix + key)?.trim() || undefined
   }
 
@@ -237,11 +237,11 @@ class KeyReader {
   describeUnread(): string[] {
     return [...this.#properties.keys()].flatMap((name) => {
       const key = name.slice(this.prefix.length)
-      if (!name.startsWith(this.prefix) || this.#asked.has(key)) return []
+      if (!name.startsWith(this.prefix) || this.#readKeys.has(key)) return []
       if (UNUSED.test(key)) return [`${name} has no effect in Samsa.`]
       const moved = [`storage.${key}`, key.replace(/^storage\./, '')]
       const nearest =
-        moved.find((one) => this.#asked.has(one)) ?? nearestName(key, [...this.#asked])
+        moved.find((one) => this.#readKeys.has(one)) ?? nearestName(key, [...this.#readKeys])
       return [`${name} is unknown.${nearest ? ` Did you mean ${this.prefix}${nearest}?` : ''}`]
     })
   }

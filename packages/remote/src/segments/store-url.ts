@@ -20,11 +20,11 @@ const FORM = 's3://BUCKET/PREFIX?endpoint=URL&region=REGION&path-style=true'
  * to the prefix; `?prefix=` gives one as it is. Throws REMOTE_STORE_CONFIG, and never repeats the URL, in case it has a
  * secret. The caller makes a folder's path absolute, and creates the folder.
  */
-export function storePropertiesOf(place: string): ReadonlyMap<string, string> {
-  if (place.trim() === '') throw configError(`Name the store: a folder, or ${FORM}.`)
-  const keys = /^[a-z][a-z\d+.-]+:\/\//i.test(place)
-    ? parseUrl(place)
-    : { 'storage.backend.class': FOLDER_CLASS, 'storage.root': place }
+export function storePropertiesOf(location: string): ReadonlyMap<string, string> {
+  if (location.trim() === '') throw configError(`Name the store: a folder, or ${FORM}.`)
+  const keys = /^[a-z][a-z\d+.-]+:\/\//i.test(location)
+    ? parseUrl(location)
+    : { 'storage.backend.class': FOLDER_CLASS, 'storage.root': location }
   const properties = new Map([[MANAGER_KEY, MANAGER_CLASS]])
   // Aiven's plug-in has no default for the chunk size, so these properties also work with it.
   for (const [key, value] of Object.entries({ ...keys, 'chunk.size': '4194304' }))

@@ -22,7 +22,7 @@ import { shapeOf, type Term } from './term.ts'
 
 const READS_AT_ONCE = 8
 
-/** Offsets below the local log start that no finished segment has, after a look into the bucket. */
+/** Offsets below the local log start that no finished segment has, after a search of the bucket. */
 export interface CheckedGap extends OffsetRange {
   /**
    * Readers skip only an `empty` gap, for which the bucket has nothing. For a `damaged` one it has segments that are corrupt
@@ -90,13 +90,13 @@ async function dropFirstGap(
   const { context, partition } = term
   const { store } = context.host
   const segments = await context.metadata.catchUp(partition)
-  const isRightPlace = listed.some(
+  const isRightDirectory = listed.some(
     ({ segmentId }) => segments.get(segmentId)?.state === SegmentState.COPY_FINISHED,
   )
   const areAllDeleted =
     context.metadata.knows(partition) &&
     segments.all().every(({ state }) => state === SegmentState.DELETE_STARTED)
-  if (isRightPlace || areAllDeleted) return raiseStart(term, to)
+  if (isRightDirectory || areAllDeleted) return raiseStart(term, to)
   throw new TierError(
     `offsets ${from} to ${to - 1} are neither in ${METADATA_TOPIC} nor in ${store.directoryOf(partition)} in ` +
       `${store.objects.location}. Give this broker the same bucket and rsm.config.key.prefix as before. If the ` +
@@ -115,7 +115,7 @@ async function isOpenAt({ context, log, partition, signal }: Term, at: Offset): 
   return log.tier.findOpenTransactions(snapshot).length > 0
 }
 
-/** A segment that is recorded again while its deletion is on its way would count as a copy, and have no objects. */
+/** A segment that is recorded again while its deletion is in flight would count as a copy, and have no objects. */
 function ensureNoDeletionRuns({ context, partition }: Term, gaps: readonly OffsetRange[]): void {
   const nowMs = context.host.clock.wallMs()
   const isRunning = (segment: RemoteSegment): boolean =>

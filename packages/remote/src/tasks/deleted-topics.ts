@@ -50,7 +50,7 @@ export class DeletedTopics {
     void this.#withFile(() => this.#load()).then(() => this.#job.request())
   }
 
-  note({ name, id, partitionCount, wasTiered }: DeletedTopic): void {
+  add({ name, id, partitionCount, wasTiered }: DeletedTopic): void {
     const topic = { name, id, partitionCount }
     if (!wasTiered && !partitionsOf(topic).some((one) => this.#context.metadata.knows(one))) return
     this.#pending.set(id, topic)

@@ -119,10 +119,10 @@ export class LeaderTasks {
       this.#jobs.prepare.request()
       return false
     }
-    const refused = gaps
+    const unreadable = gaps
       .map((gap) => ({ ...gap, kind: this.gapAt(gap.from)!.kind }))
       .find(({ kind }) => kind !== 'empty')
-    this.#reportGaps(refused && describeGap(partitionNameOf(log), refused))
+    this.#reportGaps(unreadable && describeGap(partitionNameOf(log), unreadable))
     for (const name of ['expire', 'copy', 'delete'] as const) this.#jobs[name].request()
     return true
   }

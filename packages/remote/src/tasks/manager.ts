@@ -100,7 +100,7 @@ class Manager implements RemoteLogManager {
   }
 
   noteDeletedTopic(topic: DeletedTopic): void {
-    if (!this.#stop.signal.aborted) this.#deletedTopics.note(topic)
+    if (!this.#stop.signal.aborted) this.#deletedTopics.add(topic)
   }
 
   async catchUp(partition: RemotePartition): Promise<void> {
@@ -159,7 +159,7 @@ class Manager implements RemoteLogManager {
       metadata: new MetadataTopic({
         ...{ clock, random, disk, logger, nodeId, directory, settings, client, admin, problems },
         layout: () => host.image().topics.byName(METADATA_TOPIC),
-        onChange: (entries) => this.#noteChange(entries),
+        onChange: (entries) => this.#handleChange(entries),
       }),
       claim: new PrefixClaim(host),
       groupOffsets: new GroupOffsets(admin, logger),
@@ -187,10 +187,10 @@ class Manager implements RemoteLogManager {
     }
   }
 
-  #noteChange(entries: ReadonlySet<PartitionSegments> | undefined): void {
-    if (entries === undefined) for (const tasks of this.#partitions.values()) tasks.noteChange()
+  #handleChange(entries: ReadonlySet<PartitionSegments> | undefined): void {
+    if (entries === undefined) for (const tasks of this.#partitions.values()) tasks.handleChange()
     for (const entry of entries ?? []) {
-      this.#partitions.get(partitionKeyOf(entry.partition))?.noteChange()
+      this.#partitions.get(partitionKeyOf(entry.partition))?.handleChange()
       if (this.#cleaner.planFor(entry) === 'deleted') this.#cleaner.request()
     }
     this.index.notify()

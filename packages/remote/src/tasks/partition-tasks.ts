@@ -52,7 +52,7 @@ export class PartitionTasks {
   }
 
   /** Stops local deletion at once if the metadata is no longer loaded. */
-  noteChange(): void {
+  handleChange(): void {
     const { context, partition } = this.term
     if (context.metadata.segmentsOf(partition) === undefined) this.#suspend()
     this.runSoon()

@@ -155,7 +155,7 @@ export function planDeletion(input: DeletionInput): RemoteSegment[] {
     )
       return true
     if (state === SegmentState.COPY_FINISHED) return false
-    // The record that finished this copy may be lost or still on its way, so another copy must exist.
+    // The record that finished this copy may be lost or still in flight, so another copy must exist.
     const from = offset(Math.max(startOffset, log.logStartOffset))
     return gapsIn(copies, { from, to: offset(endOffset + 1) }).length === 0
   }

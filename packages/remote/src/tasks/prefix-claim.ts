@@ -11,21 +11,21 @@ const FILE_BYTES_MAX = 64 * 1024
 /** Checks `samsa-cluster.json`. A local file remembers where this broker has seen it. */
 export class PrefixClaim {
   readonly #host: RemoteLogHost
-  readonly #place: string
+  readonly #location: string
   readonly #file = new SerialQueue()
   #wasSeen = false
   #isInDoubt = false
 
   constructor(host: RemoteLogHost) {
     this.#host = host
-    this.#place = JSON.stringify([host.store.objects.location, host.store.prefix])
+    this.#location = JSON.stringify([host.store.objects.location, host.store.prefix])
     void this.#withFile(async () => {
       const bytes = await readFileIfThere(host.disk, `${host.directory}/${FILE}`, FILE_BYTES_MAX)
-      this.#wasSeen = Buffer.from(bytes ?? []).toString() === this.#place
+      this.#wasSeen = Buffer.from(bytes ?? []).toString() === this.#location
     })
   }
 
-  /** Whether the last answer of the store was that the object has vanished or names another cluster. */
+  /** Whether the last check found that the object has vanished or names another cluster. */
   get isInDoubt(): boolean {
     return this.#isInDoubt
   }
@@ -77,7 +77,7 @@ export class PrefixClaim {
     return this.#withFile(async () => {
       if (this.#wasSeen === isOurs || signal.aborted) return
       this.#wasSeen = isOurs
-      await replaceFile(disk, directory, FILE, [Buffer.from(isOurs ? this.#place : '')])
+      await replaceFile(disk, directory, FILE, [Buffer.from(isOurs ? this.#location : '')])
     })
   }
 

@@ -103,10 +103,10 @@ export class Term {
     const segments =
       context.metadata.segmentsOf(partition) ?? (await context.metadata.catchUp(partition))
     const last = chainOf(spansOf(segments.finished(), shapeOf(log)), log.logStartOffset).at(-1)
-    const isVouchedFor =
+    const isObjectRecent =
       last === undefined ||
       (stored?.leaderEpoch ?? -1) >= epochAt(last.segment.leaderEpochs, last.endOffset)
-    this.#lacksCopies = !isVouchedFor && !(await hasManifest(store, last.segment, signal))
+    this.#lacksCopies = !isObjectRecent && !(await hasManifest(store, last.segment, signal))
     if (last === undefined || !this.#lacksCopies) return
     this.ensureCurrent()
     log.tier.forgetHighestRemoteOffset()

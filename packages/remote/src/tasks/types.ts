@@ -125,7 +125,7 @@ export interface RemoteSegmentIndex {
   newestSegment(partition: RemotePartition): RemoteSegment | null | undefined
   /** The lowest offset of any finished segment; −1 if none is known. */
   firstOffset(partition: RemotePartition): Offset
-  /** Calls the listener whenever an answer may have changed. Returns a function that removes it. */
+  /** Calls the listener whenever the result of a query may have changed. Returns a function that removes it. */
   onChange(listener: () => void): () => void
 }
 

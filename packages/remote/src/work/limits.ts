@@ -42,13 +42,13 @@ export class Slots {
 /** A wait is cut into slices, so that a new rate takes effect soon. */
 const WAIT_MS_MAX = 1000
 
-/** A token bucket that all uploads of a node share. It paces the bytes within a segment, too. */
+/** A token bucket that all uploads of a node share. It throttles the bytes within a segment, too. */
 export class ByteQuota {
   readonly #clock: Clock
   readonly #bytesPerSecond: () => number
   readonly #burstSeconds: number
-  /** The bytes that were asked for and granted so far. */
-  #asked = 0
+  /** The bytes that were requested and granted so far. */
+  #requested = 0
   #granted = 0
   #grantedAtMs = -Infinity
 
@@ -60,8 +60,8 @@ export class ByteQuota {
 
   async take(bytes: number, signal: AbortSignal): Promise<void> {
     this.#grant()
-    this.#asked += bytes
-    const needed = this.#asked
+    this.#requested += bytes
+    const needed = this.#requested
     while (this.#granted < needed) {
       const waitMs = ((needed - this.#granted) / this.#bytesPerSecond()) * 1000
       await sleep(this.#clock, Math.min(waitMs, WAIT_MS_MAX), signal)
@@ -74,7 +74,7 @@ export class ByteQuota {
     const rate = this.#bytesPerSecond()
     const nowMs = this.#clock.monotonicMs()
     const earned = (rate * (nowMs - this.#grantedAtMs)) / 1000
-    this.#granted = Math.min(this.#granted + earned, this.#asked + rate * this.#burstSeconds)
+    this.#granted = Math.min(this.#granted + earned, this.#requested + rate * this.#burstSeconds)
     this.#grantedAtMs = nowMs
   }
 }

@@ -10,7 +10,7 @@ const URL_PARTS: Readonly<Record<string, string>> = {
   'rsm.config.storage.s3.region': 'The region',
 }
 
-export interface StorePlace {
+export interface StoreLocation {
   /** The absolute path; undefined for a URL. */
   readonly folder: string | undefined
   readonly properties: ReadonlyMap<string, string>
@@ -20,16 +20,16 @@ export interface StorePlace {
  * Reads a folder or URL from the command line. The caller passes `storePropertiesOf`, which is in another script for
  * `samsa dev`, so its errors are recognized by their code.
  */
-export function readStorePlace(
-  place: string,
-  propertiesOf: (place: string) => ReadonlyMap<string, string>,
-): StorePlace {
-  const isFolder = place.trim() !== '' && !place.includes('://')
-  if (isFolder && /^s3:/i.test(place))
+export function readStoreLocation(
+  location: string,
+  propertiesOf: (location: string) => ReadonlyMap<string, string>,
+): StoreLocation {
+  const isFolder = location.trim() !== '' && !location.includes('://')
+  if (isFolder && /^s3:/i.test(location))
     throw new CommandError('the URL of a store starts with s3://, with two slashes.')
-  const folder = isFolder ? resolve(place) : undefined
+  const folder = isFolder ? resolve(location) : undefined
   try {
-    return { folder, properties: propertiesOf(folder ?? place) }
+    return { folder, properties: propertiesOf(folder ?? location) }
   } catch (error) {
     const { code, message } = error as { code?: string; message: string }
     if (code !== 'REMOTE_STORE_CONFIG') throw error
