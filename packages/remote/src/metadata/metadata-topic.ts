@@ -196,7 +196,7 @@ export class MetadataTopic {
     this.#shards.clear()
     this.#dropProducer()
     this.#environment.reader.forget(METADATA_TOPIC)
-    this.#recordLoss(`${METADATA_TOPIC} ${isSameTopic ? 'has got more partitions' : 'was deleted'}`)
+    this.#recordLoss(`${METADATA_TOPIC} ${isSameTopic ? 'was given more partitions' : 'was deleted'}`)
     this.#options.onChange()
   }
 
@@ -204,7 +204,7 @@ export class MetadataTopic {
     this.#lossMs = this.#options.clock.monotonicMs()
     this.#reportLoss(
       `${what}. Leaders record the segments that they need again, from the bucket. Other segments are kept, ` +
-        'and do not expire. Compare the bucket with the metadata to find them.',
+        'and do not expire. Run "samsa tier check" to find them.',
     )
   }
 

@@ -123,7 +123,7 @@ function ensureNoDeletionRuns({ context, partition }: Term, gaps: readonly Offse
     Math.abs(nowMs - segment.eventTimestampMs) < context.settleMs &&
     gaps.some((gap) => overlaps(segment, gap))
   if (context.metadata.segmentsOf(partition)?.all().some(isRunning))
-    throw new TierError('some of them were marked for deletion a moment ago.')
+    throw new TierError('segments that the log needs were marked for deletion a moment ago.')
 }
 
 /** Never passes the local log start, so that no local record is deleted because of what the bucket says. */
