@@ -28,7 +28,7 @@ export interface SegmentView extends ClosedSegment {
   /** A `leader-epoch-checkpoint` with the epochs from the log start offset up to `nextOffset`. */
   readonly leaderEpochCheckpoint: Uint8Array
   /**
-   * Fills `into` from this position of the `.log` file; the range must lie within `sizeBytes`. Rejects with
+   * Fills `into` from this position of the `.log` file; the range must be within `sizeBytes`. Rejects with
    * LOG_SEGMENT_CHANGED once the segment is deleted or the log is truncated, moved or closed, so bytes that were
    * read are always those that were checked.
    */
@@ -102,7 +102,7 @@ export interface LogTier {
   lostGaps(): readonly OffsetRange[]
   /** Adds the leader epochs of a remote segment's checkpoint that begin in a gap. Throws `LogFileFormatError`. */
   addEpochsIn(gap: OffsetRange, leaderEpochCheckpoint: Uint8Array): void
-  /** Takes back the leader epochs from before a repair, because no local batch shows those that begin in a gap. */
+  /** Restores the leader epochs from before a repair, because no local batch shows those that begin in a gap. */
   restoreGapEpochs(known: readonly EpochEntry[]): void
 
   /**

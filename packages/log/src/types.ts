@@ -165,7 +165,7 @@ export interface PartitionLog {
   readonly directoryId: Uuid
   readonly config: LogConfig
 
-  /** The partition's first offset. With tiered storage, it may lie below the first local segment. */
+  /** The partition's first offset. With tiered storage, it may be below the first local segment. */
   readonly logStartOffset: Offset
   /**
    * The first offset that `read` and the lookups by timestamp cover. Records between the log start offset and this

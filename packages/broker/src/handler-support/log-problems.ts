@@ -68,6 +68,7 @@ function* describeDamage(log: PartitionLog, directory: string): Generator<string
   if (batch !== undefined)
     yield `${name} has a corrupt batch at offset ${batch.offset}. ${advice()}`
   for (const gap of log.undecidedGaps) {
+    // A gap without producers may hide the start of aborted transactions, rather than a marker.
     if (gap.producerIds.length === 0) {
       yield (
         `read_committed consumers of ${name} stop at offset ${gap.stableOffset}, because aborted transactions may ` +

@@ -36,8 +36,8 @@ const UNKNOWN_LAG = -1
  * directory has KAFKA_STORAGE_ERROR. v4 adds the volume's size and free space, and v5 adds whether the directory is
  * cordoned (KIP-1066). For `samsa status`, the response also lists log truncations that may have removed
  * acknowledged records, the problems of each directory's logs, and the state of tiered partitions.
- * A request with Samsa's tag for share partitions
- * gets those instead of any directory, and so needs no right on the cluster.
+ * A request with Samsa's tag for share partitions gets those instead of any directory, and so
+ * needs no right on the cluster.
  */
 export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> =
   {

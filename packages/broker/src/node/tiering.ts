@@ -217,7 +217,7 @@ function viewOf(partition: LocalPartition): TieredReplica {
   }
 }
 
-/** The error's class is that of another script, which the command would not recognize as a mistake in the config. */
+/** An error from `remote.cjs` has that script's class, so the command would not recognize it as a config error. */
 function asConfigError(error: unknown): unknown {
   if ((error as { code?: unknown }).code !== 'REMOTE_STORE_CONFIG') return error
   return new ConfigError('CONFIG_INVALID', TIERING_KEY, (error as Error).message)

@@ -4,6 +4,7 @@ import type { LogConfig } from '@samsa/log'
 import { topicKeys } from '../keys/key-tables.ts'
 import { brokerValue, inheritedValue, type ConfigLayers } from '../layers/config-layers.ts'
 import { throttledReplicasOf } from './throttled-replicas.ts'
+import { SAME_AS_TOTAL } from './tiering.ts'
 import type { CompressionSetting, ElectionConfig, TopicConfig } from './topic-config.ts'
 
 export type TopicValues = ReadonlyMap<string, ConfigValue>
@@ -41,9 +42,6 @@ function valueOf(values: TopicValues, name: string): ConfigValue {
 
 /** Normalizes any negative limit to −1, which means unlimited. */
 const orUnbounded = (limit: number): number => (limit < 0 ? -1 : limit)
-
-/** The value of `local.retention.*` that stands for the topic's `retention.*`. */
-const SAME_AS_TOTAL = -2
 
 function logConfigOf(values: TopicValues, producerIdExpirationMs: number): LogConfig {
   const number = (name: string): number => valueOf(values, name).number

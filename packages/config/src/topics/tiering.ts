@@ -16,7 +16,8 @@ type ValueOf = (name: string) => ConfigValue | null
 /** The broker's keys have the prefix `log.`, and a topic's keys have none. */
 type Prefix = 'log.' | ''
 
-const SAME_AS_TOTAL = -2
+/** The value of `local.retention.*` that means the same as `retention.*`. */
+export const SAME_AS_TOTAL = -2
 const UNITS = ['ms', 'bytes'] as const
 
 function invalid(name: string, { text }: ConfigValue, why: string): string {

@@ -32,7 +32,7 @@ export interface TopicConfig extends ElectionConfig {
    */
   readonly timestampAfterMaxMs: number
   readonly isCompacted: boolean
-  /** `remote.copy.lag.ms` and `remote.copy.lag.bytes`; −1 stands for the local retention. */
+  /** `remote.copy.lag.ms` and `remote.copy.lag.bytes`; −1 means the local retention. */
   readonly remoteCopyLagMs: number
   readonly remoteCopyLagBytes: number
   /** The replicas that are throttled as leaders (`leader.replication.throttled.replicas`); null for none. */

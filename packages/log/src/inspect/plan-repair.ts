@@ -133,7 +133,7 @@ function isAbortedLater(
   return nextMarker?.isCommit === false
 }
 
-/** An empty segment is never copied, and the hole in remote storage would pass for lost objects. */
+/** An empty segment is never copied, and the hole in remote storage would be mistaken for lost objects. */
 function fillEmptySegments(
   tools: BatchTools,
   segments: readonly SegmentPlan[],

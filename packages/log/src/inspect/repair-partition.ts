@@ -195,7 +195,7 @@ async function recover(
   const { logEndOffset } = log
   if (manifest?.isTiered === true && !isBehind) log.tier.restoreGapEpochs(manifest.epochs)
   await log.close()
-  // Only the topic's config can tell, and a manifest would keep the log tiered against it.
+  // The log was only assumed to be tiered. Its new manifest would keep it tiered even if the topic's config does not.
   if (mayBeTiered && manifest === undefined) await removeManifest(dependencies.doors.disk, path)
   return logEndOffset
 }

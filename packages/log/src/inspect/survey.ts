@@ -40,7 +40,7 @@ export interface PartitionSurvey extends FoundSegments, SegmentComparison {
   readonly name: string
   readonly exists: boolean
   readonly manifest: SegmentManifest | undefined
-  /** What the manifest says; without one, whether the log directory shows that the node has had tiering. */
+  /** Whether the manifest marks the log as tiered; without a manifest, whether the log directory shows tiering. */
   readonly mayBeTiered: boolean
   readonly undecided: readonly UndecidedGap[]
   /** Lost offsets that a node has found earlier, and that may have held a transaction marker. */
@@ -123,7 +123,8 @@ function showsTiering(
 ): boolean {
   if (name === `${CLUSTER_METADATA}-0`) return false
   if (names.some((it) => it === TIERED_LOGS_FILE || APACHE_TIERING.test(it))) return true
-  // Apache Kafka may have those in another log directory. It checkpoints such a log start offset only for a tiered log.
+  // Apache Kafka may have those in another log directory. Only for a tiered log does it checkpoint a log start offset of
+  // 0, or one below the first segment.
   const start = checkpoints.isForeign ? checkpoints.logStartOffsets.get(name) : undefined
   const [firstBase = 0] = sizes.keys()
   return start === 0 || (isCleanStop && (start ?? Infinity) < firstBase)

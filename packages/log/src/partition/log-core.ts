@@ -197,7 +197,7 @@ export class LogCore implements AppendState {
     this.deletions = 0
     this.corruptBatches = new CorruptBatches()
     this.manifest = loaded.manifest
-    // Compaction unlists segments too, and in a tiered log's manifest they would pass for offloaded ones.
+    // Compaction unlists segments too, and in a tiered log's manifest they would count as offloaded.
     this.isManifestStale =
       loaded.isManifestStale || (loaded.manifest?.isTiered === true && !this.config.isTiered)
     this.damage = loaded.damage
@@ -221,7 +221,7 @@ export class LogCore implements AppendState {
     return this.logStartOffset < this.unknownProducersAt
   }
 
-  /** The leader aborts such a transaction once it is known, unless an undecided gap holds it back. */
+  /** See `AppendState`. The leader aborts such a transaction once it is known, unless an undecided gap holds it back. */
   mayLackMarker(producerId: ProducerId): boolean {
     if (!this.hasRemoteOnlyRecords) return false
     if (this.lacksProducers) return true

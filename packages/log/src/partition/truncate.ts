@@ -129,8 +129,9 @@ export interface LogRestart {
 const emptyLogAt = (at: Offset): LogRestart => ({ logStartOffset: at, nextOffset: at, epochs: [] })
 
 /**
- * Like `restartLog`, but records below the new segment may be in remote storage. What describes them is durable before
- * that segment is created, because nothing local could rebuild it. Without the segment, a load ignores those files.
+ * Like `restartLog`, but records below the new segment may be in remote storage. Their epochs and producers are
+ * durable before that segment is created, because nothing local could rebuild them. Without the segment, a load ignores
+ * those files.
  */
 export async function restartTieredLog(core: LogCore, restart: LogRestart): Promise<void> {
   await deleteAllSegments(core)

@@ -59,7 +59,7 @@ export async function writeManifest(core: LogCore, described: SegmentManifest): 
   core.isDirectoryDirty = true
 }
 
-/** Tells `samsa log repair` that a log in this log directory may be tiered, even if it has lost its manifest. */
+/** Records for `samsa log repair` that a log in this log directory may be tiered, even if it has lost its manifest. */
 async function markDirectory({ environment: { disk }, identity }: LogCore): Promise<void> {
   const path = `${identity.directory.path}/${TIERED_LOGS_FILE}`
   if ((await disk.status(path)) !== undefined) return
@@ -83,7 +83,7 @@ export async function unlistSegments(core: LogCore, from: number, to: number): P
   const { manifest } = core
   if (manifest === undefined) return
   const segments = manifest.segments.filter((it) => it.baseOffset < from || it.baseOffset >= to)
-  // In a tiered log's manifest, segments that compaction has unlisted would pass for offloaded ones.
+  // In a tiered log's manifest, segments that compaction has unlisted would count as offloaded.
   const { isTiered: _, ...untiered } = manifest
   await shrink(core, { ...(core.config.isTiered ? manifest : untiered), segments })
 }

@@ -52,6 +52,7 @@ export interface LoadingLog {
   /** An offset that the log is known to have reached. */
   knownEndOffset: number
   isManifestBehind: boolean
+  /** The lost offsets in the middle of the log, according to its manifest. */
   gaps: readonly OffsetRange[]
 }
 

@@ -11,7 +11,7 @@ import { findOpenAcross } from '../recovery/undecided-gaps.ts'
 
 /**
  * Finds the gaps of a loaded tiered log in which an aborted transaction may have begun unseen. Only the snapshot after a
- * gap shows those. Whatever is rebuilt without it lacks their aborts, and remote storage may have their records. Call
+ * gap shows those. An index rebuilt without it lacks their aborts, and remote storage may have their records. Call
  * before the first flush, which writes rebuilt snapshots. Rejects with `DiskError`.
  */
 export async function findHidingGaps(
@@ -42,7 +42,7 @@ export async function findHidingGaps(
   return gaps
 }
 
-/** Notes whether the first marker of a producer that has not `ended` a transaction yet is an abort. */
+/** Records whether any producer's first marker is an abort. Producers that are already in `ended` do not count. */
 class FirstMarkers extends ProducerState {
   readonly ended = new Set<number>()
   hasAbort = false

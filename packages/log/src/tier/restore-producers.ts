@@ -11,8 +11,8 @@ import { replayProducers } from '../recovery/replay-producers.ts'
 import { findOpenBefore, firstOffsetsOf } from '../recovery/undecided-gaps.ts'
 
 /*
- * Only the snapshot at a tiered log's first segment shows which transactions began in remote storage. Whatever was
- * rebuilt without it may lack them. The missing file is the durable sign of that, so it is written last.
+ * Only the snapshot at a tiered log's first segment shows which transactions began in remote storage. Indexes and
+ * snapshots rebuilt without it may lack them. Its absence is the durable sign of that, so it is written last.
  */
 
 /**

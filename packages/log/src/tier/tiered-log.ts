@@ -24,7 +24,7 @@ import { flushBoundary, producerSnapshotAt } from './segment-boundary.ts'
 import { SegmentReader } from './segment-reader.ts'
 
 /** What the tiered part of a log needs from the rest. */
-export interface TierHost {
+export interface TieredLogHost {
   readonly core: LogCore
   readonly flusher: Flusher
   runSerially<Value>(work: () => Promise<Value>): Promise<Value>
@@ -41,10 +41,10 @@ export interface TierHost {
 
 export class TieredLog implements LogTier {
   onRoll: (() => void) | undefined = undefined
-  readonly #host: TierHost
+  readonly #host: TieredLogHost
   readonly #core: LogCore
 
-  constructor(host: TierHost) {
+  constructor(host: TieredLogHost) {
     this.#host = host
     this.#core = host.core
   }
@@ -108,7 +108,7 @@ export class TieredLog implements LogTier {
     return this.#host.runSerially(() => reader.whileUnchanged(() => this.#describe(reader)))
   }
 
-  /** A segment also answers for the empty segments before it, which stand for lost records and are never copied. */
+  /** Also checks the empty segments before this one, which are in place of lost records and are never copied. */
   #ensureComplete({ segment, nextOffset }: SegmentReader): void {
     const { logStartOffset, segments, highestRemoteOffset = -1 } = this.#core
     let first = segments.indexOf(segment)

@@ -33,7 +33,7 @@ export async function deleteDueTieredSegments(
   core.logStartOffset = offset(Math.max(before, plan.logStartOffset))
   try {
     await unlistTieredSegments(core, baseOffset, plan.logStartOffset)
-    // Tiering may have been disabled meanwhile, and then no log start offset can lie below the first segment.
+    // Tiering may have been disabled meanwhile, and then the log start offset cannot be below the first segment.
     await removeFirstSegments(
       core,
       plan.count,
@@ -95,7 +95,7 @@ async function planRetention(core: LogCore, upTo: number, nowMs: number): Promis
     const isBeyond = (bytesMax: number): boolean => bytesMax >= 0 && laterBytes >= bytesMax
     if (next === undefined || nextOffset > plan.logStartOffset) {
       if (segment.sizeBytes === 0) {
-        // The segment stands for lost records, which remote storage may still have.
+        // The segment is in place of lost records, which remote storage may still have.
         isAtStart &&= highestRemoteOffset < segment.baseOffset
         continue
       }

@@ -14,7 +14,7 @@ import type { MetadataRecord } from '@samsa/raft'
 import type { MetadataImage } from './image.ts'
 
 const REMOTE_KEY = 'remote.storage.enable'
-/** Removals that nobody takes are forgotten beyond this number, which only leaves objects in the bucket. */
+/** The most removals that wait for `take`. Further ones are dropped, which only leaves their objects in the bucket. */
 const REMOVED_MAX = 100_000
 
 export interface RemovedTopic {

@@ -13,6 +13,7 @@ import { countsTowardThrottle, type LeaderThrottle } from './leader-throttle.ts'
 import { readLimitOf, hasUnsentHighWatermark } from './examine-partition.ts'
 import { canServeFetch } from './read-replica.ts'
 
+/** How long a fetch with ready remote records waits for those of its other partitions. */
 const REMOTE_LINGER_MS = 5
 
 /** State and services shared by all fetches of a node. */

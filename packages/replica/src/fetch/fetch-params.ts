@@ -82,7 +82,7 @@ export class RequestFetchParams implements FetchParams {
   preferredReadReplica(replica: LocalPartition, at: Offset): NodeId {
     const { role } = replica
     if (this.#rack === '' || role.name !== 'leading') return NO_NODE_ID
-    // Only the leader can tell that remote offsets have no records, and skip them.
+    // Only the leader can detect that remote offsets have no records, and skip them.
     const { log, tier } = replica
     if (at < log.localLogStartOffset && tier?.hasSegment(log, at) !== true) return NO_NODE_ID
     return selectReadReplica(role, this.#rack, at, this.#requester)

@@ -23,7 +23,7 @@ const NO_TIERING =
 const NO_SEGMENT =
   'The leader has the next records only in remote storage, and this broker has not found their segment in __remote_log_metadata.'
 
-/** Asks the leader where an epoch of a partition ends. Resolves with undefined after an error. */
+/** Requests the end offset of an epoch from the leader. Resolves with undefined after an error. */
 type FindEpochEnd = (epoch: number) => Promise<EpochEndOffset | undefined>
 
 /**
@@ -43,7 +43,7 @@ export async function requestTierStarts(
     listAt(EARLIEST_LOCAL),
     knowsPending ? listAt(EARLIEST_PENDING_UPLOAD) : undefined,
   ])
-  const questions = new EpochQuestions(connection, nodeId)
+  const epochEnds = new EpochEndRequests(connection, nodeId)
   const searches = replications.map(async (replication) => {
     const { name, partition, tier } = replication
     const [start, local, pending] = [starts.get(name), locals.get(name), pendings?.get(name)]
@@ -58,7 +58,7 @@ export async function requestTierStarts(
       if (target === undefined || target.offset <= Math.max(logStartOffset, log.logEndOffset))
         continue
       const point = await findPoint(replication, target, (epoch) =>
-        questions.ask(replication, epoch),
+        epochEnds.find(replication, epoch),
       )
       if (point !== undefined) return replication.onTierStart({ logStartOffset, point })
     }
@@ -86,39 +86,39 @@ async function findPoint(
   return undefined
 }
 
-interface Question {
+interface EpochLookup {
   readonly replication: PartitionFetcher
   readonly epoch: number
 }
 
-type Answers = ReadonlyMap<string, EpochEndOffset>
+type EpochEnds = ReadonlyMap<string, EpochEndOffset>
 
-/** Gathers the questions that the partitions ask at the same time into one OffsetForLeaderEpoch request. */
-class EpochQuestions {
+/** Combines the concurrent lookups of several partitions into one OffsetForLeaderEpoch request. */
+class EpochEndRequests {
   readonly #connection: ClientConnection
   readonly #nodeId: NodeId
-  #questions: Question[] = []
-  #next: Promise<Answers> | undefined
+  #lookups: EpochLookup[] = []
+  #next: Promise<EpochEnds> | undefined
 
   constructor(connection: ClientConnection, nodeId: NodeId) {
     this.#connection = connection
     this.#nodeId = nodeId
   }
 
-  async ask(replication: PartitionFetcher, epoch: number): Promise<EpochEndOffset | undefined> {
-    this.#questions.push({ replication, epoch })
+  async find(replication: PartitionFetcher, epoch: number): Promise<EpochEndOffset | undefined> {
+    this.#lookups.push({ replication, epoch })
     this.#next ??= Promise.resolve().then(() => this.#send())
     return (await this.#next).get(replication.name)
   }
 
-  async #send(): Promise<Answers> {
-    const byTopic = Map.groupBy(this.#questions, ({ replication }) => replication.partition.topic)
-    this.#questions = []
+  async #send(): Promise<EpochEnds> {
+    const byTopic = Map.groupBy(this.#lookups, ({ replication }) => replication.partition.topic)
+    this.#lookups = []
     this.#next = undefined
-    const topics = [...byTopic].map(([topic, questions]) =>
+    const topics = [...byTopic].map(([topic, lookups]) =>
       offsetForLeaderEpochRequestTopic({
         topic,
-        partitions: questions.map(({ epoch, replication }) =>
+        partitions: lookups.map(({ epoch, replication }) =>
           offsetForLeaderEpochRequestTopicPartition({
             partition: replication.index,
             currentLeaderEpoch: replication.leaderEpoch,
@@ -130,14 +130,14 @@ class EpochQuestions {
     const request = offsetForLeaderEpochRequest({ replicaId: this.#nodeId, topics })
     const version = this.#connection.versionOf(offsetForLeaderEpochApi)
     const response = await this.#connection.send(offsetForLeaderEpochApi, version, request)
-    const answers = new Map<string, EpochEndOffset>()
+    const ends = new Map<string, EpochEndOffset>()
     for (const { partitions, topic } of response.topics) {
       for (const { endOffset, errorCode, leaderEpoch: epoch, partition } of partitions) {
         if (errorCode !== ErrorCode.NONE || epoch < 0 || endOffset < 0) continue
         const end = { leaderEpoch: leaderEpoch(epoch), endOffset: offset(endOffset) }
-        answers.set(partitionName(topic, partition), end)
+        ends.set(partitionName(topic, partition), end)
       }
     }
-    return answers
+    return ends
   }
 }

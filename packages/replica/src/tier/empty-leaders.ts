@@ -8,7 +8,7 @@ const RETRY_MS_MAX = 10_000
 /** A wait for the metadata becomes a problem after this long. */
 const REPORT_AFTER_MS = 30_000
 /** A leader with no sign of a loss waits this long for the metadata. Its tasks report a loss that turns up later. */
-const DOUBT_MS_MAX = 60_000
+const METADATA_WAIT_MS_MAX = 60_000
 
 export interface EmptyLeadersOptions {
   readonly clock: Clock
@@ -29,19 +29,19 @@ export interface NewLeader extends RemoteReplica {
   onTierChange(): void
 }
 
-interface Held {
+interface PendingLeader {
   readonly sinceMs: number
   phase: 'waiting' | 'loading' | 'writing'
   failures: number
   lastError?: string
   retry?: Timer | undefined
-  /** Runs for `DOUBT_MS_MAX`. */
+  /** Runs for `METADATA_WAIT_MS_MAX`. */
   deadline?: Timer | undefined
   /** The leader epoch in which the log was found to have, or was given, all records of the bucket. */
   checkedEpoch?: number
 }
 
-const isOverdue = (held: Held | undefined): boolean =>
+const isOverdue = (held: PendingLeader | undefined): boolean =>
   held !== undefined && held.deadline === undefined
 
 /**
@@ -53,7 +53,7 @@ export class EmptyLeaders {
   /** Set once the node has opened its logs. A partition that is in its first leader epoch after that is new. */
   isStarted = false
   readonly #options: EmptyLeadersOptions
-  readonly #held = new Map<NewLeader, Held>()
+  readonly #held = new Map<NewLeader, PendingLeader>()
   readonly #aborting = new WeakSet<NewLeader>()
   readonly #hasLed = new WeakSet<NewLeader>()
   readonly #losses = new WeakMap<NewLeader, string[]>()
@@ -89,7 +89,7 @@ export class EmptyLeaders {
     return true
   }
 
-  /** Aborts what a leader finds undecided once its producers are restored. Until then its log rejects their writes. */
+  /** Aborts the remote transactions that have lost their marker. Until then, the log rejects writes of their producers. */
   async checkTransactions(partition: NewLeader): Promise<void> {
     const { clock, logger, wheel } = this.#options
     if (partition.errorCode !== ErrorCode.NONE || this.#aborting.has(partition)) return
@@ -120,12 +120,12 @@ export class EmptyLeaders {
     return `${partition.name} is not served, because its log may lack records that are in remote storage: ${cause}`
   }
 
-  #hold(partition: NewLeader): Held {
+  #hold(partition: NewLeader): PendingLeader {
     const { clock, wheel } = this.#options
-    const held: Held = { sinceMs: clock.monotonicMs(), phase: 'waiting', failures: 0 }
+    const held: PendingLeader = { sinceMs: clock.monotonicMs(), phase: 'waiting', failures: 0 }
     this.#held.set(partition, held)
     if (wheel.isClosed) return held
-    held.deadline = wheel.schedule(held.sinceMs + DOUBT_MS_MAX, () => {
+    held.deadline = wheel.schedule(held.sinceMs + METADATA_WAIT_MS_MAX, () => {
       held.deadline = undefined
       partition.onTierChange()
     })
@@ -162,7 +162,7 @@ export class EmptyLeaders {
     const isBlank = log.logEndOffset === log.logStartOffset && log.latestLeaderEpoch < 0
     const hasLostEnd = lostRecords.unrepaired(name).some(({ from }) => from >= log.logEndOffset)
     const hasLoss = (isBlank && !isNew) || (hasLostEnd && !hasFollowers)
-    // Nothing in an only replica shows that it is from a backup.
+    // A partition's only replica may be from a backup, and its log would not show that.
     const mayBeRestored = !hasFollowers && !isNew && !this.#hasLed.has(partition)
     if (!hasLoss && !mayBeRestored && !isElectedUncleanly) return false
     const hasLater = tier.hasLaterRecords(log)
@@ -171,7 +171,7 @@ export class EmptyLeaders {
     return hasLater || (isElectedUncleanly && !isOverdue(held))
   }
 
-  async #start(partition: NewLeader, held: Held): Promise<void> {
+  async #start(partition: NewLeader, held: PendingLeader): Promise<void> {
     const { clock, logger, tier, wheel } = this.#options
     const { leaderEpoch, log } = partition
     const { logEndOffset } = log
@@ -185,7 +185,7 @@ export class EmptyLeaders {
         held.phase = 'writing'
         if (saved !== undefined) await this.#restart(partition, saved)
         held.checkedEpoch = leaderEpoch
-        // A marker in another leader's epoch would pass for that leader's record, and never be truncated.
+        // A marker in another leader's epoch would be mistaken for that leader's record, and never be truncated.
         if (isCurrent()) await this.#abortUndecided(partition)
       }
     } catch (error) {

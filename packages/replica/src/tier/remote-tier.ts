@@ -31,7 +31,7 @@ export interface TierStart {
   readonly point: RestartPoint
 }
 
-/** What the bucket has of a partition whose log is behind. */
+/** The state after the newest remote segment, for a partition whose log ends before it. */
 export interface SavedPartition extends TierRestart {
   /** The last high watermark that the bucket knows; −1 if it knows none. */
   readonly highWatermark: Offset
