@@ -11,10 +11,8 @@ import { setTimeout } from 'node:timers/promises'
 import { S3mini } from 's3mini'
 import {
   Admin,
-  ClientError,
   type ConsumedRecord,
   Consumer,
-  DeliveryError,
   type OffsetAt,
   Producer,
   type ProducerOptions,
@@ -23,6 +21,7 @@ import {
 import { storePropertiesOf } from '@samsa/remote/node'
 import { runProgram } from '../peers/run-program.ts'
 import { startPeer } from '../peers/start-peer.ts'
+import { ensureClientError } from '../support/client-errors.ts'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { endProcess } from '../support/end-process.ts'
 import { eventually } from '../support/eventually.ts'
@@ -66,10 +65,6 @@ interface Written {
 const contentOf = (id: number): string => `${id} `.padEnd(VALUE_BYTES, String(id % 997))
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, it) => sum + it, 0)
 const textOf = (bytes: Uint8Array | null): string => Buffer.from(bytes ?? []).toString()
-
-function ensureClientError(error: unknown): void {
-  if (!(error instanceof ClientError || error instanceof DeliveryError)) throw error
-}
 
 const { minutes } = parseCounts({ minutes: 30 })
 const s3 = await startPeer('s3')
@@ -348,19 +343,19 @@ class Campaign {
   async #readAll(): Promise<Map<number, string>> {
     await using consumer = this.#consumer()
     await consumer.assignTopics([TOPIC])
-    const places = new Map<number, string>()
+    const positions = new Map<number, string>()
     for await (const records of consumer.readToEnd()) {
       for (const record of records) {
         if (record.key === null) continue
         const id = this.#check(record)
-        if (places.has(id)) throw new Error(`record ${id} is in the topic twice`)
-        places.set(id, `offset ${record.offset} and time ${record.timestamp}`)
+        if (positions.has(id)) throw new Error(`record ${id} is in the topic twice`)
+        positions.set(id, `offset ${record.offset} and time ${record.timestamp}`)
       }
     }
-    const lost = this.#written.find((it, id) => it.outcome.state === 'visible' && !places.has(id))
+    const lost = this.#written.find((it, id) => it.outcome.state === 'visible' && !positions.has(id))
     if (lost !== undefined)
       throw new Error(`${TOPIC}-${lost.partition} lacks offset ${lost.offset}`)
-    return places
+    return positions
   }
 
   /** Kills the cluster, and restores the topic from its prefix into a new one. The first attempt is killed too. */
@@ -377,10 +372,10 @@ class Campaign {
       (await this.#admin.describeTopics([TOPIC])).get(TOPIC)!.ok
         ? sumOf(await this.#offsets('latest'))
         : 0
-    const isUnderWay = async (): Promise<true | undefined> =>
+    const hasProgressed = async (): Promise<true | undefined> =>
       child.exitCode !== null || (await countRestored()) > total / 4 || undefined
     try {
-      await eventually('a quarter of the offsets is restored', isUnderWay, COMMAND_MS_MAX)
+      await eventually('a quarter of the offsets is restored', hasProgressed, COMMAND_MS_MAX)
     } finally {
       await endProcess(child, 'SIGKILL')
     }

@@ -22,8 +22,8 @@ const tools = {
 }
 
 const valueAt = (offset: number): string => String(offset).padEnd(2000, '.')
-const propertiesOf = (place: string): string[] =>
-  [...storePropertiesOf(place)].map(([key, value]) => `${key}=${value}`)
+const propertiesOf = (location: string): string[] =>
+  [...storePropertiesOf(location)].map(([key, value]) => `${key}=${value}`)
 
 /** Returns the number of records that kcat has read, all of them checked. */
 async function writeAndRead(store: readonly string[]): Promise<number> {

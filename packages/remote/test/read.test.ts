@@ -32,7 +32,7 @@ const tools = {
 }
 
 /** One segment that every partition has. A batch has two records, whose timestamps are their offsets. */
-class Shelf {
+class ReadFixture {
   readonly simulation = new Simulation({ seed: 1 })
   readonly bucket = new SimulatedBucket(new Prng(1))
   readonly pool = createMemoryPool({ poison: true })
@@ -159,28 +159,28 @@ class Shelf {
 test.for(['.log', '.indexes'])(
   'no flipped bit in the %s object changes or skips a record',
   (suffix) => {
-    const shelf = new Shelf()
-    return shelf.run(async () => {
-      await shelf.upload([0, 2, 4, 6], 1)
-      const object = shelf.objectOf(suffix)
+    const fixture = new ReadFixture()
+    return fixture.run(async () => {
+      await fixture.upload([0, 2, 4, 6], 1)
+      const object = fixture.objectOf(suffix)
       const wrong: string[] = []
       let errors = 0
       for (
         let bit = 0;
         bit < object.length * 8;
-        bit += process.env['SAMSA_TEST_THOROUGH'] ? 1 : 23
+        bit += process.env['SAMSA_TEST_THOROUGH'] === '1' ? 1 : 23
       ) {
         object[bit >> 3]! ^= 1 << (bit & 7)
-        shelf.context.cache.drop('')
+        fixture.context.cache.drop('')
         for (const from of [0, 3, 4, 7]) {
           const pieces: Buffer[] = []
-          const errorCode = await shelf.read(bit * 8 + from, from, 1000, (it) =>
+          const errorCode = await fixture.read(bit * 8 + from, from, 1000, (it) =>
             pieces.push(Buffer.from(it)),
           )
-          const [read, all] = [Buffer.concat(pieces), Buffer.concat(shelf.batches.slice(from >> 1))]
+          const [read, all] = [Buffer.concat(pieces), Buffer.concat(fixture.batches.slice(from >> 1))]
           const expected = errorCode === ErrorCode.NONE ? all : all.subarray(0, read.length)
           if (!read.equals(expected)) wrong.push(`bit ${bit}, offset ${from}`)
-          const search = new TimeSearch(shelf.context, shelf.logOf(0), END, () => false)
+          const search = new TimeSearch(fixture.context, fixture.logOf(0), END, () => false)
           const found = await search.run(
             (spans) => search.findFirst(spans, from),
             async () => {},
@@ -198,20 +198,20 @@ test.for(['.log', '.indexes'])(
 )
 
 test('a read ends where the segment continues with the records of a lost history', () => {
-  const shelf = new Shelf()
-  return shelf.run(async () => {
-    await shelf.upload([0, 2, 4, 6], 1)
-    shelf.spanEnd = 3
+  const fixture = new ReadFixture()
+  return fixture.run(async () => {
+    await fixture.upload([0, 2, 4, 6], 1)
+    fixture.spanEnd = 3
     const pieces: Buffer[] = []
-    await shelf.read(0, 0, 1000, (it) => pieces.push(Buffer.from(it)))
-    expect(Buffer.concat(pieces)).toEqual(Buffer.concat(shelf.batches.slice(0, 2)))
+    await fixture.read(0, 0, 1000, (it) => pieces.push(Buffer.from(it)))
+    expect(Buffer.concat(pieces)).toEqual(Buffer.concat(fixture.batches.slice(0, 2)))
   })
 })
 
 test('a segment with the gaps of an earlier compaction, and batches larger than a read, is read from any offset', () => {
-  const shelf = new Shelf()
-  return shelf.run(async () => {
-    await shelf.upload([5, 7, 20, 40], 20_000)
+  const fixture = new ReadFixture()
+  return fixture.run(async () => {
+    await fixture.upload([5, 7, 20, 40], 20_000)
     for (const [from, first] of [
       [0, 0],
       [8, 1],
@@ -220,10 +220,10 @@ test('a segment with the gaps of an earlier compaction, and batches larger than 
       [41, 3],
     ] as const) {
       const pieces: Buffer[] = []
-      expect(await shelf.read(from, from, 100, (it) => pieces.push(Buffer.from(it)))).toBe(
+      expect(await fixture.read(from, from, 100, (it) => pieces.push(Buffer.from(it)))).toBe(
         ErrorCode.NONE,
       )
-      expect(Buffer.concat(pieces).equals(Buffer.concat(shelf.batches.slice(first)))).toBe(true)
+      expect(Buffer.concat(pieces).equals(Buffer.concat(fixture.batches.slice(first)))).toBe(true)
     }
   })
 })
@@ -232,38 +232,38 @@ test(
   'one reader downloads each chunk once and ahead, and a hundred stay within the budget',
   { tags: 'thorough' },
   () => {
-    const shelf = new Shelf(8 * MIB)
-    const { cache, memory } = shelf.context
-    return shelf.run(async () => {
-      await shelf.upload(
+    const fixture = new ReadFixture(8 * MIB)
+    const { cache, memory } = fixture.context
+    return fixture.run(async () => {
+      await fixture.upload(
         Array.from({ length: 400 }, (_, index) => index * 2),
         50_000,
       )
-      shelf.bucket.delayMs = [100, 100]
-      const startMs = shelf.simulation.nowMs
-      await shelf.read(0, 0, MIB, () => {})
-      expect(cache.downloadedBytes).toBeLessThan(shelf.segment.sizeBytes + 10_000)
-      expect(shelf.simulation.nowMs - startMs).toBeLessThan(40 * 100 * 0.6)
+      fixture.bucket.delayMs = [100, 100]
+      const startMs = fixture.simulation.nowMs
+      await fixture.read(0, 0, MIB, () => {})
+      expect(cache.downloadedBytes).toBeLessThan(fixture.segment.sizeBytes + 10_000)
+      expect(fixture.simulation.nowMs - startMs).toBeLessThan(40 * 100 * 0.6)
       let [bytesMax, readBytes] = [0, 0]
-      const note = ({ length }: Uint8Array): void => {
+      const measure = ({ length }: Uint8Array): void => {
         bytesMax = Math.max(bytesMax, cache.bytes + memory.bytes)
         readBytes += length
       }
       const readers = Array.from({ length: 100 }, (_, index) =>
-        shelf.read(index + 1, 600 + 2 * index, MIB, note),
+        fixture.read(index + 1, 600 + 2 * index, MIB, measure),
       )
       expect(new Set(await Promise.all(readers))).toEqual(new Set([ErrorCode.NONE]))
-      expect(readBytes).toBe(5050 * shelf.batches[0]!.length)
+      expect(readBytes).toBe(5050 * fixture.batches[0]!.length)
       expect(bytesMax).toBeLessThanOrEqual(16 * MIB)
     })
   },
 )
 
 test('records that were taken do not stay in memory for fetches that have ended', () => {
-  const shelf = new Shelf()
-  return shelf.run(async () => {
-    await shelf.upload([0, 2], 1)
-    const replica = { log: shelf.logOf(0), leaderEpoch: leaderEpoch(0) }
+  const fixture = new ReadFixture()
+  return fixture.run(async () => {
+    await fixture.upload([0, 2], 1)
+    const replica = { log: fixture.logOf(0), leaderEpoch: leaderEpoch(0) }
     const options = {
       maxBytes: MIB,
       nextBytes: 0,
@@ -271,22 +271,22 @@ test('records that were taken do not stay in memory for fetches that have ended'
       minOneBatch: true,
       isCommitted: false,
     }
-    const poll = (onReady: () => void) => shelf.reads.poll(replica, offset(0), options, onReady)
+    const poll = (onReady: () => void) => fixture.reads.poll(replica, offset(0), options, onReady)
     poll(() => {})
     await new Promise<void>((resolve) => poll(resolve))
     poll(() => {})!.release()
-    await new Promise<void>((resolve) => shelf.simulation.after(100, resolve))
-    expect(shelf.context.memory.bytes).toBe(0)
+    await new Promise<void>((resolve) => fixture.simulation.after(100, resolve))
+    expect(fixture.context.memory.bytes).toBe(0)
   })
 })
 
 test("a chunk's memory is reused only after its readers have copied it", () => {
-  const shelf = new Shelf(MIB)
-  const { cache } = shelf.context
-  const places = new Set<ArrayBufferLike | undefined>()
+  const fixture = new ReadFixture(MIB)
+  const { cache } = fixture.context
+  const buffers = new Set<ArrayBufferLike | undefined>()
   const read = async (value: number): Promise<number | undefined> => {
     const load = async (into: Uint8Array | undefined): Promise<Uint8Array> => {
-      places.add(into?.buffer)
+      buffers.add(into?.buffer)
       return (into ?? new Uint8Array(MIB)).fill(value)
     }
     let first: number | undefined
@@ -294,11 +294,11 @@ test("a chunk's memory is reused only after its readers have copied it", () => {
     await cache.readChunk(chunk, (bytes) => (first = bytes[0]))
     return first
   }
-  return shelf.run(async () => {
+  return fixture.run(async () => {
     const values = [1, 2, 1, 3, 3, 2, 4]
     expect(await Promise.all(values.map(read))).toEqual(values)
     expect(await Promise.all([4, 5, 4].map(read))).toEqual([4, 5, 4])
-    expect([...places]).toEqual([expect.any(SharedArrayBuffer)])
+    expect([...buffers]).toEqual([expect.any(SharedArrayBuffer)])
   })
 })
 
@@ -306,19 +306,19 @@ test(
   'a lone reader downloads in large chunks, and gets the same bytes while the cache wraps around',
   { tags: 'thorough' },
   () => {
-    const shelf = new Shelf(32 * MIB)
-    return shelf.run(async () => {
-      await shelf.upload(
+    const fixture = new ReadFixture(32 * MIB)
+    return fixture.run(async () => {
+      await fixture.upload(
         Array.from({ length: 600 }, (_, index) => index * 2),
         50_000,
       )
       let requests = 0
-      shelf.bucket.onRequest = () => void requests++
+      fixture.bucket.onRequest = () => void requests++
       const pieces: Buffer[] = []
-      await shelf.read(0, 0, MIB, (bytes) => pieces.push(Buffer.from(bytes)))
-      expect(Buffer.concat(pieces).equals(Buffer.concat(shelf.batches))).toBe(true)
-      expect(shelf.context.cache.downloadedBytes).toBeLessThan(shelf.segment.sizeBytes + 10_000)
-      expect(requests).toBeLessThan((0.6 * shelf.segment.sizeBytes) / MIB)
+      await fixture.read(0, 0, MIB, (bytes) => pieces.push(Buffer.from(bytes)))
+      expect(Buffer.concat(pieces).equals(Buffer.concat(fixture.batches))).toBe(true)
+      expect(fixture.context.cache.downloadedBytes).toBeLessThan(fixture.segment.sizeBytes + 10_000)
+      expect(requests).toBeLessThan((0.6 * fixture.segment.sizeBytes) / MIB)
     })
   },
 )

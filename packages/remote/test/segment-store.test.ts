@@ -107,8 +107,8 @@ test('a damaged or omitted transaction index, and damaged leader epochs, are REM
 
 /** Stores the log as Aiven's plug-in does with compression. */
 async function setUpCompressed(type: 'fixed' | 'variable', chunks: readonly Uint8Array[]) {
-  const made = setUp()
-  await made.store.upload(info, sourceOf())
+  const fixture = setUp()
+  await fixture.store.upload(info, sourceOf())
   const frames = chunks.map((chunk) => zstdCompressSync(chunk))
   const [first = 0, second = 0, last = 0] = frames.map(({ length }) => length)
   const base = Math.min(first, second)
@@ -118,11 +118,11 @@ async function setUpCompressed(type: 'fixed' | 'variable', chunks: readonly Uint
       ? { transformedChunkSize: first, finalTransformedChunkSize: last }
       : { transformedChunks: zstdCompressSync(Uint8Array.from(sizes)).toString('base64') }
   const chunkIndex = { type, originalChunkSize: 100, originalFileSize: 250, ...own }
-  made.edit((text) =>
+  fixture.edit((text) =>
     JSON.stringify({ ...(JSON.parse(text) as object), chunkIndex, compression: true }),
   )
-  made.bucket.objects.set(`${KEY}.log`, Buffer.concat(frames))
-  return { ...made, manifest: await made.store.readManifest(info) }
+  fixture.bucket.objects.set(`${KEY}.log`, Buffer.concat(frames))
+  return { ...fixture, manifest: await fixture.store.readManifest(info) }
 }
 
 test.for(['fixed', 'variable'] as const)('zstd chunks with a %s index are read', async (type) => {

@@ -5,7 +5,7 @@ import { inTierWorld, SEGMENT_BYTES } from './world.ts'
 
 describe('copying to remote storage', () => {
   it(
-    'copies committed segments on a roll, and tells the leader and the follower',
+    'copies committed segments on a roll, and notifies the leader and the follower',
     inTierWorld(async (world) => {
       const { first, second } = world
       second.replica.isLeader = false

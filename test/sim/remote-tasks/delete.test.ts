@@ -397,7 +397,7 @@ describe('the objects of a topic', () => {
   )
 
   it(
-    'are not recorded again while their deletion may be on its way',
+    'are not recorded again while their deletion may be in flight',
     { tags: 'thorough' },
     inTierWorld(async (world) => {
       const first = await world.first.startWithRemote(1)

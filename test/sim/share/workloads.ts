@@ -1,7 +1,5 @@
 import {
   type AcknowledgeType,
-  ClientError,
-  DeliveryError,
   isRetriable,
   Producer,
   type ProducerRecord,
@@ -9,6 +7,7 @@ import {
   type ShareRecord,
 } from '@samsa/client'
 import { errorName } from '@samsa/protocol'
+import { ensureClientError } from '../../support/client-errors.ts'
 import type { ClientIncarnation } from '../cluster/cluster-client.ts'
 import { recordKey, type ShareHistory } from './share-history.ts'
 import { GROUP, textOf, TOPIC } from './share-world.ts'
@@ -35,10 +34,6 @@ function nextRecords({ name, random, nowMs }: ClientIncarnation): ProducerRecord
 }
 
 /** A failed write needs no handling, because the checks compare the deliveries with what is in the log. */
-function ensureClientError(error: unknown): void {
-  if (!(error instanceof ClientError || error instanceof DeliveryError)) throw error
-}
-
 export async function produce(client: ClientIncarnation): Promise<void> {
   await using producer = new Producer({ ...client.options, deliveryMsMax: 20_000 })
   while (!client.isOver) {

@@ -5,10 +5,8 @@ import { chooseConfigs, planRestore, readSourceTopic, restoreTopic } from '@sams
 import { expect, test } from 'vitest'
 import { copy, removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'
-import { inTieredCluster, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
+import { inTieredCluster, labels, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
-const labels = (from: number, to: number, prefix = ''): string[] =>
-  range(from, to).map((at) => `${prefix}${at}`)
 const thorough = { tags: 'thorough' }
 
 const problemsOf = async (cluster: TieredCluster): Promise<string> =>
@@ -79,7 +77,7 @@ test.for([0, 2])(
     }),
 )
 
-test('a leader whose objects are lost advises deleting only the records that are', thorough, () =>
+test('a leader whose objects are lost advises deleting only the lost records', thorough, () =>
   inTieredCluster(['b2'], async (cluster) => {
     await cluster.fill('t')
     await cluster.untilMoved('t', 20)

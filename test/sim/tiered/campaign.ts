@@ -1,16 +1,16 @@
 /** One seed of the tiered simulation: faults of brokers and of the bucket, then healing and the final checks. */
 import { type ConsumedRecord, Consumer, type IsolationLevel, valueOf } from '@samsa/client'
+import { ensureClientError } from '../../support/client-errors.ts'
 import type { OperatedNode } from '../cluster/operated-node.ts'
 import { compareReplicas } from '../cluster/replicas.ts'
 import type { SeedResult } from '../share/campaign.ts'
 import { BROKERS, CampaignWorld, hostOf, SEGMENT_BYTES } from './campaign-world.ts'
 import { disturbBucket, losslessFaults, lossyFaults, swapLeader } from './faults.ts'
 import { PARTITIONS, TOPIC } from './ledger.ts'
-import { ensureClientError } from './workloads.ts'
 
 const LEVELS: readonly IsolationLevel[] = ['read_uncommitted', 'read_committed']
 const FAULTS = 4
-/** Longer than a follower's fetch, which tells it the log start offset. */
+/** Longer than a follower's fetch, which returns the log start offset. */
 const REST_MS_MIN = 700
 const MARKER_BYTES = 78
 const RUN_MS_MAX = 400_000

@@ -3,9 +3,8 @@ import { Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { copy, removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'
-import { inTieredCluster, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
+import { inTieredCluster, labels, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
-const labels = (from: number, to: number): string[] => range(from, to).map(String)
 const MARKER_BYTES = 78
 const thorough = { tags: 'thorough' }
 

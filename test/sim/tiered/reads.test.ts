@@ -1,8 +1,7 @@
 import { Producer, ShareConsumer } from '@samsa/client'
 import { expect, test } from 'vitest'
-import { inTieredCluster, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
+import { inTieredCluster, labels, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
-const labels = (from: number, to: number): string[] => range(from, to).map(String)
 const alone = (play: (cluster: TieredCluster) => Promise<void>, ...settings: string[]) =>
   inTieredCluster(['b2'], play, settings)
 const thorough = { tags: 'thorough' }
@@ -225,7 +224,7 @@ test(
 
 test(
   'read_committed and lookups by time download nothing of the segments that their metadata rules out',
-  { tags: 'thorough' },
+  thorough,
   () =>
     alone(async (cluster) => {
       const nowMs = cluster.client.clock.wallMs()

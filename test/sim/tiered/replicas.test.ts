@@ -2,9 +2,8 @@ import { Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { copy, removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'
-import { inTieredCluster, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
+import { inTieredCluster, labels, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
-const labels = (from: number, to: number): string[] => range(from, to).map(String)
 const PARTITION = { topic: 't', partition: 0 }
 const NO_TIERING = 'remote.log.storage.system.enable=false'
 const thorough = { tags: 'thorough' }
@@ -29,10 +28,7 @@ test.for([
         await cluster.boot('b2')
         await cluster.produce('t', range(6, 21))
         await cluster.untilMoved('t', 12)
-        await cluster.until(
-          'all is copied',
-          async () => (await cluster.offset('t', 'latestTiered')) === 19,
-        )
+        await cluster.untilCopied('t', 19)
         await moveTo(cluster, [2, 3])
         expect((await cluster.describe(3, 't')).tier).toMatchObject({
           localLogStartOffset: start,
@@ -81,10 +77,7 @@ async function leaveB3Behind(cluster: TieredCluster, later: readonly string[]): 
   await cluster.produce('t', range(0, 6))
   await cluster.stop('b3')
   await cluster.produce('t', later)
-  await cluster.until(
-    'all is copied',
-    async () => (await cluster.offset('t', 'latestTiered')) === 19,
-  )
+  await cluster.untilCopied('t', 19)
 }
 
 test.for([0, 12])(
@@ -150,10 +143,7 @@ test('an only replica that lost its log starts from the tier, aborts what has no
     await cluster.produce('t', ['aborted', 'aborted'], { producer })
     await producer.abortTransaction()
     await cluster.admin.deleteRecords([{ ...PARTITION, beforeOffset: 2 }])
-    await cluster.until(
-      'all is copied',
-      async () => (await cluster.offset('t', 'latestTiered')) === 15,
-    )
+    await cluster.untilCopied('t', 15)
     await cluster.sleep(15_000)
     await cluster.stop('b2')
     await removeRecursively(cluster.simulation.host('b2').restart().disk, `${DATA}/t-0`)
@@ -207,10 +197,7 @@ test('an only replica that lost its last segments gets the copied ones back', th
   inTieredCluster(['b2'], async (cluster) => {
     await cluster.createTopic('t', [[2]], { ...TIERED, 'local.retention.bytes': '-2' })
     await cluster.produce('t', range(0, 21))
-    await cluster.until(
-      'all is copied',
-      async () => (await cluster.offset('t', 'latestTiered')) === 19,
-    )
+    await cluster.untilCopied('t', 19)
     await cluster.stop('b2')
     const { disk } = cluster.simulation.host('b2').restart()
     for (const base of [16, 20])

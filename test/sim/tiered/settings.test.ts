@@ -58,10 +58,7 @@ test.for([
         await cluster.sleep(5000)
         expect(await cluster.offset('t', 'latestTiered')).toBeLessThan(11)
         await change(cluster, type, key, null)
-        await cluster.until(
-          'all is copied',
-          async () => (await cluster.offset('t', 'latestTiered')) === 11,
-        )
+        await cluster.untilCopied('t', 11)
       },
       [`log.remote.copy.lag.bytes=${key === 'remote.copy.lag.bytes' ? 0 : -1}`],
     ),

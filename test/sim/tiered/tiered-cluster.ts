@@ -63,6 +63,10 @@ export interface Fetched {
 export const range = (from: number, to: number): number[] =>
   Array.from({ length: to - from }, (_, index) => from + index)
 
+/** The labels of the records in a range of offsets, as `consume` returns them. */
+export const labels = (from: number, to: number, prefix = ''): string[] =>
+  range(from, to).map((at) => `${prefix}${at}`)
+
 /** The controller `c1` and brokers from `b2` on, which share a simulated bucket. */
 export class TieredCluster extends RoleCluster {
   readonly bucket: SimulatedBucket = new SimulatedBucket(new Prng(1))
@@ -103,10 +107,10 @@ export class TieredCluster extends RoleCluster {
   /** Writes one record per batch. A value starts with its label, which is the offset unless the test knows better. */
   async produce(
     topic: string,
-    labels: readonly (number | string)[],
+    values: readonly (number | string)[],
     { partition = 0, producer = this.#producer, timestampOf }: WriteOptions = {},
   ): Promise<void> {
-    for (const label of labels) {
+    for (const label of values) {
       const timestamp = timestampOf?.(Number(label))
       await producer.send({
         topic,
@@ -124,6 +128,13 @@ export class TieredCluster extends RoleCluster {
       assignment.map((_, partition) => this.produce(topic, range(0, 21), { partition })),
     )
     for (const partition of assignment.keys()) await this.untilMoved(topic, 16, partition)
+  }
+
+  untilCopied(topic: string, lastOffset: number): Promise<void> {
+    return this.until(
+      `${topic} is copied up to offset ${lastOffset}`,
+      async () => (await this.offset(topic, 'latestTiered')) === lastOffset,
+    )
   }
 
   untilMoved(topic: string, at: number, partition = 0): Promise<void> {
@@ -204,15 +215,15 @@ export class TieredCluster extends RoleCluster {
   ): Promise<string[]> {
     const consumer = new Consumer({ ...this.client, isolationLevel, offsetReset: 'earliest' })
     await consumer.assign([{ topic, partition: 0 }])
-    const labels: string[] = []
+    const found: string[] = []
     for (
       let polled = await consumer.poll(10_000);
       polled.length > 0;
       polled = await consumer.poll(3000)
     )
-      labels.push(...polled.map(({ value }) => Buffer.from(value!).toString().trim()))
+      found.push(...polled.map(({ value }) => Buffer.from(value!).toString().trim()))
     await consumer.close()
-    return labels
+    return found
   }
 
   /** Returns '' or the error's message. */

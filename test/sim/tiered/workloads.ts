@@ -1,13 +1,9 @@
-import { ClientError, DeliveryError, Producer } from '@samsa/client'
+import { Producer } from '@samsa/client'
+import { ensureClientError } from '../../support/client-errors.ts'
 import type { ClientIncarnation } from '../cluster/cluster-client.ts'
 import { type Ledger, PARTITIONS, TOPIC, type Transaction } from './ledger.ts'
 
 const PAUSE_MS_MAX = 700
-
-/** The ledger treats the outcome of a failed write as unknown. */
-export function ensureClientError(error: unknown): void {
-  if (!(error instanceof ClientError || error instanceof DeliveryError)) throw error
-}
 
 async function writeBatch(
   client: ClientIncarnation,

@@ -10,7 +10,7 @@ test('local retention deletes only whole copied segments, and keeps the log star
   await using node = await TieredNode.start()
   await node.retain({ localRetentionMs: 1 })
   expect(node.offsets).toEqual([0, 0, 40])
-  node.noteCopied(29)
+  node.markCopied(29)
   await node.retain({ localRetentionMs: 1 })
   expect(node.offsets).toEqual([0, 20, 40])
   expect(node.epochs).toBe('0@0 1@10 2@20 3@30')
@@ -23,7 +23,7 @@ test('local retention deletes only whole copied segments, and keeps the log star
 
 test('copied segments within the local limits stay, and so do all while copying is disabled', async () => {
   await using node = await TieredNode.start()
-  node.noteCopied(40)
+  node.markCopied(40)
   await node.retain({ localRetentionBytes: 0, isRemoteCopyDisabled: true })
   expect(node.offsets).toEqual([0, 0, 40])
   await node.retain({ localRetentionMs: 990 })
@@ -34,7 +34,7 @@ test('copied segments within the local limits stay, and so do all while copying 
 
 test('local retention applies without a cleanup policy, but total retention does not', async () => {
   await using node = await TieredNode.start()
-  node.noteCopied(20)
+  node.markCopied(20)
   await node.retain({ isDeleted: false, retentionMs: 1, retentionBytes: 0, localRetentionMs: 1 })
   expect(node.offsets).toEqual([0, 20, 40])
 })
@@ -46,7 +46,7 @@ test.each<[string, (node: TieredNode) => unknown]>([
   ['disabling', (node) => node.retain({ isTiered: false })],
 ])('after %s, local retention waits for the highest remote offset', async (_, change) => {
   await using node = await TieredNode.start()
-  node.noteCopied(20)
+  node.markCopied(20)
   await change(node)
   expect(node.log.tier.highestRemoteOffset).toBeUndefined()
   await node.retain({ localRetentionBytes: 0 })
@@ -68,7 +68,7 @@ test('an expired active segment is rolled, and deleted only once it is copied', 
   let rolls = 0
   node.log.tier.setRollListener(() => (rolls += 1))
   await append(node.log, batchOf(), { leaderEpoch: 3 })
-  node.noteCopied(40)
+  node.markCopied(40)
   await node.retain({ localRetentionMs: 1 })
   expect([rolls, ...node.offsets]).toEqual([1, 0, 40, 41])
   await node.offload(41)

@@ -76,14 +76,14 @@ export class TieredNode implements AsyncDisposable {
     this.manager.updateConfig('t', tiered)
   }
 
-  noteCopied(endOffset: number): void {
+  markCopied(endOffset: number): void {
     const last = offset(endOffset - 1)
     this.log.tier.setHighestRemoteOffset(last, this.log.epochForOffset(last))
   }
 
   /** Deletes the local segments below this offset, as if they had been copied. */
   async offload(endOffset: number): Promise<void> {
-    this.noteCopied(endOffset)
+    this.markCopied(endOffset)
     await this.retain({ localRetentionBytes: 0 })
   }
 
