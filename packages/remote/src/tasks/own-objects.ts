@@ -9,7 +9,7 @@ import { codeOf } from '../work/problems.ts'
 // The formats are in docs/formats/remote-objects.md.
 export const CLUSTER_OBJECT = 'samsa-cluster.json'
 export const PARTITION_OBJECT = 'samsa-partition.json'
-const OBJECT_BYTES_MAX = 16 * 1024 * 1024
+export const OBJECT_BYTES_MAX: number = 16 * 1024 * 1024
 
 export interface GroupOffset {
   readonly groupId: string
