@@ -54,6 +54,7 @@ type Table = readonly (readonly string[])[]
 /** The products whose benchmarks record a finished table. Each has a section of the same name in the page. */
 const PRODUCTS = [
   'shares',
+  'tiered',
   'connect',
   'mirror',
   'bridge',

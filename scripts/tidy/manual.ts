@@ -10,10 +10,10 @@ const INDEX = 'docs/README.md'
  */
 const wordBudgets: Readonly<Record<string, number>> = {
   'Start and develop': 13_200,
-  'Operate and secure': 26_000,
+  'Operate and secure': 26_100,
   Kubernetes: 17_700,
   Services: 27_400,
-  Performance: 3450,
+  Performance: 4000,
   Reference: 55_600,
   Contributors: 49_200,
 }
