@@ -728,9 +728,6 @@ importers:
       '@samsa/replica':
         specifier: workspace:*
         version: link:../replica
-      '@samsa/security':
-        specifier: workspace:*
-        version: link:../security
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*

@@ -125,13 +125,13 @@ export const importRows: readonly ImportRow[] = [
   // Tiered storage has its own script, with its own copies of the packages that it imports as values.
   {
     files: /^packages\/remote\/src\/node\//,
-    may: only('base protocol security client object-store', `node:.+ ${realDoors}`),
+    may: only('base protocol client object-store', `node:.+ ${realDoors}`),
     mayTypes: only('log replica'),
   },
   {
     files: /^packages\/remote\/src\//,
     may: only('base protocol client', '@samsa/object-store/core node:zlib'),
-    mayTypes: only('log replica security'),
+    mayTypes: only('log replica'),
     within: /^packages\/remote\/src\/(?!node\/)/,
   },
   {

@@ -352,7 +352,9 @@ class Campaign {
         positions.set(id, `offset ${record.offset} and time ${record.timestamp}`)
       }
     }
-    const lost = this.#written.find((it, id) => it.outcome.state === 'visible' && !positions.has(id))
+    const lost = this.#written.find(
+      (it, id) => it.outcome.state === 'visible' && !positions.has(id),
+    )
     if (lost !== undefined)
       throw new Error(`${TOPIC}-${lost.partition} lacks offset ${lost.offset}`)
     return positions

@@ -157,16 +157,20 @@ test('offsets of a deleted topic are removed, but not those of a recreated topic
   expect(bench.offsets('g').now).toEqual({ 'kept-0': 1 })
 })
 
-test('expiring many groups is spread over several event loop turns and batches', { tags: 'thorough' }, async () => {
-  const bench = await GroupBench.start(dailyExpiry)
-  const metadata = 'm'.repeat(100)
-  for (let count = 0; count < 3000; count++)
-    bench.commit(`g${count}`, { values: [1, 2, 3], metadata })
-  await pass(bench, DAY_MS)
-  for (let turns = 0; turns < 100 && bench.groups().length > 0; turns++)
-    await bench.clock.advance(1)
-  expect(bench.groups()).toEqual([])
-})
+test(
+  'expiring many groups is spread over several event loop turns and batches',
+  { tags: 'thorough' },
+  async () => {
+    const bench = await GroupBench.start(dailyExpiry)
+    const metadata = 'm'.repeat(100)
+    for (let count = 0; count < 3000; count++)
+      bench.commit(`g${count}`, { values: [1, 2, 3], metadata })
+    await pass(bench, DAY_MS)
+    for (let turns = 0; turns < 100 && bench.groups().length > 0; turns++)
+      await bench.clock.advance(1)
+    expect(bench.groups()).toEqual([])
+  },
+)
 
 test('OffsetDelete removes offsets permanently, except for subscribed topics', async () => {
   const bench = await GroupBench.start()

@@ -177,7 +177,10 @@ test.for(['.log', '.indexes'])(
           const errorCode = await fixture.read(bit * 8 + from, from, 1000, (it) =>
             pieces.push(Buffer.from(it)),
           )
-          const [read, all] = [Buffer.concat(pieces), Buffer.concat(fixture.batches.slice(from >> 1))]
+          const [read, all] = [
+            Buffer.concat(pieces),
+            Buffer.concat(fixture.batches.slice(from >> 1)),
+          ]
           const expected = errorCode === ErrorCode.NONE ? all : all.subarray(0, read.length)
           if (!read.equals(expected)) wrong.push(`bit ${bit}, offset ${from}`)
           const search = new TimeSearch(fixture.context, fixture.logOf(0), END, () => false)

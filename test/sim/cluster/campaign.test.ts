@@ -25,17 +25,21 @@ test.for(
       [655, 'a node has a failing disk'],
     ],
   ),
-)('a cluster of 3 keeps its guarantees from seed %i on, until %s', { tags: 'thorough' }, async ([firstSeed, event]) => {
-  // A change in the size of any message changes the faults that a seed has.
-  const events: string[] = []
-  for (let seed = firstSeed; seed < firstSeed + 60 && !events.includes(event); seed++) {
-    const order = { nodes: 3, seed }
-    const { failure, seen } = await runSeed(order)
-    expect(failure, replayCommand(order)).toBeUndefined()
-    events.push(...seen.map(([what]) => what))
-  }
-  expect(events).toContain(event)
-})
+)(
+  'a cluster of 3 keeps its guarantees from seed %i on, until %s',
+  { tags: 'thorough' },
+  async ([firstSeed, event]) => {
+    // A change in the size of any message changes the faults that a seed has.
+    const events: string[] = []
+    for (let seed = firstSeed; seed < firstSeed + 60 && !events.includes(event); seed++) {
+      const order = { nodes: 3, seed }
+      const { failure, seen } = await runSeed(order)
+      expect(failure, replayCommand(order)).toBeUndefined()
+      events.push(...seen.map(([what]) => what))
+    }
+    expect(events).toContain(event)
+  },
+)
 
 test.for(selectCases([2], [5, 19]))(
   'recovery from an outage keeps every acknowledged record that a replica still has: seed %i',
@@ -69,8 +73,12 @@ test.for(
   expect(events).toEqual(expect.arrayContaining(expected))
 })
 
-test('the same seed gives an identical cluster run, down to each door call', { tags: 'thorough' }, async () => {
-  const [order] = orders
-  const [one, other] = [await runSeed(order!), await runSeed(order!)]
-  expect(one.hash).toBe(other.hash)
-})
+test(
+  'the same seed gives an identical cluster run, down to each door call',
+  { tags: 'thorough' },
+  async () => {
+    const [order] = orders
+    const [one, other] = [await runSeed(order!), await runSeed(order!)]
+    expect(one.hash).toBe(other.hash)
+  },
+)

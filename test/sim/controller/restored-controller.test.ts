@@ -131,23 +131,27 @@ describe('a voter with metadata that the restored majority has lost', () => {
     },
   )
 
-  test('stops if the quorum is in a later epoch by now and only the records differ', { tags: 'thorough' }, () => {
-    const it = new Restore()
-    return it.play(async () => {
-      const { others, stale } = await it.fork('follower')
-      for (let index = 0; index < 10; index++) {
-        await it.world.admin.createTopic({ name: `u${index}`, assignment: [others] })
-      }
-      for (const id of others) it.at(id).kill('process')
-      await it.serve(...others)
-      expect(await it.failureOfStart(stale)).toMatch(
-        /and this node have different records at offset/,
-      )
-      await it.diskOf(stale).rename(METADATA, '/saved')
-      await it.serve(stale)
-      expect(it.logged).toContainEqual(expect.stringContaining('committed metadata is lost'))
-    })
-  })
+  test(
+    'stops if the quorum is in a later epoch by now and only the records differ',
+    { tags: 'thorough' },
+    () => {
+      const it = new Restore()
+      return it.play(async () => {
+        const { others, stale } = await it.fork('follower')
+        for (let index = 0; index < 10; index++) {
+          await it.world.admin.createTopic({ name: `u${index}`, assignment: [others] })
+        }
+        for (const id of others) it.at(id).kill('process')
+        await it.serve(...others)
+        expect(await it.failureOfStart(stale)).toMatch(
+          /and this node have different records at offset/,
+        )
+        await it.diskOf(stale).rename(METADATA, '/saved')
+        await it.serve(stale)
+        expect(it.logged).toContainEqual(expect.stringContaining('committed metadata is lost'))
+      })
+    },
+  )
 
   test('keeps its records in a file if it returns after the partition has continued without it', () => {
     const it = new Restore()

@@ -61,13 +61,17 @@ describe('one replica of three', () => {
     expect(await runCase(find(cases, 'plain-0 *.log delete first'))).toBe('intact')
   })
 
-  test("does not replace a transaction's state on the others if its own copy is corrupt", { tags: 'thorough' }, async () => {
-    const one = find(cases, '__transaction_state-0 *.log flip first')
-    const path = one.changes[0]![0]
-    const bytes = Buffer.from(one.cluster.files.get(path)!)
-    bytes[bytes.lastIndexOf('open')]! ^= 1
-    expect(await runCase({ ...one, changes: [[path, bytes]] })).toBe('reported')
-  })
+  test(
+    "does not replace a transaction's state on the others if its own copy is corrupt",
+    { tags: 'thorough' },
+    async () => {
+      const one = find(cases, '__transaction_state-0 *.log flip first')
+      const path = one.changes[0]![0]
+      const bytes = Buffer.from(one.cluster.files.get(path)!)
+      bytes[bytes.lastIndexOf('open')]! ^= 1
+      expect(await runCase({ ...one, changes: [[path, bytes]] })).toBe('reported')
+    },
+  )
 })
 
 describe('a corrupt batch in __share_group_state', () => {

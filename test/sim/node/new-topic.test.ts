@@ -134,25 +134,29 @@ test('clients that auto-create the same topic concurrently cause no warning', as
   expect(lines.filter((line) => line.includes(' WARN '))).toEqual([])
 })
 
-test('a failed auto-creation is logged once a minute, however often clients request the topic', { tags: 'thorough' }, async () => {
-  const simulation = new Simulation({ seed: 1 })
-  const host = simulation.host('node')
-  const lines: string[] = []
-  await simulation.complete(async () => {
-    await formatHost(host.doors)
-    const { clock } = host.doors
-    const writeLine = (line: string): void => void lines.push(line)
-    const logger = plainLogger({ clock, level: 'warn', writeLine })
-    const node = await startSimulatedNode(host, ['default.replication.factor=3'], logger)
-    const connection = await connectFrom(simulation.host('client'), host)
-    await expect(autoCreate(connection)).rejects.toThrow('the topic has no leader')
-    connection.close()
-    await node.stop()
-  })
-  expect(lines.filter((line) => line.includes('failed to auto-create topic'))).toEqual([
-    expect.stringContaining('lower default.replication.factor'),
-  ])
-})
+test(
+  'a failed auto-creation is logged once a minute, however often clients request the topic',
+  { tags: 'thorough' },
+  async () => {
+    const simulation = new Simulation({ seed: 1 })
+    const host = simulation.host('node')
+    const lines: string[] = []
+    await simulation.complete(async () => {
+      await formatHost(host.doors)
+      const { clock } = host.doors
+      const writeLine = (line: string): void => void lines.push(line)
+      const logger = plainLogger({ clock, level: 'warn', writeLine })
+      const node = await startSimulatedNode(host, ['default.replication.factor=3'], logger)
+      const connection = await connectFrom(simulation.host('client'), host)
+      await expect(autoCreate(connection)).rejects.toThrow('the topic has no leader')
+      connection.close()
+      await node.stop()
+    })
+    expect(lines.filter((line) => line.includes('failed to auto-create topic'))).toEqual([
+      expect.stringContaining('lower default.replication.factor'),
+    ])
+  },
+)
 
 test(
   'with samsa.auto.create.topics.wait.ms the first Metadata response has leaders, on a broker-only node',

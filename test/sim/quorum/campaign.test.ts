@@ -8,7 +8,13 @@ import { type Scenario, scenarios } from './scenarios.ts'
 const SEEDS = isThorough ? 4 : 1
 
 /** These slow variants of other scenarios run only in a thorough run. */
-const variants = new Set(['split-after-start', 'leader-killed-in-voter-change', 'disk-replaced', 'rolling-restart', 'leaders-with-one-friend'])
+const variants = new Set([
+  'split-after-start',
+  'leader-killed-in-voter-change',
+  'disk-replaced',
+  'rolling-restart',
+  'leaders-with-one-friend',
+])
 const selected = scenarios.filter(({ name }) => isThorough || !variants.has(name))
 
 test.for(selected.map((scenario): [string, Scenario] => [scenario.name, scenario]))(

@@ -350,7 +350,8 @@ describe('a truncation', () => {
   )
 
   test(
-    'is listed even if no copy can be written', { tags: 'thorough' },
+    'is listed even if no copy can be written',
+    { tags: 'thorough' },
     outage(async (it) => {
       const path = `${DATA}/t-0.`
       it.node(1).host.volume.inject({ operation: 'open', code: 'DISK_FULL', path, times: 1 })
@@ -360,7 +361,8 @@ describe('a truncation', () => {
   )
 
   test(
-    'keeps only its first batches beyond samsa.truncated.retention.bytes', { tags: 'thorough' },
+    'keeps only its first batches beyond samsa.truncated.retention.bytes',
+    { tags: 'thorough' },
     outage(async (it) => {
       await loseRecordsOfNode1(it)
       const [kept] = (await it.truncations(1)) as { path: string }[]

@@ -146,7 +146,8 @@ test.for(sides)(
 )
 
 test.for(sides)(
-  "under the $side's throttle, batches worth three seconds each are copied at the rate and do not block other partitions", { tags: 'thorough' },
+  "under the $side's throttle, batches worth three seconds each are copied at the rate and do not block other partitions",
+  { tags: 'thorough' },
   (side) => {
     const copy = new ThrottledCopy(side)
     const { admin, operator } = copy.world

@@ -373,7 +373,8 @@ describe('starting', () => {
 })
 
 test(
-  'every job is completed although leaders are killed, and jobs that lose their lock are aborted', { tags: 'thorough' },
+  'every job is completed although leaders are killed, and jobs that lose their lock are aborted',
+  { tags: 'thorough' },
   inCluster(async (cluster) => {
     const { simulation } = cluster
     const brokers = ['b4', 'b5', 'b6']

@@ -195,17 +195,21 @@ test('after an unclean election, new records are delivered even if the log has g
   })
 })
 
-test('after a second unclean election, the records that the first one had lost are delivered', { tags: 'thorough' }, () => {
-  const partition = new LossyPartition()
-  return partition.play(async () => {
-    partition.failOver(1, 2)
-    await partition.produce(1)
-    expect(await partition.accept(3)).toEqual([0, 1, 2])
-    partition.failOver(2, 1)
-    await partition.produce(1)
-    expect(await partition.accept(3)).toEqual([2, 3, 4])
-  })
-})
+test(
+  'after a second unclean election, the records that the first one had lost are delivered',
+  { tags: 'thorough' },
+  () => {
+    const partition = new LossyPartition()
+    return partition.play(async () => {
+      partition.failOver(1, 2)
+      await partition.produce(1)
+      expect(await partition.accept(3)).toEqual([0, 1, 2])
+      partition.failOver(2, 1)
+      await partition.produce(1)
+      expect(await partition.accept(3)).toEqual([2, 3, 4])
+    })
+  },
+)
 
 test('a session with too many unknown partitions is closed, and other sessions go on', () =>
   inShareWorld({}, async (world) => {

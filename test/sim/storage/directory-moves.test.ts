@@ -24,13 +24,16 @@ async function directoriesOf({ world }: WrittenTopic): Promise<{ log?: string; c
   return Object.fromEntries(found)
 }
 
-test.for(selectCases([
-  { fails: 'target', when: 'during', leaderId: 1 },
-], [
-  { fails: 'source', when: 'during', leaderId: 2 },
-  { fails: 'source', when: 'after', leaderId: 1 },
-  { fails: 'target', when: 'after', leaderId: 2 },
-]))(
+test.for(
+  selectCases(
+    [{ fails: 'target', when: 'during', leaderId: 1 }],
+    [
+      { fails: 'source', when: 'during', leaderId: 2 },
+      { fails: 'source', when: 'after', leaderId: 1 },
+      { fails: 'target', when: 'after', leaderId: 2 },
+    ],
+  ),
+)(
   'the $fails fails $when the move: node $leaderId leads, nothing is lost, and the repaired node rejoins the ISR',
   ({ fails, leaderId, when }) => {
     const topic = new WrittenTopic(PROPERTIES)

@@ -11,14 +11,18 @@ const SEEDS = isThorough ? 60 : 8
 const modes = ['process', ...crashModes] as const
 
 for (const mode of modes) {
-  test(`a log keeps its guarantees after a crash at any event (${mode})`, { tags: 'thorough' }, async () => {
-    const options = { seed: 11, steps: 24 }
-    const events = await eventsOf(options)
-    expect(events).toBeGreaterThan(80)
-    for (let event = 1; event <= events; event += 1) {
-      await crashAt(options, event, mode)
-    }
-  })
+  test(
+    `a log keeps its guarantees after a crash at any event (${mode})`,
+    { tags: 'thorough' },
+    async () => {
+      const options = { seed: 11, steps: 24 }
+      const events = await eventsOf(options)
+      expect(events).toBeGreaterThan(80)
+      for (let event = 1; event <= events; event += 1) {
+        await crashAt(options, event, mode)
+      }
+    },
+  )
 }
 
 test('a log keeps its guarantees for random scripts, crash modes and crash times', async () => {

@@ -128,31 +128,35 @@ async function stepsOfMove() {
   })
 }
 
-test('after a kill at any step of a move, a start without either disk serves every record or none', { tags: 'thorough' }, async () => {
-  const { steps, topic } = await stepsOfMove()
-  const outcomes = new Set<string>()
-  for (const [step, { acknowledged, image }] of steps.entries()) {
-    for (const kept of [A, B]) {
-      const node = new LoneNode()
-      node.host.volume.restore(image)
-      await node.simulation.complete(async () => {
-        // Start twice without one of the disks: by the second start, the broker's registration no longer lists that
-        // disk.
-        for (const paths of [[kept], [kept], [A, B]]) {
-          await node.start(paths)
-          await node.pass(100)
-          const count = await node.count(topic)
-          const isWhole = count !== 'offline' && count >= acknowledged
-          const isRight = isWhole || (count === 'offline' && paths.length === 1)
-          expect({ step, paths, count, isRight }).toMatchObject({ isRight: true })
-          outcomes.add(`${paths.join()} ${isWhole}`)
-          await node.stop()
-        }
-      })
+test(
+  'after a kill at any step of a move, a start without either disk serves every record or none',
+  { tags: 'thorough' },
+  async () => {
+    const { steps, topic } = await stepsOfMove()
+    const outcomes = new Set<string>()
+    for (const [step, { acknowledged, image }] of steps.entries()) {
+      for (const kept of [A, B]) {
+        const node = new LoneNode()
+        node.host.volume.restore(image)
+        await node.simulation.complete(async () => {
+          // Start twice without one of the disks: by the second start, the broker's registration no longer lists that
+          // disk.
+          for (const paths of [[kept], [kept], [A, B]]) {
+            await node.start(paths)
+            await node.pass(100)
+            const count = await node.count(topic)
+            const isWhole = count !== 'offline' && count >= acknowledged
+            const isRight = isWhole || (count === 'offline' && paths.length === 1)
+            expect({ step, paths, count, isRight }).toMatchObject({ isRight: true })
+            outcomes.add(`${paths.join()} ${isWhole}`)
+            await node.stop()
+          }
+        })
+      }
     }
-  }
-  expect(outcomes.size).toBe(5)
-})
+    expect(outcomes.size).toBe(5)
+  },
+)
 
 function play(
   foldsCase: boolean,

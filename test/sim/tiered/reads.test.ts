@@ -157,7 +157,8 @@ test('a lookup that waits for the bucket ends when the leader moves', thorough, 
     await cluster.admin.electPreferredLeaders([partition])
     expect(await cluster.timeOf(waiting)).toBeLessThan(1000)
     expect(await waiting).toBe('NOT_LEADER_OR_FOLLOWER')
-  }))
+  }),
+)
 
 test('a corrupt or missing object fails only its partition, and is a problem until it is back', () =>
   alone(async (cluster) => {

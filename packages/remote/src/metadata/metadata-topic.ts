@@ -196,7 +196,9 @@ export class MetadataTopic {
     this.#shards.clear()
     this.#dropProducer()
     this.#environment.reader.forget(METADATA_TOPIC)
-    this.#recordLoss(`${METADATA_TOPIC} ${isSameTopic ? 'was given more partitions' : 'was deleted'}`)
+    this.#recordLoss(
+      `${METADATA_TOPIC} ${isSameTopic ? 'was given more partitions' : 'was deleted'}`,
+    )
     this.#options.onChange()
   }
 

@@ -116,7 +116,12 @@ export class RemoteReads {
     this.#wake(this.#idle)
   }
 
-  #start(replica: RemoteReplica, span: SegmentSpan, from: Offset, options: RemoteReadOptions): ReadJob {
+  #start(
+    replica: RemoteReplica,
+    span: SegmentSpan,
+    from: Offset,
+    options: RemoteReadOptions,
+  ): ReadJob {
     const { log } = replica
     const previous = this.#readEnds.get(offsetKeyOf(log, from))
     const sequentialReads = previous?.sequentialReads ?? 0
@@ -208,7 +213,8 @@ export class RemoteReads {
 
   #recordReadEnd(log: PartitionLog, at: Offset, end: ReadEnd): void {
     this.#readEnds.set(offsetKeyOf(log, at), end)
-    if (this.#readEnds.size > READ_ENDS_MAX) this.#readEnds.delete(this.#readEnds.keys().next().value!)
+    if (this.#readEnds.size > READ_ENDS_MAX)
+      this.#readEnds.delete(this.#readEnds.keys().next().value!)
   }
 
   /** A fetch that also has local records does not wait, so it finds remote ones only if they are prepared before. */

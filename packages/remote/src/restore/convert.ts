@@ -33,7 +33,9 @@ export async function* readPiece(
       if (batch.isControl || batch.lastOffset < startOffset || batch.baseOffset >= to) return []
       if (batch.recordsCount === 0 || plan.transactions.isExcluded(batch)) return []
       const isWhole = batch.baseOffset >= startOffset && batch.nextOffset <= to
-      return isWhole && isDense(batch) ? [strip(batch, tools)] : rebuild(batch, startOffset, to, tools)
+      return isWhole && isDense(batch)
+        ? [strip(batch, tools)]
+        : rebuild(batch, startOffset, to, tools)
     })
   }
 }

@@ -5,7 +5,13 @@
  */
 import { formatCount, messageOf, offset, type Offset } from '@samsa/base'
 import type { BatchTools } from '@samsa/protocol'
-import { chainOf, estimateBytes, lastEpochOf, type OffsetRange, spansOf } from '../metadata/spans.ts'
+import {
+  chainOf,
+  estimateBytes,
+  lastEpochOf,
+  type OffsetRange,
+  spansOf,
+} from '../metadata/spans.ts'
 import type { SegmentSpan } from '../metadata/types.ts'
 import type { Manifest, SegmentStore } from '../segments/types.ts'
 import { completeEpochs } from './history.ts'

@@ -44,7 +44,9 @@ function describeCopy(term: Term, view: SegmentView): RemoteSegment {
   const { baseOffset, nextOffset, leaderEpochs } = view
   term.ensureCurrent()
   if (nextOffset > term.replica.lastStableOffset)
-    throw new TierError(`the segment at offset ${baseOffset} now ends above the last stable offset.`)
+    throw new TierError(
+      `the segment at offset ${baseOffset} now ends above the last stable offset.`,
+    )
   if (leaderEpochs.length === 0) {
     throw new TierError(
       `offset ${baseOffset} has no leader epoch, as in the message formats before Kafka 0.11. Wait until these ` +

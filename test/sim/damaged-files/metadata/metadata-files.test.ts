@@ -25,16 +25,18 @@ const sample: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 }
 
-test.for(selectCases(['only-voter young kill', 'only-voter snapshots clean'], ['dynamic-controller young kill']))(
-  'damaged metadata files lose nothing in silence: %s',
-  async (setup) => {
-    const cases = await listMetadataCases(setup, 1)
-    for (const [damage, outcome] of Object.entries(sample[setup]!)) {
-      const one = cases.find(({ name }) => name.endsWith(`starts-first metadata: ${damage}`))!
-      expect(`${damage}: ${await one.run()}`).toBe(`${damage}: ${outcome}`)
-    }
-  },
-)
+test.for(
+  selectCases(
+    ['only-voter young kill', 'only-voter snapshots clean'],
+    ['dynamic-controller young kill'],
+  ),
+)('damaged metadata files lose nothing in silence: %s', async (setup) => {
+  const cases = await listMetadataCases(setup, 1)
+  for (const [damage, outcome] of Object.entries(sample[setup]!)) {
+    const one = cases.find(({ name }) => name.endsWith(`starts-first metadata: ${damage}`))!
+    expect(`${damage}: ${await one.run()}`).toBe(`${damage}: ${outcome}`)
+  }
+})
 
 function play(layout: string, story: (cluster: MetadataCluster) => Promise<void>): Promise<void> {
   const cluster = new MetadataCluster(layouts[layout]!)
@@ -174,18 +176,22 @@ test('a voter without its quorum-state votes only after contact with all voters'
     await Promise.all([started, cluster.launch('c3')])
   }))
 
-test('the first voter does not lead alone without its segments, even if it has no quorum-checkpoint', { tags: 'thorough' }, () =>
-  play('dynamic-controller', async (cluster) => {
-    await cluster.grow()
-    await cluster.stop('b8', 'c1', 'c2', 'c3')
-    deleteFiles(cluster, 'c1', /\.log$|quorum-checkpoint/)
-    for (let starts = 0; starts < 2; starts++) {
-      expect(await isPending(cluster, cluster.launch('c1'))).toBe(true)
-      cluster.kill('c1')
-    }
-    await cluster.launch('c1', 'c2', 'c3')
-    expect(cluster.failures.size).toBe(0)
-  }))
+test(
+  'the first voter does not lead alone without its segments, even if it has no quorum-checkpoint',
+  { tags: 'thorough' },
+  () =>
+    play('dynamic-controller', async (cluster) => {
+      await cluster.grow()
+      await cluster.stop('b8', 'c1', 'c2', 'c3')
+      deleteFiles(cluster, 'c1', /\.log$|quorum-checkpoint/)
+      for (let starts = 0; starts < 2; starts++) {
+        expect(await isPending(cluster, cluster.launch('c1'))).toBe(true)
+        cluster.kill('c1')
+      }
+      await cluster.launch('c1', 'c2', 'c3')
+      expect(cluster.failures.size).toBe(0)
+    }),
+)
 
 test('voters that have all lost committed records wait until the loss is accepted, and then keep all records', () =>
   play('static-combined', async (cluster) => {
