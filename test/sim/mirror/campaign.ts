@@ -1,17 +1,9 @@
 import { Prng } from '@samsa/testkit'
+import type { SeedResult } from '../support/run-seeds.ts'
 import { checkRecords, signatureOf, type Strictness, type Written } from './check.ts'
 import { type Alias, MirrorWorld, otherAlias } from './mirror-world.ts'
 import { failoverWays, MovingGroup, type Stream, streamKeyOf } from './moving-group.ts'
 import { ORDERS, Producers, STATE } from './producers.ts'
-
-export interface SeedResult {
-  /** Undefined if the seed passed. */
-  readonly failure: string | undefined
-  readonly simulatedMs: number
-  /** Of all calls to the doors. Every run of a seed has the same hash. */
-  readonly hash: string
-  readonly events: ReadonlyMap<string, number>
-}
 
 interface Scenario {
   readonly isExactlyOnce: boolean

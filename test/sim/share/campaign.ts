@@ -11,6 +11,7 @@ import type { ClusterClient } from '../cluster/cluster-client.ts'
 import { ClusterWorld } from '../cluster/cluster-world.ts'
 import { HEALTHY_MS_MAX, injectClientFaults, injectFaultsOneByOne } from '../cluster/faults.ts'
 import { slowDisks } from '../cluster/survive.ts'
+import type { SeedResult } from '../support/run-seeds.ts'
 import { checkDeliveries, checkOutcomes, type ShareRun } from './checks.ts'
 import { NodeWatch } from './node-watch.ts'
 import { ShareHistory } from './share-history.ts'
@@ -25,14 +26,6 @@ const PROGRESS_MS_MAX = 120_000
 const DELIVERY_MS_MAX = 30_000
 const RUN_MS_MAX = 1_800_000
 const VIOLATIONS_SHOWN_MAX = 5
-
-export interface SeedResult {
-  readonly failure: string | undefined
-  readonly events: ReadonlyMap<string, number>
-  readonly simulatedMs: number
-  /** Equal for two runs of a seed, if the run is deterministic. */
-  readonly hash: string
-}
 
 export function createShareCluster(seed: number, say?: (line: string) => void): ClusterWorld {
   const properties = [
