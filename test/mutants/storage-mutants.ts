@@ -54,13 +54,13 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'no-directory-sync-after-rename',
-    file: `${log}/files/atomic-file.ts`,
+    file: 'packages/base/src/doors/disk-writes.ts',
     find: 'await renameOver(disk, directory, name, content, options)\n  await disk.syncDirectory(directory)',
     replace: 'await renameOver(disk, directory, name, content, options)',
   },
   {
     name: 'rename-before-sync',
-    file: `${log}/files/atomic-file.ts`,
+    file: 'packages/base/src/doors/disk-writes.ts',
     find: 'await syncFile(disk, file, syncClass)',
     replace: '',
   },

@@ -8,7 +8,8 @@ export {
   fetchHttp,
   fetchHttps,
   type HttpResponse,
-  isLinkLocal,
+  checkedLookup,
+  rejectLinkLocal,
   sendHttp,
 } from './doors/node-https.ts'
 export { NodeNet, type NodeNetOptions } from './doors/node-net.ts'

@@ -46,17 +46,7 @@ export {
   LogTopicIdMismatchError,
   LogWithheldError,
 } from './errors.ts'
-export {
-  isNotFound,
-  openIfThere,
-  readTextFile,
-  replaceFile,
-  syncFile,
-  transferred,
-  unlinkIfThere,
-  writeFully,
-} from './files/atomic-file.ts'
-export type { FileContent } from './files/atomic-file.ts'
+export { isNotFound, openIfThere, readTextFile, unlinkIfThere } from './files/small-files.ts'
 export { FileShortage } from './files/file-shortage.ts'
 export { parseTruncatedFileName, truncatedFileName } from './files/truncated-file.ts'
 export { openLogManager } from './manager/open-log-manager.ts'

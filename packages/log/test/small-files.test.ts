@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { leaderEpoch, offset, type ProducerId, uuid, ZERO_UUID } from '@samsa/base'
+import { leaderEpoch, offset, type ProducerId, replaceFile, uuid, ZERO_UUID } from '@samsa/base'
 import { describe, expect, test } from 'vitest'
 import { checkpointText } from './support/checkpoint-text.ts'
 import { formatLeaderEpochs, parseLeaderEpochs } from '../src/checkpoint/leader-epoch-checkpoint.ts'
@@ -9,7 +9,6 @@ import {
   parseOffsetCheckpoint,
   readOffsetCheckpoint,
 } from '../src/checkpoint/offset-checkpoint.ts'
-import { replaceFile } from '../src/files/atomic-file.ts'
 import {
   DELETE_DIRECTORY_SUFFIX,
   suffixedDirectoryName,

@@ -1,25 +1,12 @@
-import { lookup } from 'node:dns'
 import { request as requestHttp, type IncomingMessage } from 'node:http'
 import { request as requestHttps } from 'node:https'
-import type { LookupFunction } from 'node:net'
 import { finished } from 'node:stream'
-import { copyBytes, NetError } from '@samsa/base'
-import { isLinkLocal } from '@samsa/base/node'
+import { copyBytes } from '@samsa/base'
+import { checkedLookup, rejectLinkLocal } from '@samsa/base/node'
 import { type AwsRequest, errorOfNetwork, errorOfResponse, subjectOf } from './aws-request.ts'
 import { ObjectStoreError, type ReadRange } from './object-store.ts'
 
 const ERROR_BYTES_MAX = 64 * 1024
-
-const linkLocalError = (host: string): NetError =>
-  new NetError('NET_PERMISSION', `${host} is a link-local address`)
-
-const checkedLookup: LookupFunction = (host, options, done) => {
-  lookup(host, options, (error, found, family) => {
-    if (error !== null) return done(error, found, family)
-    const addresses = typeof found === 'string' ? [found] : found.map(({ address }) => address)
-    done(addresses.some(isLinkLocal) ? linkLocalError(host) : null, found, family)
-  })
-}
 
 /**
  * Sends a GET with a Range header, and copies the body into one buffer. Like `sendHttp`, which returns only text, it
@@ -32,7 +19,7 @@ export async function download(request: AwsRequest, range: ReadRange): Promise<U
   let isTimedOut = false
   let outgoing: ReturnType<typeof requestHttp> | undefined
   try {
-    if (isLinkLocal(url.hostname.replaceAll(/[[\]]/g, ''))) throw linkLocalError(url.hostname)
+    rejectLinkLocal(url)
     const send = url.protocol === 'https:' ? requestHttps : requestHttp
     const sent = (outgoing = send(url, { headers, agent, signal, lookup: checkedLookup }))
     timer = setTimeout(() => {

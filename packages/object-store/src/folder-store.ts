@@ -6,6 +6,9 @@ import {
   type OpenMode,
   type Random,
   SerialQueue,
+  syncFile,
+  transferred,
+  writeFully,
 } from '@samsa/base'
 import { forwardStore, type Operation, performCall, type StoreCall } from './forward-store.ts'
 import {
@@ -156,7 +159,7 @@ class Folder implements Pick<ObjectStore, Operation> {
       const wantedBytes = Math.min(sizeBytes, restBytes)
       const bytes = into?.subarray(0, wantedBytes) ?? new Uint8Array(wantedBytes)
       for (let at = 0; at < bytes.length;) {
-        const count = await transfer((done) =>
+        const count = await transferred((done) =>
           this.#disk.read(file, bytes.subarray(at), position + at, done),
         )
         if (count === 0) return bytes.subarray(0, at)
@@ -216,11 +219,8 @@ class Folder implements Pick<ObjectStore, Operation> {
   /** Each part is synced, so that a large upload leaves few dirty pages for a log's next sync to wait behind. */
   putPart(upload: UploadId, { number, position, bytes }: Part): Promise<string> {
     return this.#withFile(upload.key, this.#pathOfUpload(upload), 'write', async (file) => {
-      for (let at = 0; at < bytes.length;)
-        at += await transfer((done) =>
-          this.#disk.writev(file, [bytes.subarray(at)], position + at, done),
-        )
-      await transfer((done) => this.#disk.datasync(file, 'flush', (error) => done(error, 0)))
+      await writeFully(this.#disk, file, bytes, position)
+      await syncFile(this.#disk, file)
       return String(number)
     })
   }
@@ -332,11 +332,3 @@ class Folder implements Pick<ObjectStore, Operation> {
 }
 
 const directoryOf = (key: string): string => key.slice(0, key.lastIndexOf('/') + 1)
-
-function transfer(
-  start: (done: (error: DiskError | null, bytes: number) => void) => void,
-): Promise<number> {
-  return new Promise((resolve, reject) =>
-    start((error, bytes) => (error === null ? resolve(bytes) : reject(error))),
-  )
-}

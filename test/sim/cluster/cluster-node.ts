@@ -1,4 +1,4 @@
-import { type Address, type Disk, type Logger, nodeId, uuid } from '@samsa/base'
+import { type Address, type Disk, type Logger, nodeId, uuid, writeFully } from '@samsa/base'
 import {
   formatNode,
   loadStaticConfig,
@@ -7,7 +7,7 @@ import {
   startNode,
   type StaticConfig,
 } from '@samsa/broker'
-import { newDirectoryId, writeFully, writeMetaProperties } from '@samsa/log'
+import { newDirectoryId, writeMetaProperties } from '@samsa/log'
 import type { KillMode, SimHost } from '@samsa/testkit'
 import { DATA, simulatedTools } from '../support/simulated-node.ts'
 import {

@@ -1,5 +1,5 @@
 /** Tests that a node's log messages explain common mistakes in a cluster's setup. */
-import { replaceFile } from '@samsa/log'
+import { replaceFile } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { inCluster, STATIC_VOTERS } from '../support/role-cluster.ts'
 import { DATA } from '../support/simulated-node.ts'

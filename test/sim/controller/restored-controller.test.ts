@@ -1,5 +1,6 @@
 /** Tests a controller that restarts from an older disk, and so has forgotten its votes and acknowledgements. */
-import { readTextFile, replaceFile } from '@samsa/log'
+import { replaceFile } from '@samsa/base'
+import { readTextFile } from '@samsa/log'
 import { describe, expect, test } from 'vitest'
 import { selectCases } from '../../support/thorough.ts'
 import { type ClusterNode, copy, removeRecursively } from '../cluster/cluster-node.ts'

@@ -1,7 +1,6 @@
 /** Tests outages in which all three nodes go down, and restart after an administrator has changed their disks. */
-import type { Disk } from '@samsa/base'
+import { type Disk, writeFully } from '@samsa/base'
 import { Producer, valueOf } from '@samsa/client'
-import { writeFully } from '@samsa/log'
 import { describe, expect, test } from 'vitest'
 import { type ClusterNode, removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'

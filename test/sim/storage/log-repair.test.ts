@@ -5,6 +5,8 @@ import {
   leaderEpoch,
   offset,
   silentLogger,
+  syncFile,
+  writeFully,
   ZERO_UUID,
 } from '@samsa/base'
 import { Consumer, Producer } from '@samsa/client'
@@ -13,8 +15,6 @@ import {
   openPartitionLog,
   type PartitionLog,
   type ReplicaBatchSource,
-  syncFile,
-  writeFully,
 } from '@samsa/log'
 import { buildBatch } from '@samsa/protocol'
 import { crashModes, type SimHost, Simulation } from '@samsa/testkit'

@@ -18,11 +18,16 @@ export function isLinkLocal(address: string): boolean {
 const linkLocalError = (host: string): NetError =>
   new NetError('NET_PERMISSION', `${host} is a link-local address`)
 
+/** Throws if the URL's host is a link-local IP address, for which no lookup would run. */
+export function rejectLinkLocal({ hostname }: URL): void {
+  if (isLinkLocal(hostname.replaceAll(/[[\]]/g, ''))) throw linkLocalError(hostname)
+}
+
 /**
  * A DNS lookup that rejects link-local addresses. The check runs on the addresses actually used, because a separate
  * lookup could return different ones.
  */
-const checkedLookup: LookupFunction = (host, options, done) => {
+export const checkedLookup: LookupFunction = (host, options, done) => {
   lookup(host, options, (error, found, family) => {
     if (error !== null) return done(error, found, family)
     const addresses = typeof found === 'string' ? [found] : found.map(({ address }) => address)
@@ -66,7 +71,7 @@ export interface HttpResponse extends HttpsResponse {
 export async function sendHttp(request: HttpRequest): Promise<HttpResponse> {
   const { body, timeMsMax, tls } = request
   const url = new URL(request.url)
-  if (isLinkLocal(url.hostname.replaceAll(/[[\]]/g, ''))) throw linkLocalError(url.hostname)
+  rejectLinkLocal(url)
   const client =
     tls || url.protocol === 'https:'
       ? process.getBuiltinModule('node:https')

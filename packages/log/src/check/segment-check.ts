@@ -1,6 +1,5 @@
-import { type ComputeTask, offset, type Offset } from '@samsa/base'
+import { type ComputeTask, offset, type Offset, transferred } from '@samsa/base'
 import type { CleanerStopSignal } from '../clean/stop-signal.ts'
-import { transferred } from '../files/atomic-file.ts'
 import type { Log } from '../partition/log.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { CheckInput, CheckOutput } from './check-task.ts'

@@ -1,6 +1,6 @@
-import { type Disk, leaderEpoch, offset } from '@samsa/base'
+import { type Disk, leaderEpoch, offset, renameOver } from '@samsa/base'
 import type { EpochEntry } from '../epoch/leader-epoch-cache.ts'
-import { readTextFile, renameOver } from '../files/atomic-file.ts'
+import { readTextFile } from '../files/small-files.ts'
 import { LEADER_EPOCH_FILE } from '../files/names.ts'
 import {
   checkpointFields,

@@ -1,5 +1,5 @@
-import type { Disk } from '@samsa/base'
-import { readTextFile, replaceFile, unlinkIfThere } from '../files/atomic-file.ts'
+import { type Disk, replaceFile } from '@samsa/base'
+import { readTextFile, unlinkIfThere } from '../files/small-files.ts'
 import { LOST_RECORDS_FILE } from '../files/names.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
 

@@ -1,7 +1,7 @@
 import { type Disk, type Offset, offset, partitionName } from '@samsa/base'
 import { xxh32 } from '@samsa/protocol'
 import { LogFileFormatError } from '../errors.ts'
-import { isNotFound } from '../files/atomic-file.ts'
+import { isNotFound } from '../files/small-files.ts'
 import {
   checkpointFields,
   checkpointInteger,

@@ -1,6 +1,6 @@
-import { assert, type Offset } from '@samsa/base'
+import { assert, type Offset, writeFully } from '@samsa/base'
 import { type BatchView, BatchWalker } from '@samsa/protocol'
-import { unlinkIfThere, writeFully } from '../files/atomic-file.ts'
+import { unlinkIfThere } from '../files/small-files.ts'
 import { CLEANED_SUFFIX } from '../files/names.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { createSegmentFiles } from '../partition/roll.ts'

@@ -1,8 +1,7 @@
-import type { HeldFile } from '@samsa/base'
+import { type HeldFile, transferred } from '@samsa/base'
 import { BAD_BATCH_LENGTH, batchSizeAt, PARTIAL_BATCH, readInt32 } from '@samsa/protocol'
 import type { LogEnvironment } from '../environment.ts'
 import { LogCorruptBatchError } from '../errors.ts'
-import { transferred } from '../files/atomic-file.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /** Upper bound on a plausible batch size, because no producer can send a larger batch. */

@@ -1,5 +1,5 @@
 import type { Disk } from '@samsa/base'
-import { isNotFound } from './atomic-file.ts'
+import { isNotFound } from './small-files.ts'
 import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE, MANIFEST_FILE } from './names.ts'
 
 /**

@@ -1,6 +1,5 @@
-import { assert } from '@samsa/base'
+import { assert, writeFully } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { writeFully } from '../files/atomic-file.ts'
 import { CLOSED, LogFile } from '../files/file-table.ts'
 import { INDEX_PAGE_BYTES_MAX } from './page-cache.ts'
 

@@ -1,6 +1,6 @@
 import { BrokerError, type Disk } from '@samsa/base'
 import { LogFileFormatError } from '../errors.ts'
-import { isNotFound } from '../files/atomic-file.ts'
+import { isNotFound } from '../files/small-files.ts'
 import type { Finding, Remedy, Report } from './finding.ts'
 
 /** Size limit for an index, checkpoint or snapshot that is read into memory. */

@@ -1,14 +1,17 @@
-import { type Disk, offset, type Offset, ZERO_UUID } from '@samsa/base'
+import {
+  type Disk,
+  offset,
+  type Offset,
+  syncFile,
+  transferred,
+  writeFully,
+  writeNewFile,
+  ZERO_UUID,
+} from '@samsa/base'
 import { writeLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
 import { type LostRange, writeLostRanges } from '../checkpoint/lost-records-file.ts'
 import { defaultLogConfig } from '../config.ts'
-import {
-  syncFile,
-  transferred,
-  unlinkIfThere,
-  writeFully,
-  writeNewFile,
-} from '../files/atomic-file.ts'
+import { unlinkIfThere } from '../files/small-files.ts'
 import {
   CLEANED_SUFFIX,
   INDEX_SUFFIX,

@@ -1,9 +1,8 @@
-import { type Disk, SerialQueue } from '@samsa/base'
+import { type Disk, replaceFile, SerialQueue } from '@samsa/base'
 import {
   formatOffsetCheckpoint,
   type OffsetCheckpointEntry,
 } from '../checkpoint/offset-checkpoint.ts'
-import { replaceFile } from '../files/atomic-file.ts'
 
 /**
  * Writes one checkpoint file of a log directory. At most one write is running and one is queued; later callers

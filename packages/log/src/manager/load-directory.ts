@@ -3,7 +3,7 @@ import { forEachLimited, NO_OFFSET, offset, partitionName, type Uuid, ZERO_UUID 
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogPostponedError } from '../errors.ts'
-import { unlinkIfThere } from '../files/atomic-file.ts'
+import { unlinkIfThere } from '../files/small-files.ts'
 import {
   DELETE_DIRECTORY_SUFFIX,
   hasDirectorySuffix,

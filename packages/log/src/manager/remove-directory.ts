@@ -1,5 +1,5 @@
 import { type Disk, DiskError } from '@samsa/base'
-import { isNotFound } from '../files/atomic-file.ts'
+import { isNotFound } from '../files/small-files.ts'
 
 /**
  * Number of attempts to remove a directory. Other programs, such as a NAS indexer, may add files while it is being

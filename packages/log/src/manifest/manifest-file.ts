@@ -2,7 +2,7 @@ import type { Disk } from '@samsa/base'
 import { xxh32 } from '@samsa/protocol'
 import type { EpochEntry } from '../epoch/leader-epoch-cache.ts'
 import { LogFileFormatError } from '../errors.ts'
-import { readTextFile, unlinkIfThere } from '../files/atomic-file.ts'
+import { readTextFile, unlinkIfThere } from '../files/small-files.ts'
 import { MANIFEST_FILE } from '../files/names.ts'
 import type { UndecidedGap } from './offset-range.ts'
 

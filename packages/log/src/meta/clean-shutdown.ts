@@ -1,5 +1,5 @@
-import { type Disk, DiskError } from '@samsa/base'
-import { readTextFile, unlinkIfThere, writeNewFile } from '../files/atomic-file.ts'
+import { type Disk, DiskError, writeNewFile } from '@samsa/base'
+import { readTextFile, unlinkIfThere } from '../files/small-files.ts'
 import { CLEAN_SHUTDOWN_FILE } from '../files/names.ts'
 import type { CleanShutdownMarker } from '../types.ts'
 

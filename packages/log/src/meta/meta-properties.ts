@@ -3,12 +3,13 @@ import {
   parseProperties,
   propertyText,
   type Random,
+  replaceFile,
   type Uuid,
   ZERO_UUID,
 } from '@samsa/base'
 import { parseUuid, xxh32 } from '@samsa/protocol'
 import { MetaPropertiesError } from '../errors.ts'
-import { readTextFile, replaceFile } from '../files/atomic-file.ts'
+import { readTextFile } from '../files/small-files.ts'
 import { META_PROPERTIES_FILE } from '../files/names.ts'
 import type { MetaProperties } from '../types.ts'
 

@@ -1,7 +1,7 @@
-import { type Disk, type Uuid, ZERO_UUID } from '@samsa/base'
+import { type Disk, renameOver, type Uuid, ZERO_UUID } from '@samsa/base'
 import { parseUuid } from '@samsa/protocol'
 import { LogFileFormatError } from '../errors.ts'
-import { readTextFile, renameOver } from '../files/atomic-file.ts'
+import { readTextFile } from '../files/small-files.ts'
 import { PARTITION_METADATA_FILE } from '../files/names.ts'
 
 /**

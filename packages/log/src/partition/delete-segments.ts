@@ -1,5 +1,5 @@
 import type { Offset } from '@samsa/base'
-import { isNotFound, unlinkIfThere } from '../files/atomic-file.ts'
+import { isNotFound, unlinkIfThere } from '../files/small-files.ts'
 import type { LogFile } from '../files/file-table.ts'
 import { DELETED_SUFFIX, offsetFileName, SNAPSHOT_SUFFIX } from '../files/names.ts'
 import type { Segment } from '../segment/segment.ts'

@@ -1,5 +1,5 @@
 import { DiskError } from '@samsa/base'
-import { unlinkIfThere } from '../files/atomic-file.ts'
+import { unlinkIfThere } from '../files/small-files.ts'
 import { CLOSED } from '../files/file-table.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import { Segment } from '../segment/segment.ts'

@@ -1,5 +1,4 @@
-import { METADATA_TOPIC_ID } from '@samsa/base'
-import { renameOver, replaceFile, writeNewFile } from '../files/atomic-file.ts'
+import { METADATA_TOPIC_ID, renameOver, replaceFile, writeNewFile } from '@samsa/base'
 import { isFullDisk } from '../files/disk-faults.ts'
 import { MANIFEST_FILE, TIERED_LOGS_FILE } from '../files/names.ts'
 import { formatManifest, removeManifest, type SegmentManifest } from '../manifest/manifest-file.ts'

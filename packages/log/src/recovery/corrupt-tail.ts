@@ -1,6 +1,6 @@
-import { offset } from '@samsa/base'
+import { offset, syncFile, transferred, writeFully } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { syncFile, transferred, unlinkIfThere, writeFully } from '../files/atomic-file.ts'
+import { unlinkIfThere } from '../files/small-files.ts'
 import { isFullDisk } from '../files/disk-faults.ts'
 import { fileNameOf } from '../files/names.ts'
 import { truncatedFileName } from '../files/truncated-file.ts'

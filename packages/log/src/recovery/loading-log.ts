@@ -1,7 +1,7 @@
 import type { Offset } from '@samsa/base'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
-import { unlinkIfThere } from '../files/atomic-file.ts'
+import { unlinkIfThere } from '../files/small-files.ts'
 import type { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
 import type { SegmentManifest } from '../manifest/manifest-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'

@@ -1,4 +1,4 @@
-import type { Counter } from '@samsa/base'
+import { type Counter, transferred } from '@samsa/base'
 import {
   batchSizeAt,
   BatchView,
@@ -11,7 +11,6 @@ import { isDisplaced } from '../check/displaced-batch.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogOldFormatError } from '../errors.ts'
-import { transferred } from '../files/atomic-file.ts'
 import { isFullDisk } from '../files/disk-faults.ts'
 import { NO_FIRST_TIMESTAMP, type Segment } from '../segment/segment.ts'
 import type { BadBatch } from './find-valid-batch.ts'

@@ -1,5 +1,5 @@
 import type { Disk, Logger } from '@samsa/base'
-import { unlinkIfThere } from '../files/atomic-file.ts'
+import { unlinkIfThere } from '../files/small-files.ts'
 import {
   CLEANED_SUFFIX,
   DELETED_SUFFIX,

@@ -1,7 +1,6 @@
-import { DiskError, offset, type Offset } from '@samsa/base'
+import { DiskError, offset, type Offset, transferred } from '@samsa/base'
 import { type CheckOutput, createCheckTask } from '../check/check-task.ts'
 import { LogSegmentChangedError, LogSegmentDamagedError } from '../errors.ts'
-import { transferred } from '../files/atomic-file.ts'
 import type { LogFile } from '../files/file-table.ts'
 import type { EntryFile } from '../index/entry-file.ts'
 import type { LogCore } from '../partition/log-core.ts'

@@ -1,5 +1,12 @@
-import { type Disk, DiskError, parseProperties, propertyText, type Uuid } from '@samsa/base'
-import { readTextFile, replaceFile } from '@samsa/log'
+import {
+  type Disk,
+  DiskError,
+  parseProperties,
+  propertyText,
+  replaceFile,
+  type Uuid,
+} from '@samsa/base'
+import { readTextFile } from '@samsa/log'
 import { parseUuid } from '@samsa/protocol'
 
 /** The file that lists a node's log directories. It is written to each of them if the node has more than one. */

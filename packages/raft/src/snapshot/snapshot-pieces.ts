@@ -1,5 +1,5 @@
-import { type Clock, type Disk, DiskError } from '@samsa/base'
-import { openIfThere, syncFile, transferred, writeFully } from '@samsa/log'
+import { type Clock, type Disk, DiskError, syncFile, transferred, writeFully } from '@samsa/base'
+import { openIfThere } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import { isOfNewerRelease } from '../errors.ts'
 import { PART_SUFFIX } from '../store/snapshot-files.ts'

@@ -1,5 +1,4 @@
-import type { Clock, Disk, FileDescriptor } from '@samsa/base'
-import { transferred } from '@samsa/log'
+import { type Clock, type Disk, type FileDescriptor, transferred } from '@samsa/base'
 import { type BatchTools, BatchView, BatchWalker, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { RaftFileFormatError } from '../errors.ts'
 import { batchSteps, checkBatch, recordsIn } from '../record/batch-codec.ts'

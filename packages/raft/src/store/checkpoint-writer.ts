@@ -1,5 +1,4 @@
-import { type Disk, DiskError, type FileDescriptor, type Logger } from '@samsa/base'
-import { syncFile } from '@samsa/log'
+import { type Disk, DiskError, type FileDescriptor, type Logger, syncFile } from '@samsa/base'
 import {
   checkpointPathsOf,
   encodeQuorumCheckpoint,

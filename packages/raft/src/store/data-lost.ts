@@ -1,5 +1,5 @@
-import type { Disk } from '@samsa/base'
-import { readTextFile, replaceFile } from '@samsa/log'
+import { type Disk, replaceFile } from '@samsa/base'
+import { readTextFile } from '@samsa/log'
 import { RaftDataLostError } from '../errors.ts'
 
 /** Marker file in the metadata log directory of a node that stopped because other voters lack committed records. */

@@ -1,5 +1,5 @@
-import type { Disk } from '@samsa/base'
-import { readTextFile, replaceFile } from '@samsa/log'
+import { type Disk, replaceFile } from '@samsa/base'
+import { readTextFile } from '@samsa/log'
 import { logDirectoryOf } from './quorum-checkpoint.ts'
 
 /** Reports that the cluster has continued without committed metadata, until an administrator deletes the file. */

@@ -1,5 +1,4 @@
-import type { Disk } from '@samsa/base'
-import { replaceFile } from '@samsa/log'
+import { type Disk, replaceFile } from '@samsa/base'
 
 /** Marker file for a metadata log that started empty and has not caught up with a leader yet. */
 const NEW_LOG_FILE = 'new-log'

@@ -1,5 +1,11 @@
-import { type Disk, type FileDescriptor, type Logger, METADATA_TOPIC_ID } from '@samsa/base'
-import { readTextFile, replaceFile } from '@samsa/log'
+import {
+  type Disk,
+  type FileDescriptor,
+  type Logger,
+  METADATA_TOPIC_ID,
+  replaceFile,
+} from '@samsa/base'
+import { readTextFile } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import { RaftLogIncompleteError } from '../errors.ts'
 import { checkpointPathsOf, readQuorumCheckpoints } from './quorum-checkpoint.ts'

@@ -5,9 +5,10 @@ import {
   type LeaderEpoch,
   type NodeId,
   nodeId,
+  replaceFile,
   type Uuid,
 } from '@samsa/base'
-import { readTextFile, replaceFile } from '@samsa/log'
+import { readTextFile } from '@samsa/log'
 import {
   DecodeError,
   parseQuorumState as parseStoredState,

@@ -1,5 +1,4 @@
-import type { Disk, SyncClass } from '@samsa/base'
-import { type FileContent, replaceFile } from '@samsa/log'
+import { type Disk, type FileContent, replaceFile, type SyncClass } from '@samsa/base'
 import type { BatchTools } from '@samsa/protocol'
 import { buildSnapshot } from '../snapshot/build-snapshot.ts'
 import type { Snapshot, SnapshotHead } from '../snapshot/snapshot.ts'

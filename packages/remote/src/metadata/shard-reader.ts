@@ -1,7 +1,15 @@
-import { type Clock, type Disk, type Logger, messageOf, SerialQueue, sleep } from '@samsa/base'
+import {
+  type Clock,
+  type Disk,
+  type Logger,
+  messageOf,
+  replaceFile,
+  SerialQueue,
+  sleep,
+} from '@samsa/base'
 import type { PartitionReader, ReadResult, ReadTarget } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import { readFileIfThere, replaceFile } from '../work/files.ts'
+import { readFileIfThere } from '../work/files.ts'
 import { TierError } from '../work/problems.ts'
 import type { PartitionSegments } from './partition-segments.ts'
 import { type Bookmark, checksumOf, Shard, type ShardId } from './shard.ts'

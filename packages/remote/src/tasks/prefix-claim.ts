@@ -1,6 +1,6 @@
-import { messageOf, SerialQueue } from '@samsa/base'
+import { messageOf, replaceFile, SerialQueue } from '@samsa/base'
 import { createOnce } from '@samsa/object-store/core'
-import { readFileIfThere, replaceFile } from '../work/files.ts'
+import { readFileIfThere } from '../work/files.ts'
 import { TierError } from '../work/problems.ts'
 import { CLUSTER_OBJECT, clusterIdIn, readClusterObject } from './own-objects.ts'
 import type { RemoteLogHost } from './types.ts'

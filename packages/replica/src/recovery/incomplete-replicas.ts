@@ -4,16 +4,11 @@ import {
   type Logger,
   type NodeId,
   partitionName,
+  replaceFile,
   SerialQueue,
   type Uuid,
 } from '@samsa/base'
-import {
-  type LogManager,
-  type PartitionLog,
-  readTextFile,
-  replaceFile,
-  unlinkIfThere,
-} from '@samsa/log'
+import { type LogManager, type PartitionLog, readTextFile, unlinkIfThere } from '@samsa/log'
 import type { MetadataDelta, MetadataImage, MetadataPublisher, TopicImage } from '@samsa/metadata'
 import { parseUuid } from '@samsa/protocol'
 

@@ -8,8 +8,11 @@ import {
   offset,
   type Offset,
   SerialQueue,
+  syncFile,
   type Timer,
+  transferred,
   type Wheel,
+  writeFully,
 } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
 import {
@@ -17,11 +20,8 @@ import {
   type LogRead,
   parseTruncatedFileName,
   type PartitionLog,
-  syncFile,
-  transferred,
   truncatedFileName,
   unlinkIfThere,
-  writeFully,
 } from '@samsa/log'
 import {
   BatchView,

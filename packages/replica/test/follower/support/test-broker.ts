@@ -9,6 +9,7 @@ import {
   type NodeId,
   offset,
   type Offset,
+  replaceFile,
   silentLogger,
   type Uuid,
   uuid,
@@ -20,7 +21,6 @@ import {
   type LogLimits,
   openPartitionLog,
   type OwnedPartitionLog,
-  replaceFile,
 } from '@samsa/log'
 import {
   type BatchTools,
