@@ -5,6 +5,7 @@ import { type EpochEntry, LeaderEpochCache } from '../epoch/leader-epoch-cache.t
 import { LogFileFormatError } from '../errors.ts'
 import { LEADER_EPOCH_FILE } from '../files/names.ts'
 import type { SegmentComparison } from '../manifest/compare-segments.ts'
+import type { SegmentManifest } from '../manifest/manifest-file.ts'
 import type { HeaderCursor } from '../segment/header-cursor.ts'
 import { cursorFrom } from '../segment/locate.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -26,7 +27,8 @@ export async function loadEpochs(
   const synced = gaps.findLast(({ to }) => hints.isCleanStop || to <= hints.recoveryPoint)
   const from = Math.max(firstBase, synced?.to ?? 0)
   // After a crash, a manifest may end before the log does. Recovery adds only the epochs of local batches.
-  const lacksRemoteEpochs = config.isTiered && (log.manifest?.logEndOffset ?? from) < from
+  const lacksRemoteEpochs =
+    config.isTiered && log.manifest !== undefined && epochsEndOf(log.manifest) < from
   if (entries !== undefined && !isBehind && !lacksRemoteEpochs) {
     const epochs = new LeaderEpochCache(entries)
     epochs.noteWritten(stored ?? [])
@@ -42,6 +44,11 @@ export async function loadEpochs(
   return epochs
 }
 
+/** The offset up to which a manifest has all epochs. That of a restart from the tier lists only its snapshot. */
+function epochsEndOf({ logEndOffset, segments, snapshots }: SegmentManifest): number {
+  return segments.length === 0 ? (snapshots.at(-1)?.[0] ?? logEndOffset) : logEndOffset
+}
+
 /**
  * A file from before the log reached this offset may lack epochs, so it counts only if it has the one that follows.
  * Otherwise they are restored from remote storage.
@@ -53,7 +60,7 @@ function findEpochsBelow(
   { entries: [next] }: LeaderEpochCache,
 ): readonly EpochEntry[] {
   const current = stored?.some(({ epoch }) => epoch === next?.epoch) ? stored : undefined
-  const listed = manifest !== undefined && manifest.logEndOffset >= at ? manifest.epochs : current
+  const listed = manifest !== undefined && epochsEndOf(manifest) >= at ? manifest.epochs : current
   return listed?.filter(({ startOffset }) => startOffset < at) ?? []
 }
 

@@ -19,7 +19,7 @@ export async function findHidingGaps(
   lost: readonly OffsetRange[],
 ): Promise<UndecidedGap[]> {
   const { config, environment, identity, logEndOffset, logStartOffset, segments, snapshots } = core
-  const syncedTo = Math.max(core.manifest?.logEndOffset ?? Infinity, core.recoveryPoint)
+  const syncedTo = Math.max(core.manifest?.logEndOffset ?? 0, core.recoveryPoint)
   const gaps: UndecidedGap[] = []
   for (const [index, { baseOffset, sizeBytes }] of segments.all.slice(0, -1).entries()) {
     const to = segments.at(index + 1)!.baseOffset
