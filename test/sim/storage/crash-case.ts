@@ -81,12 +81,28 @@ async function viewsOf({ manager }: StorageNode): Promise<readonly LogView[]> {
 }
 
 function expectSameLogs(when: string, got: readonly LogView[], expected: readonly LogView[]): void {
-  const [one, other] = [got.map(fingerprintOf).join(' '), expected.map(fingerprintOf).join(' ')]
+  const print = (views: readonly LogView[], others: readonly LogView[]): string =>
+    views.map((view, at) => fingerprintOf(fromLaterLocalStart(view, others[at]))).join(' ')
+  const [one, other] = [print(got, expected), print(expected, got)]
   if (one === other) return
   let at = 0
   while (one[at] === other[at]) at += 1
-  const [now, before] = [one, other].map((print) => print.slice(Math.max(0, at - 60), at + 60))
+  const [now, before] = [one, other].map((text) => text.slice(Math.max(0, at - 60), at + 60))
   throw new Error(`the logs changed ${when}: now …${now}…, before …${before}…`)
+}
+
+/** The future log of an interrupted move can still have segments that are only remote for the current log. */
+function fromLaterLocalStart(view: LogView, other: LogView | undefined): LogView {
+  if (other === undefined || other.localStartOffset === view.localStartOffset) return view
+  const localStartOffset = Math.max(view.localStartOffset, other.localStartOffset)
+  const earlierStart = Math.min(view.localStartOffset, other.localStartOffset)
+  return {
+    ...view,
+    localStartOffset,
+    epochs: view.epochs.filter(({ startOffset }) => startOffset < earlierStart),
+    batches: view.batches.filter(({ nextOffset }) => nextOffset > localStartOffset),
+    aborted: view.aborted.filter(({ lastOffset }) => lastOffset >= localStartOffset),
+  }
 }
 
 /** A producer ID that no crash test script uses, so it has no open transaction. */
