@@ -16,6 +16,7 @@ export interface LogView {
   readonly topicId: Uuid
   readonly startOffset: number
   readonly localStartOffset: number
+  readonly isTiered: boolean
   /** The leader epochs of the records that are only in remote storage. */
   readonly epochs: readonly EpochEntry[]
   readonly endOffset: number
@@ -45,6 +46,7 @@ export async function viewOf(log: PartitionLog): Promise<LogView> {
     topicId: log.topicId,
     startOffset: logStartOffset,
     localStartOffset: log.localLogStartOffset,
+    isTiered: log.config.isTiered,
     epochs: log.tier.leaderEpochs.filter(
       ({ startOffset }) => startOffset < log.localLogStartOffset,
     ),

@@ -63,17 +63,22 @@ function isAbortMarker(batch: BatchView): boolean {
 
 /**
  * Checks that the log's transaction state matches its batches. If its first batches were deleted, a transaction may
- * have begun before the first remaining batch.
+ * have begun before the first remaining batch. In a tiered log, it may also have begun in lost offsets.
  */
 export function checkTransactions(view: LogView): void {
   const { aborted, open } = transactionsOf(view)
   const seenStart = view.batches[0]?.baseOffset ?? view.endOffset
+  const isGone = (at: number): boolean =>
+    (at >= 0 && at < seenStart) ||
+    (at >= 0 &&
+      view.isTiered &&
+      !view.batches.some((it) => it.baseOffset <= at && at < it.nextOffset))
   const known = view.aborted.filter(({ lastOffset }) => lastOffset >= seenStart)
   for (const one of aborted) {
     const match = known.find(({ lastOffset }) => lastOffset === one.lastOffset)
     const isSame =
       match?.producerId === one.producerId &&
-      (match.firstOffset === one.firstOffset || match.firstOffset < seenStart)
+      (match.firstOffset === one.firstOffset || isGone(match.firstOffset))
     if (!isSame) {
       throw new Error(
         `${view.name}: ${JSON.stringify(one)} was aborted, but the log reports ${formatValue(match)}`,
@@ -83,15 +88,15 @@ export function checkTransactions(view: LogView): void {
   for (const [producerId, firstOffset] of open) {
     const producer = view.producers.find((one) => one.producerId === producerId)
     const first = producer?.currentTransactionFirstOffset ?? -1
-    if (first !== firstOffset && !(first >= 0 && first < seenStart)) {
+    if (first !== firstOffset && !isGone(first)) {
       throw new Error(
         `${view.name}: producer ${producerId} has an open transaction from offset ${firstOffset}, but the log reports ${first}`,
       )
     }
   }
   const firstOpen = Math.min(view.endOffset, ...open.values())
-  const isAnyStartDeleted = view.producers.some(
-    ({ currentTransactionFirstOffset: first }) => first >= 0 && first < seenStart,
+  const isAnyStartDeleted = view.producers.some(({ currentTransactionFirstOffset: first }) =>
+    isGone(first),
   )
   const { lastStableOffset } = view
   if (lastStableOffset > firstOpen || (lastStableOffset < firstOpen && !isAnyStartDeleted)) {

@@ -53,11 +53,20 @@ export class ProducerState {
     this.transactions.load(producers)
   }
 
-  /** Adds a snapshot's open transactions whose producers have none here, because their first batches are lost. */
+  /**
+   * Adds a snapshot's open transactions whose producers have none here, because their first batches are lost. It takes
+   * no sequences, which would hide that loss from the producer.
+   */
   addTransactions(producers: readonly ProducerEntry[]): void {
-    const isOpen = (entry?: ProducerEntry): boolean =>
-      (entry?.currentTransactionFirstOffset ?? NO_OFFSET) !== NO_OFFSET
-    this.load(producers.filter((it) => isOpen(it) && !isOpen(this.producers.get(it.producerId))))
+    const added: ProducerEntry[] = []
+    for (const later of producers) {
+      const known = this.producers.get(later.producerId)
+      const isOpen = (known?.currentTransactionFirstOffset ?? NO_OFFSET) !== NO_OFFSET
+      if (isOpen || later.currentTransactionFirstOffset === NO_OFFSET) continue
+      const batches = known?.producerEpoch === later.producerEpoch ? known.batches : []
+      added.push(Object.assign(new ProducerEntry(later.producerId), later, { batches }))
+    }
+    this.load(added)
   }
 
   /**

@@ -27,8 +27,7 @@ export async function loadEpochs(
   const synced = gaps.findLast(({ to }) => hints.isCleanStop || to <= hints.recoveryPoint)
   const from = Math.max(firstBase, synced?.to ?? 0)
   // After a crash, a manifest may end before the log does. Recovery adds only the epochs of local batches.
-  const lacksRemoteEpochs =
-    config.isTiered && log.manifest !== undefined && epochsEndOf(log.manifest) < from
+  const lacksRemoteEpochs = config.isTiered && (log.manifest?.logEndOffset ?? from) < from
   if (entries !== undefined && !isBehind && !lacksRemoteEpochs) {
     const epochs = new LeaderEpochCache(entries)
     epochs.noteWritten(stored ?? [])

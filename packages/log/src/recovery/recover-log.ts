@@ -52,11 +52,9 @@ async function recoverFrom(
   // Remove the leader epochs of the range being recovered. Recovery rebuilds them from the batches, and stale
   // entries would prevent that.
   epochs.truncateFromEnd(start)
-  // Remote storage may have a synced gap's batches, and only the snapshot after it shows the transactions that began
-  // there. After a power failure, that snapshot would hide from a producer that its batches are lost.
-  const syncedTo = Math.max(log.manifest?.logEndOffset ?? 0, log.hints.recoveryPoint)
+  // Remote storage may have a gap's batches, and only the snapshot after it shows the transactions that began there.
   const followsGap = (at: Offset): boolean =>
-    log.config.isTiered && at <= syncedTo && log.gaps.some(({ to }) => to === at)
+    log.config.isTiered && log.gaps.some(({ to }) => to === at)
   await snapshots.remove((at) => at > start && !followsGap(at))
   await loadProducers(log, producers, snapshots, start)
   let logEndOffset: number = start

@@ -19,7 +19,10 @@ export async function findHidingGaps(
   lost: readonly OffsetRange[],
 ): Promise<UndecidedGap[]> {
   const { config, environment, identity, logEndOffset, logStartOffset, segments, snapshots } = core
-  const syncedTo = Math.max(core.manifest?.logEndOffset ?? 0, core.recoveryPoint)
+  const { manifest, recoveryPoint } = core
+  // After a truncation, only its closed segments show how far a manifest reaches.
+  const listedEnd = manifest?.segments.at(-1)?.endOffset ?? manifest?.logEndOffset ?? 0
+  const syncedTo = Math.max(listedEnd, recoveryPoint)
   const gaps: UndecidedGap[] = []
   for (const [index, { baseOffset, sizeBytes }] of segments.all.slice(0, -1).entries()) {
     const to = segments.at(index + 1)!.baseOffset
