@@ -13,9 +13,9 @@ export interface LongSuite {
   readonly requires?: readonly Requirement[]
   /**
    * Decides when the test suite may run. A simulated suite uses virtual time, so it can run beside a suite with real
-   * processes. A suite that measures latency must run alone.
+   * processes. An exclusive suite runs alone, because it measures latency or keeps every core busy by itself.
    */
-  readonly kind: 'simulated' | 'real' | 'latency'
+  readonly kind: 'simulated' | 'real' | 'exclusive'
 }
 
 function variable(name: string): Requirement {
@@ -110,7 +110,7 @@ export const longSuites: readonly LongSuite[] = [
 
   {
     name: 'thorough',
-    kind: 'real',
+    kind: 'exclusive',
     script: ['test', 'unit', 'sim', 'e2e', 'compat'],
     environment: thorough,
   },
@@ -172,7 +172,7 @@ export const longSuites: readonly LongSuite[] = [
     environment: networkThreads,
     requires: [namespaces],
   },
-  { name: 'chaos-clients', kind: 'latency', script: ['chaos:load'] },
+  { name: 'chaos-clients', kind: 'exclusive', script: ['chaos:load'] },
   { name: 'docker', kind: 'real', script: ['docker:test'], requires: docker },
   {
     name: 'kubernetes',

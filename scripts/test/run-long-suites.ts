@@ -39,8 +39,8 @@ export function reasonToSkip({ requires = [] }: LongSuite): string | undefined {
 }
 
 /**
- * Runs the long test suites. Those that start real processes run one at a time, while the simulated ones run
- * alongside at low priority. Suites that measure latency run last, alone. Returns the results in input order.
+ * Runs the long test suites, the exclusive ones first. Then those that start real processes run one at a time, while
+ * the simulated ones run alongside at low priority. Returns the results in input order.
  */
 export async function runLongSuites(
   suites: readonly LongSuite[],
@@ -56,8 +56,8 @@ export async function runLongSuites(
       options.report(`[${results.size}/${suites.length}] ${suite.name} ${result.status}`)
     }
   }
+  await runAll('exclusive')
   await Promise.all([runAll('real'), runAll('simulated')])
-  await runAll('latency')
   return suites.map(({ name }) => results.get(name)!)
 }
 

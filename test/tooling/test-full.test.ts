@@ -52,14 +52,12 @@ test('the table has a row for each suite, and a failure does not stop the later 
   expect(status).toBe(1)
 })
 
-test('a suite that measures latency starts only after all others have finished', () => {
+test('an exclusive suite finishes before any other starts', () => {
   const scripts = { 'chaos:load': 'echo', 'docker:test': 'echo', mutants: 'echo' }
   const { lines } = runFull(scripts, 'chaos-clients', 'docker', 'mutants')
-  const started = lines.findIndex((line) => line.startsWith('chaos-clients started'))
-  expect(lines.slice(started - 1, started + 2).map((line) => line.slice(0, 5))).toEqual([
-    '[2/3]',
-    'chaos',
-    '[3/3]',
+  expect(lines.slice(1, 3).map((line) => line.split(',')[0])).toEqual([
+    'chaos-clients started',
+    '[1/3] chaos-clients passed',
   ])
 })
 
