@@ -17,6 +17,7 @@ import {
   testSource,
 } from '@samsa/connect/api'
 import { builtInConnectors } from '@samsa/connectors'
+import { place, runSink } from '@samsa/connectors/sink-testing'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { runSql } from '../peers/databases.ts'
 import { type Database, startPeer } from '../peers/start-peer.ts'
@@ -412,6 +413,31 @@ describe.for(['postgres', 'mysql', 'mariadb'] as const)('%s', (name) => {
       expect(await sql(`SELECT id FROM ${table}_log`)).toEqual(['1'])
     },
   )
+
+  test('warns of what a retry may repeat if the connection is lost in a write', async () => {
+    await sql(`CREATE TABLE severed (id bigint, title text, body text);
+      ${
+        isPostgres
+          ? `CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(60); RETURN NULL; END';
+            CREATE CONSTRAINT TRIGGER hold AFTER INSERT ON severed INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION hold()`
+          : 'CREATE TRIGGER hold AFTER INSERT ON severed FOR EACH ROW DO SLEEP(60)'
+      }`)
+    const sink = await runSink(debeziumSqlSink, connection)
+    const failure = sink.write(place([row('severed', { id: 1 })])).catch((error: unknown) => error)
+    const findWriter = async () =>
+      (
+        await sql(
+          isPostgres
+            ? "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+            : "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'",
+        )
+      )[0]
+    await expect.poll(findWriter, { timeout: 20_000 }).toBeTruthy()
+    const id = await findWriter()
+    await sql(isPostgres ? `SELECT pg_terminate_backend(${id})` : `KILL ${id}`)
+    expect(await failure).toBeInstanceOf(RetriableError)
+    expect(sink.logs.join()).toContain(isPostgres ? 'duplicate rows' : 'MyISAM')
+  })
 
   test('reads a row that gets the same whole second as the one before it', async () => {
     await sql(

@@ -304,6 +304,57 @@ test('a write whose commit gets no answer is not atomic', async () => {
   expect(sink.isAtomic()).toBe(false)
 })
 
+describe('a write that is retried', () => {
+  /** A session whose every `step` fails. If the connection is lost, the rollback fails too. */
+  function failAt(dialect: Dialect, step: string, isLost = true): FakeSession {
+    const session = new FakeSession(dialect)
+    const run = session.run.bind(session)
+    const fail = () => Promise.reject(new RetriableError('interrupted'))
+    session.run = (sql) => (sql === step || (isLost && sql === 'ROLLBACK') ? fail() : run(sql))
+    session.close = () => run('ROLLBACK')
+    if (step === 'INSERT') session.execute = fail
+    return session
+  }
+  const records = place([row(1, 'a')], 7)
+
+  test.for([
+    ['mysql', 'INSERT', 'insert', true, /t-0 from offset 7.*MyISAM/],
+    ['mysql', 'INSERT', 'upsert', true, /MyISAM/],
+    ['mysql', 'INSERT', 'insert', false, /^$/],
+    ['mysql', 'BEGIN', 'insert', true, /^$/],
+    ['postgres', 'INSERT', 'insert', true, /^$/],
+    ['postgres', 'COMMIT', 'insert', true, /t-0 from offset 7.*duplicate rows/],
+    ['postgres', 'COMMIT', 'insert', false, /^$/],
+    ['postgres', 'COMMIT', 'upsert', true, /^$/],
+  ] as const)(
+    'warns only if it may repeat rows: %s fails at %s in %s mode, connection lost: %s',
+    async ([dialect, step, mode, isLost, warning]) => {
+      const sink = await start(failAt(dialect, step, isLost), mode === 'upsert' ? UPSERT : {})
+      await expect(sink.write(records)).rejects.toThrow(RetriableError)
+      expect(sink.logs.join()).toMatch(warning)
+    },
+  )
+
+  test.for([
+    ['COMMIT', true],
+    ['INSERT', false],
+  ] as const)(
+    'fails after the third lost %s that may have stored its rows',
+    async ([step, isTransactional]) => {
+      const session = failAt('mysql', step)
+      session.isTransactional = () => Promise.resolve(isTransactional)
+      const sink = await start(session)
+      for (const batch of [place([row(0, 'other')]), records, records])
+        await expect(sink.write(batch)).rejects.toThrow(RetriableError)
+      await expect(sink.write(records)).rejects.toThrow('3 times')
+      expect(sink.isAtomic()).toBe(false)
+      const upserting = await start(session, UPSERT)
+      for (const batch of [records, records, records])
+        await expect(upserting.write(batch)).rejects.toThrow(RetriableError)
+    },
+  )
+})
+
 test.for([new RangeError('bad value'), new RetriableError('lock wait timeout')])(
   'a write that its rollback cannot undo is not repeated after %s',
   async (failure) => {

@@ -9,6 +9,7 @@ import {
 import type { OpenSession } from '../database/open-session.ts'
 import { formatParameter } from '../database/postgres-session.ts'
 import type { Session } from '../database/session.ts'
+import { LostWrites, type PendingWrite } from './lost-writes.ts'
 import { type Change, listFields, readChange } from './record-shape.ts'
 import { PartialRollbackError, rollBack } from './roll-back.ts'
 import { COLUMN_ADVICE, ColumnError, type Row, RowMapper } from './row-mapper.ts'
@@ -48,6 +49,8 @@ export class SqlWriter implements SinkTask {
   readonly #finished = new WeakSet<SinkRecord>()
   /** The quoted names of tables in which a rollback may undo nothing, such as MyISAM tables. */
   readonly #nonTransactional = new Set<string>()
+  readonly #lostWrites = new LostWrites((message) => this.#warnOnce(message))
+  #pending: PendingWrite | undefined
   #schemaCount = 0
   #session: Session | undefined
 
@@ -94,7 +97,9 @@ export class SqlWriter implements SinkTask {
     try {
       const session = this.#session ?? (await this.#connect())
       for (const attempt of ['fast', 'careful', 'immediate'] as const) {
-        if (await this.#tryWrite(session, records, attempt)) {
+        const isWritten = await this.#tryWrite(session, records, attempt)
+        this.#pending = undefined
+        if (isWritten) {
           this.isAtomic = true
           return
         }
@@ -112,11 +117,16 @@ export class SqlWriter implements SinkTask {
     }
   }
 
-  /** Rolls a failed MySQL write back explicitly, to learn if that undid everything. Returns the error to throw. */
+  /** Rolls a failed write back explicitly, to learn if that undid everything. Returns the error to throw. */
   async #abandon(cause: Error): Promise<Error> {
-    if (this.#session?.dialect !== 'mysql' || cause instanceof PartialRollbackError) return cause
-    const failure = await rollBack(this.#session, cause).catch((error: unknown) => error)
-    return failure instanceof PartialRollbackError ? failure : cause
+    const [session, pending] = [this.#session, this.#pending]
+    this.#pending = undefined
+    if (session === undefined || cause instanceof PartialRollbackError) return cause
+    if (session.dialect !== 'mysql' && !pending?.mayBeStored) return cause
+    const failure = await rollBack(session, cause).catch((error: unknown) => error)
+    if (failure instanceof PartialRollbackError) return failure
+    if (failure === undefined || pending === undefined) return cause
+    return this.#lostWrites.report(session.dialect, pending, cause)
   }
 
   async stop(): Promise<void> {
@@ -138,12 +148,14 @@ export class SqlWriter implements SinkTask {
     const groups = groupRows(session, mapped, this.#settings.rowsMax)
     if (groups.length === 0) return true
     await session.run('BEGIN')
+    this.#pending = { rows: mapped, mayBeStored: false }
     if (attempt === 'immediate' && session.dialect === 'postgres')
       await session.run('SET CONSTRAINTS ALL IMMEDIATE')
     if (attempt !== 'fast') for (const rows of groups) await this.#applyValid(session, rows)
     try {
       if (attempt === 'fast') for (const rows of groups) await apply(session, rows)
       this.isAtomic = false
+      this.#pending = { rows: mapped, mayBeStored: true }
       await session.run('COMMIT')
       return true
     } catch (error) {
@@ -159,11 +171,13 @@ export class SqlWriter implements SinkTask {
     for (const row of rows) {
       // Each row gets an explicit transaction, because only then does MySQL report what a rollback could not undo.
       await session.run('BEGIN')
+      this.#pending = { rows: [row], mayBeStored: true }
       const failure = await apply(session, [row]).catch((error: Error) =>
         explainRow(session, row, error),
       )
       if (failure instanceof RetriableError) throw failure
       await (failure ? rollBack(session, failure) : session.run('COMMIT'))
+      this.#pending = undefined
       if (!failure) this.#finished.add(row.record)
       else if (attempt === 'fast') return false
       else if (failure instanceof DataError) this.#reject(row.record, failure)
