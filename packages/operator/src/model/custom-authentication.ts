@@ -159,7 +159,7 @@ function describeIdleLogin(
   for (const [pattern, isMet, need] of needs) {
     const key = Object.keys(listenerConfigOf(listener)).find((one) => pattern.test(one))
     if (key !== undefined && !isMet)
-      return `sets ${key}, which checks no client without ${need}: add that`
+      return `sets ${key}, which checks no client without ${need}: add that. If the nodes already run the listener with these settings, it stays open without that check`
   }
   return undefined
 }

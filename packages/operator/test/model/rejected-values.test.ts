@@ -32,6 +32,7 @@ test.for([
   'a custom listener with tls %j, sasl %j and %j is rejected',
   ([tls, sasl, config, need]) => {
     expect(() => planListener(tls, sasl, config)).toThrow(`checks no client without ${need}`)
+    expect(() => planListener(tls, sasl, config)).toThrow('it stays open without that check')
   },
 )
 
