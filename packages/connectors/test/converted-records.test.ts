@@ -18,9 +18,9 @@ const pass = async (
   valueSchema: Schema,
   value: Value,
   more: Properties = {},
-  logs: string[] = [],
+  warnings: string[] = [],
 ) =>
-  passThrough(createConverter(name, { ...(await startRegistry()), ...more }, logs), {
+  passThrough(createConverter(name, { ...(await startRegistry()), ...more }, warnings), {
     topic: 't',
     value,
     valueSchema,
@@ -61,21 +61,56 @@ test.for(['Avro', 'Protobuf'])(
 )
 
 test('Protobuf warns of each field that loses a null', async () => {
-  const logs: string[] = []
-  const schema = struct({ n: int, list: of('array', undefined, { items: int }) })
+  const warnings: string[] = []
+  const map = of('map', undefined, { keys: of('string'), values: int })
+  const schema = struct({ n: int, list: of('array', undefined, { items: int }), missing: int, map })
   const { value } = await pass(
     'Protobuf',
     schema,
-    { n: null, list: null },
+    { n: null, list: null, map: new Map([['k', null]]) },
     { 'optional.for.nullables': 'false' },
-    logs,
+    warnings,
   )
-  expect(value).toEqual({ n: 0, list: [] })
-  expect(logs).toEqual([
-    expect.stringContaining('field n '),
-    expect.stringContaining('field list '),
-  ])
+  expect(value).toEqual({ n: 0, list: [], missing: 0, map: new Map([['k', 0]]) })
+  expect(warnings).toEqual([expect.stringContaining(': n, list, missing, map.')])
 })
+
+test('the warning about many fields fits in the status', async () => {
+  const warnings: string[] = []
+  const fields = Array.from(
+    { length: 50 },
+    (_, index) => [`${'f'.repeat(60)}${index}`, int] as const,
+  )
+  await pass(
+    'Protobuf',
+    struct(Object.fromEntries(fields)),
+    {},
+    { 'optional.for.nullables': 'false' },
+    warnings,
+  )
+  expect(warnings[0]).toContain('and others, which the log names')
+  expect(warnings[0]!.length).toBeLessThan(500)
+})
+
+test.for(['Avro', 'Protobuf'])(
+  '%s warns of a value that the chosen schema has no field for',
+  async (name) => {
+    const registry = await startRegistry()
+    const wide = struct({ a: int, b: int, c: int })
+    for (const schema of [struct({ a: int }), wide])
+      await createConverter(name, registry).encode('t', { a: 1 }, schema)
+    const warningsOf = async (id: string, schema?: Schema) => {
+      const warnings: string[] = []
+      const properties = { ...registry, 'auto.register.schemas': 'false', 'use.schema.id': id }
+      await createConverter(name, properties, warnings).encode('t', { a: 1, b: 2, c: null }, schema)
+      return warnings
+    }
+    for (const schema of [wide, undefined]) {
+      expect(await warningsOf('1', schema)).toEqual([expect.stringContaining('schema lacks: b.')])
+      expect(await warningsOf('2', schema)).toEqual([])
+    }
+  },
+)
 
 test('JsonConverter does not read a large number as infinity', () => {
   expect(() =>
@@ -127,10 +162,10 @@ test.for([
 
 test('a null that is lost because the registry ignores optional gives a warning', async () => {
   const { url } = await startHttpServer(() => ({ body: PLAIN }))
-  const logs: string[] = []
-  const converter = createConverter('Protobuf', { 'schema.registry.url': url }, logs)
+  const warnings: string[] = []
+  const converter = createConverter('Protobuf', { 'schema.registry.url': url }, warnings)
   await converter.encode('t', { n: null }, struct({ n: int }))
-  expect(logs).toEqual([expect.stringContaining('a null in the field n')])
+  expect(warnings).toEqual([expect.stringContaining('not optional: n.')])
 })
 
 test('a null in a Protobuf key becomes zero only with optional.for.nullables=false', async () => {

@@ -1,7 +1,7 @@
 /** Tests source and sink tasks against a simulated node. */
 import { sleep } from '@samsa/base'
 import { type ConsumedRecord, Producer } from '@samsa/client'
-import { defineSink, RetriableError } from '@samsa/connect/api'
+import { defineSink, defineSource, RetriableError } from '@samsa/connect/api'
 import type { TaskListener } from '@samsa/connect/host'
 import { describe, expect, test } from 'vitest'
 import { textOf } from '../support/client-world.ts'
@@ -68,6 +68,23 @@ describe('a source task', () => {
       expect((await read(world, 'out')).map(textOf).includes('next')).toBe(tolerance === 'all')
     }),
   )
+
+  test("shows its converter's last warning beside its own last ten", () =>
+    inWorld(async (world) => {
+      const source = defineSource({
+        name: 'warning',
+        config: {},
+        async *read(context) {
+          for (const message of range(10)) context.warn(message)
+          yield await Promise.resolve({
+            records: range(3).map((value) => ({ topic: 'out', value })),
+          })
+        },
+      })
+      const { seen } = start(world, source, { 'value.converter': 'lossy' })
+      await until(world.clock, () => seen.isFinished === true)
+      expect(seen.warnings).toEqual(['value.converter: lost 2', ...range(10)])
+    }))
 
   test('does not skip records while a registry is down, even with errors.tolerance=all', () =>
     inWorld(async (world) => {

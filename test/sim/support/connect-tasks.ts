@@ -55,6 +55,7 @@ export interface Started extends RunningTask {
     trace?: string
     blocker?: string | undefined
     retrying?: string | undefined
+    warnings?: readonly string[] | undefined
     isFinished?: boolean
     writtenCount?: number
   }
@@ -69,6 +70,18 @@ const unreachableRegistry = defineConverter({
   },
 })
 
+const lossyConverter = defineConverter({
+  name: 'lossy',
+  config: {},
+  create: ({ setWarning }) => ({
+    encode(_, value) {
+      setWarning?.(`lost ${value as string}`)
+      return null
+    },
+    decode: () => ({ value: null }),
+  }),
+})
+
 export function start(
   world: ClientWorld,
   plugin: Plugin,
@@ -76,7 +89,7 @@ export function start(
   { worker = {}, listener = {} }: { worker?: Properties; listener?: Partial<TaskListener> } = {},
 ): Started {
   const host = createLocalHost({
-    plugins: [plugin, unreachableRegistry, ...corePlugins],
+    plugins: [plugin, unreachableRegistry, lossyConverter, ...corePlugins],
     worker: {
       'bootstrap.servers': 'node:9092',
       'key.converter': 'StringConverter',
@@ -93,7 +106,7 @@ export function start(
   const task = host.startTask(
     { id: { connector: 'c', task: 0 }, connectorConfig, taskConfig: {}, isPaused: false },
     {
-      onState: (_state, retrying) => (seen.retrying = retrying),
+      onState: (_state, retrying, warnings) => Object.assign(seen, { retrying, warnings }),
       onFailed: (trace, blocker) => Object.assign(seen, { trace, blocker }),
       onFinished: () => (seen.isFinished = true),
       onTopic: () => {},

@@ -178,9 +178,14 @@ export interface Converter {
 
 export type RecordPart = 'key' | 'value' | 'header'
 
+export interface ConverterContext<Config> extends PluginContext<Config> {
+  /** Sets the converter's one entry in the `warnings` of its task's status. Undefined outside a task. */
+  readonly setWarning?: ((message: string) => void) | undefined
+}
+
 export interface ConverterDefinition<Keys extends ConfigKeys> extends Described<Keys> {
   /** Creates the converter. Also called to validate a config, so it must not connect to anything yet. */
-  create(context: PluginContext<ConfigOf<Keys>>, part: RecordPart): Converter
+  create(context: ConverterContext<ConfigOf<Keys>>, part: RecordPart): Converter
 }
 
 export type SourcePlugin = SourceDefinition<ConfigKeys> & { readonly kind: 'source' }

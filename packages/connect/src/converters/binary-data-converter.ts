@@ -5,7 +5,7 @@ import {
   DataError,
   defineConverter,
   parseConfig,
-  type PluginContext,
+  type ConverterContext,
   type RecordPart,
   type Schema,
 } from '../api/index.ts'
@@ -51,7 +51,7 @@ export function defineBinaryDataConverter(delegates: readonly ConverterPlugin[])
 function createDelegate(
   delegates: readonly ConverterPlugin[],
   name: string,
-  context: PluginContext<unknown>,
+  context: ConverterContext<unknown>,
   part: RecordPart,
 ): Converter {
   const plugin = findPlugin(delegates, ['converter'], name)
@@ -66,7 +66,7 @@ function createDelegate(
   const [problem] = problems
   if (problem !== undefined) throw new ConfigError(prefix + problem.key, problem.message)
   try {
-    return plugin.create({ config, properties, logger: context.logger }, part)
+    return plugin.create({ ...context, config, properties }, part)
   } catch (error) {
     throw error instanceof ConfigError ? new ConfigError(prefix + error.key, error.message) : error
   }

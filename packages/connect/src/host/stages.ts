@@ -111,8 +111,11 @@ export function createConverter(
   environment: HostEnvironment,
   stage: Stage<ConverterPlugin>,
   part: RecordPart,
+  setWarning?: (message: string) => void,
 ): Converter {
-  return createStage(environment, stage, (context) => stage.plugin.create(context, part))
+  return createStage(environment, stage, (context) =>
+    stage.plugin.create({ ...context, setWarning }, part),
+  )
 }
 
 /** Creates a transform that applies only to the records that its predicate selects. */

@@ -71,7 +71,7 @@ export const apicurioAvroConverter: ConverterPlugin = defineConverter({
     key: `apicurio.auth.${name}`,
     advice: 'Log in with apicurio.registry.auth.username and apicurio.registry.auth.password.',
   })),
-  create({ config, properties, logger }, part) {
+  create({ config, properties, ...context }, part) {
     const version = API_PATH.exec(config[URL_KEY])?.[1]
     if (version === undefined || !/^https?:\/\//.test(config[URL_KEY]))
       throw new ConfigError(
@@ -93,7 +93,7 @@ export const apicurioAvroConverter: ConverterPlugin = defineConverter({
     const parsed = parseConfig(avroConverter.config, translated)
     const [problem] = parsed.problems
     if (problem !== undefined) throw new ConfigError(problem.key, problem.message)
-    return avroConverter.create({ config: parsed.config, properties: translated, logger }, part)
+    return avroConverter.create({ ...context, config: parsed.config, properties: translated }, part)
   },
 })
 

@@ -105,6 +105,7 @@ export function compileAvroWriter(
   root: AvroNode,
   rootSchema: Schema | undefined,
   replacesNull: boolean,
+  onLostField?: (field: string) => void,
 ): AvroWriter {
   const compile = (node: AvroNode, schema: Schema | undefined, path: string): AvroWriter => {
     // Each Avro type's writer is compiled on first use, because compiling a recursive schema up front would never end.
@@ -114,7 +115,10 @@ export function compileAvroWriter(
       const value =
         schema === undefined ? (given ?? null) : applyDefault(given, schema, replacesNull)
       if (value === null && (isNullable || node.type === 'null')) return null
-      write ??= compilePresent(node, schema, path, compile)
+      write ??=
+        node.type === 'record'
+          ? compileRecord(node, schema, path, compile, onLostField)
+          : compilePresent(node, schema, path, compile)
       const datum = value === null ? undefined : write(value)
       if (datum !== undefined) return datum
       const where = path === '' ? 'The value' : `Field ${path}`
@@ -137,7 +141,6 @@ function compilePresent(
   compile: Compile,
 ): WritePresent {
   if (node.type === 'union') return compileUnion(node.branches, schema, path, compile)
-  if (node.type === 'record') return compileRecord(node, schema, path, compile)
   if (node.type !== 'array' && node.type !== 'map')
     return (value) => writeScalar(node, value, schema, path)
   const map = schema?.type === 'map' ? schema : undefined
@@ -161,6 +164,7 @@ function compileRecord(
   schema: Schema | undefined,
   path: string,
   compile: Compile,
+  onLostField: ((field: string) => void) | undefined,
 ): WritePresent {
   const sources = schema?.type === 'struct' ? schema.fields : []
   const fields = node.fields.map(({ name, node: child, attributes }) => {
@@ -171,8 +175,13 @@ function compileRecord(
     const fallback = source === undefined ? attributes['default'] : undefined
     return { name, child, sourceName: source?.name ?? name, write, fallback }
   })
+  const kept = new Set(fields.map(({ sourceName }) => sourceName))
+  const mayDrop = schema?.type !== 'struct' || sources.some(({ name }) => !kept.has(name))
   return (value) => {
     if (!isStruct(value)) return undefined
+    if (mayDrop)
+      for (const name of Object.keys(value))
+        if (!kept.has(name) && (value[name] ?? null) !== null) onLostField?.(name)
     const datum: Record<string, unknown> = {}
     for (const { name, child, sourceName, write, fallback } of fields) {
       const member = getField(value, sourceName)

@@ -10,6 +10,8 @@ export type { AvroMappingOptions }
 
 export interface AvroOptions extends AvroMappingOptions {
   readonly replacesNull: boolean
+  /** Called if a value is dropped, because the registered schema has no field for it. */
+  readonly onLostField?: (field: string) => void
 }
 
 export interface AvroEncoder {
@@ -35,7 +37,7 @@ export function createAvroMapping(options: AvroOptions): Mapping {
     },
     createWriter(source, schema) {
       const avro = new AvroSchema(source)
-      const write = compileAvroWriter(avro.root, schema, options.replacesNull)
+      const write = compileAvroWriter(avro.root, schema, options.replacesNull, options.onLostField)
       return (value) => avro.encode(write(value))
     },
     createReader(source) {

@@ -17,7 +17,6 @@ import {
   type ConverterPlugin,
   DataError,
   defineConverter,
-  type PluginLogger,
   type Properties,
   type RecordPart,
   RetriableError,
@@ -26,6 +25,7 @@ import {
 } from '../api/index.ts'
 import { cacheBySchema } from '../converters/values.ts'
 import { registryKeys, scrubKeys, unsupportedRegistryKeys as unsupported } from './keys.table.ts'
+import { LostValues } from './lost-values.ts'
 import type { Mapping } from './mapping.ts'
 
 /** Serializers are cached by a record's Connect schema object. This placeholder is the key for schemaless records. */
@@ -143,15 +143,19 @@ export const avroConverter: ConverterPlugin = defineConverter({
     },
   },
   unsupported,
-  create: ({ config, properties }, part) =>
-    createConverter('AVRO', properties, part, async () =>
+  create(context, part) {
+    const { config, properties } = context
+    const lost = new LostValues(context)
+    return createConverter('AVRO', properties, part, async () =>
       (await import('./avro.ts')).createAvroMapping({
         hasMetadata: config['connect.meta.data'],
         isEnhanced: config['enhanced.avro.schema.support'],
         scrubsNames: config['scrub.invalid.names'],
         replacesNull: !config['ignore.default.for.nullables'],
+        onLostField: (field) => lost.add('field', field),
       }),
-    ),
+    )
+  },
 })
 
 const jsonSchemaConverter = defineConverter({
@@ -198,18 +202,6 @@ function chooseNullables(isOptional: boolean | undefined, registers: boolean, pa
   return isOptional ? 'optional' : 'none'
 }
 
-function createNullWarning(logger: PluginLogger): (field: string) => void {
-  const warned = new Set<string>()
-  return (field) => {
-    if (warned.has(field)) return
-    warned.add(field)
-    logger.log(
-      'warn',
-      `a null in the field ${field} is written as zero or empty, because its Protobuf field is repeated or not optional. Use AvroConverter or JsonConverter to keep it`,
-    )
-  }
-}
-
 function refuseNullInKey(field: string): never {
   throw new DataError(
     `A null in the key's field ${field} would be written as zero or empty, so different keys could become the same. Use AvroConverter or JsonConverter for the keys of a new topic. To go on with such keys, set key.converter.optional.for.nullables=false.`,
@@ -239,8 +231,10 @@ const protobufConverter = defineConverter({
     },
   },
   unsupported,
-  create: ({ config, properties, logger }, part) =>
-    createConverter('PROTOBUF', properties, part, async () =>
+  create(context, part) {
+    const { config, properties } = context
+    const lost = new LostValues(context)
+    return createConverter('PROTOBUF', properties, part, async () =>
       (await import('./protobuf.ts')).createProtobufMapping({
         nullables: config['wrapper.for.nullables']
           ? 'wrapper'
@@ -252,12 +246,14 @@ const protobufConverter = defineConverter({
         onLostNull:
           part === 'key' && config['optional.for.nullables'] !== false
             ? refuseNullInKey
-            : createNullWarning(logger),
+            : (field) => lost.add('null', field),
+        onLostField: (field) => lost.add('field', field),
         isEnhanced: config['enhanced.protobuf.schema.support'],
         scrubsNames: config['scrub.invalid.names'],
         replacesNull: !config['ignore.default.for.nullables'],
       }),
-    ),
+    )
+  },
 })
 
 export const registryConverters: readonly ConverterPlugin[] = [

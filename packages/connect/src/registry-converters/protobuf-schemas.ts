@@ -28,6 +28,8 @@ export interface ProtobufOptions {
    * writing, but like `none` treats every scalar field as nullable when reading.
    */
   readonly nullables: 'none' | 'auto' | 'optional' | 'wrapper'
+  /** Called if a value is dropped, because the registered schema has no field for it. */
+  readonly onLostField?: (field: string) => void
   /** Called if a null is written to a field that cannot hold one. */
   readonly onLostNull?: (field: string) => void
 }

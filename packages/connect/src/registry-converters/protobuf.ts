@@ -121,10 +121,13 @@ function writeMessage(
       return
     }
     const target = Object.hasOwn(message.fields, name) ? name : scrubName(name)
-    if (!Object.hasOwn(message.fields, target)) return
+    if (!Object.hasOwn(message.fields, target)) {
+      if (member !== null) options.onLostField?.(name)
+      return
+    }
     const field = message.fields[target]!
     if (member !== null) written[target] = writeField(field, member, child, options)
-    else if (getField(struct, name) === null && !canBeAbsent(field)) options.onLostNull?.(name)
+    else if (!canBeAbsent(field)) options.onLostNull?.(name)
   }
   if (schema?.type === 'struct')
     for (const field of schema.fields) add(value, field.name, field.schema)
@@ -180,6 +183,8 @@ function writeField(
   const entries = (isMapField(field) ? entriesOf(value) : undefined) ?? failField(field, value)
   const [keyField, valueField] = messageOf(field)!.fieldsArray
   const map = schema?.type === 'map' ? schema : undefined
+  if (!canBeAbsent(valueField!) && entries.some(([, item]) => item === null))
+    options.onLostNull?.(field.name)
   return entries.map(([key, item]) => ({
     key: writeItem(keyField!, key, map?.keys, options),
     value: item === null ? undefined : writeField(valueField!, item, map?.values, options),

@@ -41,12 +41,14 @@ const converterStages = {
 } as const
 
 export function createConverterStep<Work>(
-  { environment, connector }: TaskScope,
+  scope: TaskScope,
   part: RecordPart,
   run: (converter: Converter, work: Work) => Promise<void> | undefined,
 ): Step<Work> {
-  const stage = findConverter(environment, connector, part)
-  const converter = createConverter(environment, stage, part)
+  const stage = findConverter(scope.environment, scope.connector, part)
+  const converter = createConverter(scope.environment, stage, part, (message) =>
+    scope.setConverterWarning(part, message),
+  )
   return {
     stage: converterStages[part],
     name: stage.plugin.name,

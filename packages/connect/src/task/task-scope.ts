@@ -7,6 +7,7 @@ import type {
   ConfigOf,
   PluginMetrics,
   Properties,
+  RecordPart,
   TaskContext,
 } from '../api/index.ts'
 import { connectorKeys, findPlugin } from '../common/index.ts'
@@ -63,7 +64,9 @@ export class TaskScope {
   readonly #properties: Properties
   readonly #warnings: LogThrottle
   readonly #reportedTopics = new Set<string>()
-  #statusWarnings: readonly string[] | undefined
+  /** Kept apart from the connector's warnings, so that neither pushes the other out of the status. */
+  readonly #converterWarnings = new Map<RecordPart, string>()
+  #statusWarnings: readonly string[] = []
   #collectMetrics: () => readonly PluginMetrics[] = () => []
   #isPaused: boolean
   #retrying: string | undefined
@@ -120,18 +123,25 @@ export class TaskScope {
     if (this.isStopping) return
     const state = this.#isPaused ? 'PAUSED' : 'RUNNING'
     const cause = this.#isPaused ? undefined : (this.#retrying ?? this.#stall?.cause)
-    const reported = JSON.stringify([state, cause, this.#statusWarnings])
+    const warnings = [...this.#converterWarnings.values(), ...this.#statusWarnings]
+    const reported = JSON.stringify([state, cause, warnings])
     if (this.#reportedState === reported) return
     this.#reportedState = reported
-    this.listener.onState(state, cause, this.#statusWarnings)
+    this.listener.onState(state, cause, warnings.length > 0 ? warnings : undefined)
   }
 
   /** Logs a warning, and keeps the latest ones in the task's status. */
   reportWarning(message: string): void {
     const warning = this.redact(message).slice(0, STATUS_WARNING_CHARS_MAX)
     this.logger.log('warn', warning)
-    const others = this.#statusWarnings?.filter((each) => each !== warning) ?? []
+    const others = this.#statusWarnings.filter((each) => each !== warning)
     this.#statusWarnings = [...others, warning].slice(-STATUS_WARNINGS_MAX)
+    this.reportState()
+  }
+
+  setConverterWarning(part: RecordPart, message: string): void {
+    const warning = `${part}.converter: ${this.redact(message)}`
+    this.#converterWarnings.set(part, warning.slice(0, STATUS_WARNING_CHARS_MAX))
     this.reportState()
   }
 

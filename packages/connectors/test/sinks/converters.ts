@@ -25,7 +25,7 @@ export async function startRegistry(): Promise<Properties> {
 export function createConverter(
   name: string,
   properties: Properties,
-  logs: string[] = [],
+  warnings: string[] = [],
   part: 'key' | 'value' = 'value',
 ): Converter {
   const plugin = corePlugins.find((each) =>
@@ -33,7 +33,12 @@ export function createConverter(
   ) as ConverterPlugin
   const { config } = parseConfig(plugin.config, properties)
   return plugin.create(
-    { config, properties, logger: { log: (_, message) => void logs.push(message) } },
+    {
+      config,
+      properties,
+      logger: { log: () => {} },
+      setWarning: (message) => void (warnings[0] = message),
+    },
     part,
   )
 }

@@ -1,0 +1,38 @@
+import type { ConverterContext } from '../api/index.ts'
+
+const FIELDS_MAX = 1000
+/** A task's status truncates a warning at 1,000 characters, and both kinds of loss must fit with their advice. */
+const NAMES_CHARS_MAX = 250
+
+const describeLoss = {
+  null: (names: string) =>
+    `A null is written as zero or empty in Protobuf fields that are repeated or not optional: ${names}. Use AvroConverter or JsonConverter to keep it.`,
+  field: (names: string) =>
+    `Values are dropped from fields that the registered schema lacks: ${names}. Use a schema with these fields to keep them.`,
+}
+type Loss = 'null' | 'field'
+
+/** Names the fields whose values a converter could not write, each once in the log, and together in the task's status. */
+export class LostValues {
+  readonly #context: ConverterContext<unknown>
+  readonly #fields = new Map<Loss, Set<string>>()
+
+  constructor(context: ConverterContext<unknown>) {
+    this.#context = context
+  }
+
+  add(loss: Loss, field: string): void {
+    const fields = this.#fields.get(loss) ?? new Set()
+    if (fields.has(field) || fields.size >= FIELDS_MAX) return
+    this.#fields.set(loss, fields.add(field))
+    this.#context.logger.log('warn', describeLoss[loss](field))
+    const sentences = [...this.#fields].map(([kind, names]) => describeLoss[kind](listNames(names)))
+    this.#context.setWarning?.(sentences.join(' '))
+  }
+}
+
+function listNames(names: ReadonlySet<string>): string {
+  const all = [...names].join(', ')
+  if (all.length <= NAMES_CHARS_MAX) return all
+  return `${all.slice(0, NAMES_CHARS_MAX).replace(/,[^,]*$/, '')} and others, which the log names`
+}
