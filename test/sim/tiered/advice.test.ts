@@ -5,22 +5,17 @@ import { chooseConfigs, planRestore, readSourceTopic, restoreTopic } from '@sams
 import { expect, test } from 'vitest'
 import { copy, removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'
+import { problemsOf, untilAdvised, untilHealthy } from './problems.ts'
 import { inTieredCluster, labels, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
 const thorough = { tags: 'thorough' }
 
-const problemsOf = async (cluster: TieredCluster): Promise<string> =>
-  (await cluster.describe(2, 't')).problems.join('\n')
-
-const untilAdvised = (cluster: TieredCluster, advice: string): Promise<void> =>
-  cluster.until(`b2 says "${advice}"`, async () => (await problemsOf(cluster)).includes(advice))
-
-const untilHealthy = (cluster: TieredCluster): Promise<void> =>
-  cluster.until('b2 has no problem', async () => (await problemsOf(cluster)) === '')
-
 function deleteObjects({ bucket }: TieredCluster, keys: RegExp): void {
   for (const key of bucket.objects.keys()) if (keys.test(key)) bucket.objects.delete(key)
 }
+
+const countSegments = ({ bucket }: TieredCluster): number =>
+  [...bucket.objects.keys()].filter((key) => key.endsWith('rsm-manifest')).length
 
 async function copyAllNodes(cluster: TieredCluster, from: string, to: string): Promise<void> {
   for (const name of ['b2', 'c1']) {
@@ -29,7 +24,6 @@ async function copyAllNodes(cluster: TieredCluster, from: string, to: string): P
     if (to === DATA) await removeRecursively(disk, DATA)
     await copy(disk, from, to)
   }
-  if (to === DATA) await cluster.sleep(310_000)
   for (const name of ['c1', 'b2']) await cluster.boot(name)
 }
 
@@ -41,14 +35,37 @@ async function produceAfterRestart(
   await cluster.produce('t', values, { producer })
 }
 
-async function restoreAs({ admin, bucket, client }: TieredCluster, name: string): Promise<void> {
+async function planRestoreOfT({ bucket, client }: TieredCluster) {
   const store = createSegmentStore(bucket.connect(client.clock), client)
-  const source = await readSourceTopic(store, (await store.listTopics())[0]!)
+  const stored = (await store.listTopics()).find(({ topic }) => topic === 't')!
+  const source = await readSourceTopic(store, stored)
   const from = { store, tools: client.tools }
-  const plan = await planRestore(from, source, () => {})
+  return { source, from, plan: await planRestore(from, source, () => {}) }
+}
+
+/** Restores the topic `t` under another name, and returns its records. */
+async function restoreAs(cluster: TieredCluster, name: string): Promise<string[]> {
+  const { admin, client } = cluster
+  const { source, from, plan } = await planRestoreOfT(cluster)
   expect(plan.partitions[0]!.damage).toEqual([])
   const topic = { name, partitions: 1, replicationFactor: 1, configs: chooseConfigs(source, {}) }
   await restoreTopic({ from, plan, topic, admin, client, onProgress: () => {} })
+  return cluster.consume(name)
+}
+
+/** Restores all nodes from a backup with 21 records, after 20 more were written and copied. */
+async function loseHistory(cluster: TieredCluster, restarts = 0): Promise<void> {
+  await cluster.fill('t')
+  await cluster.untilMoved('t', 20)
+  await copyAllNodes(cluster, DATA, '/backup')
+  for (const _ of range(0, restarts)) {
+    await cluster.stop('b2')
+    await cluster.boot('b2')
+  }
+  await produceAfterRestart(cluster, labels(21, 41, 'lost'))
+  await cluster.untilMoved('t', 40)
+  await copyAllNodes(cluster, '/backup', DATA)
+  await untilAdvised(cluster, 'delete that object.')
 }
 
 test.for([0, 2])(
@@ -56,25 +73,66 @@ test.for([0, 2])(
   thorough,
   (restarts) =>
     inTieredCluster(['b2'], async (cluster) => {
-      await cluster.fill('t')
-      await copyAllNodes(cluster, DATA, '/backup')
-      for (const _ of range(0, restarts)) {
-        await cluster.stop('b2')
-        await cluster.boot('b2')
-      }
-      await produceAfterRestart(cluster, labels(21, 41, 'lost'))
-      await cluster.untilMoved('t', 36)
-      await copyAllNodes(cluster, '/backup', DATA)
-      await produceAfterRestart(cluster, labels(21, 29, 'new'))
-      await untilAdvised(cluster, 'delete that object.')
-      deleteObjects(cluster, /samsa-partition/)
-      await cluster.untilMoved('t', 28)
+      await loseHistory(cluster, restarts)
+      expect(await restoreAs(cluster, 'saved')).toEqual([
+        ...labels(0, 21),
+        ...labels(21, 40, 'lost'),
+      ])
+      deleteObjects(cluster, /^t-.*samsa-partition/)
       await untilHealthy(cluster)
+      expect(await restoreAs(cluster, 'before-copy')).toEqual(labels(0, 20))
+      await produceAfterRestart(cluster, labels(21, 29, 'new'))
+      await cluster.untilMoved('t', 28)
       const kept = [...labels(0, 21), ...labels(21, 29, 'new')]
       expect(await cluster.consume('t')).toEqual(kept)
-      await restoreAs(cluster, 'restored')
-      expect(await cluster.consume('restored')).toEqual(kept.slice(0, 28))
+      expect(await restoreAs(cluster, 'after-copy')).toEqual(kept.slice(0, 28))
     }),
+)
+
+test(
+  'a lost history is not restored after the segments that replaced it are deleted',
+  thorough,
+  () =>
+    inTieredCluster(['b2'], async (cluster) => {
+      await loseHistory(cluster)
+      deleteObjects(cluster, /samsa-partition/)
+      await produceAfterRestart(cluster, labels(21, 29, 'new'))
+      await cluster.untilMoved('t', 28)
+      await cluster.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 28 }])
+      await cluster.until('only the lost history is left', () => countSegments(cluster) === 5)
+      expect(await restoreAs(cluster, 'restored')).toEqual([])
+    }),
+)
+
+test('a lost history is reported in a partition that had no copy at the backup', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    await cluster.fill('first')
+    await cluster.createTopic('t', [[2]])
+    await copyAllNodes(cluster, DATA, '/backup')
+    await produceAfterRestart(cluster, labels(0, 9, 'lost'))
+    await cluster.untilMoved('t', 8)
+    await copyAllNodes(cluster, '/backup', DATA)
+    await untilAdvised(cluster, 'of t-0')
+    deleteObjects(cluster, /samsa-partition/)
+    await untilHealthy(cluster)
+    const { plan } = await planRestoreOfT(cluster)
+    expect(plan.partitions[0]!.damage.join()).toContain('no intact samsa-partition.json')
+  }),
+)
+
+test('segments that a lost metadata topic had recorded are still restored', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    await cluster.fill('t')
+    await cluster.untilMoved('t', 20)
+    await cluster.admin.deleteTopics(['__remote_log_metadata'])
+    await cluster.stop('b2')
+    // The leader does not record this segment again, but a restore needs no index.
+    cluster.bucket.objects.delete(cluster.keyOf(8, 'indexes'))
+    await cluster.boot('b2')
+    await produceAfterRestart(cluster, labels(21, 25))
+    await cluster.untilMoved('t', 24)
+    expect(await restoreAs(cluster, 'restored')).toEqual(labels(0, 24))
+  }),
 )
 
 test('a leader whose objects are lost advises deleting only the lost records', thorough, () =>
@@ -99,19 +157,16 @@ test(
       const configure = async (set: Record<string, string>): Promise<void> =>
         expect(await cluster.configure({ type: 'topic', name: 't', set })).toBe('')
       const untilSegments = (count: number): Promise<void> =>
-        cluster.until(`${count} segments are in the bucket`, () => {
-          const keys = [...cluster.bucket.objects.keys()]
-          return keys.filter((key) => key.endsWith('rsm-manifest')).length === count
-        })
+        cluster.until(`${count} segments are in the bucket`, () => countSegments(cluster) === count)
       await cluster.createTopic('t', [[2]], { ...TIERED, 'local.retention.bytes': '-2' })
       await cluster.produce('t', range(0, 21))
-      await untilSegments(5)
-      await cluster.sleep(5000)
+      await cluster.untilCopied('t', 19)
       deleteObjects(cluster, /\/0\//)
       await cluster.produce('t', range(21, 25))
       await untilAdvised(cluster, 'lacks the segments that were copied')
       expect(await problemsOf(cluster)).toContain('Offsets 0 to 19 are still on disk')
       await configure({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' })
+      // The advice is to wait a few minutes.
       await cluster.sleep(60_000)
       await configure({ 'remote.storage.enable': 'true', 'local.retention.bytes': '1' })
       await untilSegments(6)

@@ -172,6 +172,20 @@ test.for([true, false])('only the last history is restored (partition object: %s
 )
 
 test(
+  'without a list of extra segments, later uploads with other records replace a lost history',
+  { tags: 'thorough' },
+  withLog(async (cluster, log) => {
+    await log.upload([batchAt([0]), batchAt([1], {}, 'x')])
+    await log.upload([batchAt([2, 3], {}, 'x')])
+    await log.upload([batchAt([4], {}, 'x')], '2@4')
+    await log.upload([batchAt([0]), batchAt([1])])
+    await log.describe('0@0', 0, 2, { writtenMs: 3_600_000 })
+    await restore(cluster, log.store)
+    expect(await readValues(cluster)).toBe('r0 r1')
+  }),
+)
+
+test(
   'transactions are decided by their markers, and an undecided one ends the partition',
   withLog(async (cluster, log) => {
     await log.upload([transactionalAt(0, 1), transactionalAt(1, 2), batchAt([2])])

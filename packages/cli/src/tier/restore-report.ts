@@ -137,6 +137,11 @@ function listNotes(
         endsAtTransaction &&
         `Partition ${partition} ends before offset ${endOffset}, where a transaction starts whose outcome the store lacks.`,
     ),
+    ...source.partitions.map(
+      ({ partition: { partition }, extraSegments }) =>
+        extraSegments > 0 &&
+        `Partition ${partition} is restored without ${formatCount(extraSegments, 'segment')} that the old cluster's metadata lacked, as after a restore from a backup.`,
+    ),
     retentionMs < 0 &&
       source.configs?.['retention.ms'] === undefined &&
       "The old brokers' default retention is unknown, so the topic keeps its records until you set retention.ms.",

@@ -1,6 +1,6 @@
 import { type LeaderEpoch, NO_LEADER_EPOCH, offset, type Offset } from '@samsa/base'
 import type { SegmentInfo } from '../segments/types.ts'
-import { floorIndex } from './partition-segments.ts'
+import { floorIndex, type PartitionSegments } from './partition-segments.ts'
 import type { EpochStart, RemoteSegment, SegmentSpan } from './types.ts'
 
 /** What decides which remote segments belong to a replica's log. */
@@ -94,6 +94,12 @@ export function gapsIn(chain: readonly SegmentSpan[], { from, to }: OffsetRange)
     at = offset(Math.max(at, endOffset + 1))
   }
   return at < to ? [...gaps, { from: at, to }] : gaps
+}
+
+/** Returns the offsets below the local log start that no finished segment has. */
+export function findGaps(segments: PartitionSegments, log: LogShape): OffsetRange[] {
+  const chain = chainOf(spansOf(segments.finished(), log), log.logStartOffset)
+  return gapsIn(chain, { from: log.logStartOffset, to: log.localLogStartOffset })
 }
 
 export const overlaps = (segment: Omit<SegmentSpan, 'segment'>, range: OffsetRange): boolean =>

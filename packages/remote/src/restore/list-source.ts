@@ -26,6 +26,8 @@ export interface SourcePartition {
   /** Undefined if it is missing or corrupt. */
   readonly object: PartitionObject | undefined
   readonly manifests: ReadonlyMap<RemoteSegment, Manifest>
+  /** How many segments are left out of `manifests`, because the object lists them as extra. */
+  readonly extraSegments: number
   /** One sentence for each object that cannot be read. */
   readonly damage: readonly string[]
 }
@@ -68,22 +70,26 @@ export async function listSource(
   const damage: string[] = []
   const manifests = new Map<RemoteSegment, Manifest>()
   const { segments } = await store.listSegments(partition)
-  const read = new Map<ListedSegment, Manifest>()
+  const read = new Map<ListedSegment, Manifest | string>()
   const complete = segments.filter(({ manifest }) => manifest !== undefined)
   await forEachLimited(complete, REQUESTS_MAX, async (segment) => {
     try {
       read.set(segment, await store.readManifest(segment))
     } catch (error) {
       if (!isDamage(error)) throw error
-      damage.push(messageOf(error))
+      read.set(segment, messageOf(error))
     }
   })
-  // The order of the listing, not of the responses, so that each run chooses the same segments.
-  for (const manifest of complete.flatMap((segment) => read.get(segment) ?? []))
-    manifests.set(segmentOf(manifest), manifest)
   // Read last: if the old cluster still runs, the object must not be older than the segments.
   const object = await readObjectOrReport(store, partition, damage)
-  return { partition, object, manifests, damage }
+  const extraIds = new Set(object?.extraSegmentIds)
+  const own = complete.filter(({ segmentId }) => !extraIds.has(segmentId))
+  // The order of the listing, not of the responses, so that each run chooses the same segments.
+  for (const outcome of own.map((segment) => read.get(segment)!)) {
+    if (typeof outcome === 'string') damage.push(outcome)
+    else manifests.set(segmentOf(outcome), outcome)
+  }
+  return { partition, object, manifests, extraSegments: complete.length - own.length, damage }
 }
 
 async function readObjectOrReport(

@@ -63,6 +63,7 @@ export async function readSourceTopic(
         partition: { ...topic, partition },
         object: undefined,
         manifests: new Map(),
+        extraSegments: 0,
         damage: [],
       },
   )
@@ -102,4 +103,4 @@ export async function planRestore(
   return { partitions, groupOffsets }
 }
 
-const NO_OBJECT = `There is no intact ${PARTITION_OBJECT}, so deleted records of the first segments can come back, and the group offsets are unknown.`
+const NO_OBJECT = `There is no intact ${PARTITION_OBJECT}, so deleted records of the first segments and those of a lost history can come back, and the group offsets are unknown.`

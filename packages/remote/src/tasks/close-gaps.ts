@@ -1,9 +1,8 @@
 import { forEachLimited, offset, type Offset, partitionNameOf } from '@samsa/base'
 import type { MetadataEvent } from '../metadata/events.ts'
-import type { PartitionSegments } from '../metadata/partition-segments.ts'
 import {
-  chainOf,
   epochAt,
+  findGaps,
   gapsIn,
   isWhole,
   type LogShape,
@@ -29,11 +28,6 @@ export interface CheckedGap extends OffsetRange {
    * or do not fit the log. An `undecided` one is empty too, but may have held the abort marker of earlier records.
    */
   readonly kind: 'empty' | 'damaged' | 'undecided'
-}
-
-export function findGaps(segments: PartitionSegments, log: LogShape): OffsetRange[] {
-  const chain = chainOf(spansOf(segments.finished(), log), log.logStartOffset)
-  return gapsIn(chain, { from: log.logStartOffset, to: log.localLogStartOffset })
 }
 
 /**

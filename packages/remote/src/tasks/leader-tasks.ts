@@ -1,12 +1,19 @@
 import { offset, type Offset, partitionNameOf, type Uuid } from '@samsa/base'
 import type { ClosedSegment } from '@samsa/log'
 import type { PartitionSegments } from '../metadata/partition-segments.ts'
-import { chainOf, estimateBytes, gapsIn, type OffsetRange, spansOf } from '../metadata/spans.ts'
+import {
+  chainOf,
+  estimateBytes,
+  findGaps,
+  gapsIn,
+  type OffsetRange,
+  spansOf,
+} from '../metadata/spans.ts'
 import { type RemoteSegment, type SegmentSpan, SegmentState } from '../metadata/types.ts'
 import { Job } from '../work/job.ts'
 import type { Report, TierProblem } from '../work/problems.ts'
-import { type CheckedGap, closeGaps, findGaps } from './close-gaps.ts'
-import { confirmImage } from './context.ts'
+import { type CheckedGap, closeGaps } from './close-gaps.ts'
+import { checkOwnership, confirmImage } from './context.ts'
 import { copySegment } from './copy-segment.ts'
 import { deleteSegments, STEP_SEGMENTS } from './delete-segments.ts'
 import {
@@ -55,6 +62,7 @@ export class LeaderTasks {
   #checkedGaps: readonly CheckedGap[] | undefined = undefined
   #hasFailedCopy = false
   #isCopyUnpublished = false
+  #isOwnershipChecked = false
   #sizes: Sizes | undefined = undefined
   #deleteLag = { deleteLagBytes: 0, deleteLagSegments: 0 }
 
@@ -307,7 +315,14 @@ export class LeaderTasks {
   async #refreshObject(): Promise<void> {
     const term = this.#term
     const { context, partition, signal } = term
-    if (this.#known() === undefined || !context.metadata.knows(partition)) return
+    if (this.#known() === undefined) return
+    if (!context.metadata.knows(partition)) {
+      // Nothing is written before the first copy, but the object of a lost history must be reported.
+      if (this.#isOwnershipChecked) return
+      await context.deleteSlots.run(signal, () => checkOwnership(context, partition, signal))
+      this.#isOwnershipChecked = true
+      return
+    }
     const isForced = this.#isCopyUnpublished
     if (!isForced && !term.isObjectStale) return
     this.#isCopyUnpublished = false

@@ -1,4 +1,4 @@
-import { type LeaderEpoch, type NodeId, type Offset, tryParseObject } from '@samsa/base'
+import { type LeaderEpoch, type NodeId, type Offset, tryParseObject, type Uuid } from '@samsa/base'
 import { readObject } from '@samsa/object-store/core'
 import type { Bookmark } from '../metadata/shard.ts'
 import type { EpochStart } from '../metadata/types.ts'
@@ -28,6 +28,8 @@ export interface PartitionObject extends RemotePartition {
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
   readonly groupOffsets: readonly GroupOffset[]
+  /** Segments in the directory that are not part of the writer's log, and so are not restored. Earlier builds omit it. */
+  readonly extraSegmentIds?: readonly Uuid[]
   readonly writtenMs: number
   /** The last record of the metadata topic that the writer had read. A clone of the cluster does not have it. */
   readonly bookmark: Bookmark | null

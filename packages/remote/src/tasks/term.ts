@@ -1,11 +1,14 @@
-import { type LeaderEpoch, SerialQueue } from '@samsa/base'
+import { type LeaderEpoch, SerialQueue, type Uuid } from '@samsa/base'
 import { isStoreError } from '@samsa/object-store/core'
-import { chainOf, epochAt, type LogShape, spansOf } from '../metadata/spans.ts'
+import { chainOf, epochAt, findGaps, type LogShape, spansOf } from '../metadata/spans.ts'
 import type { RemotePartition, SegmentName, SegmentStore } from '../segments/types.ts'
 import { isUnreadableObject, TierError } from '../work/problems.ts'
 import { checkOwnership, type TaskContext } from './context.ts'
 import { type PartitionObject, partitionObjectKey, writePartitionObject } from './own-objects.ts'
 import type { TieredLog, TieredReplica } from './types.ts'
+
+/** Keeps the list within 5 MB of the partition object. */
+const EXTRA_SEGMENTS_MAX = 200_000
 
 export function shapeOf(log: TieredLog): LogShape {
   const { logStartOffset, localLogStartOffset, logEndOffset } = log
@@ -26,6 +29,8 @@ export class Term {
   #publishedMs = -Infinity
   #isVerified = false
   #lacksCopies = false
+  /** Undefined until the first `publish` has listed the directory. */
+  #extraSegmentIds: readonly Uuid[] | undefined = undefined
 
   constructor(context: TaskContext, replica: TieredReplica) {
     const { topic, topicId, partition } = replica.log
@@ -75,6 +80,7 @@ export class Term {
     return this.#publications.run(async () => {
       const stored = await checkOwnership(context, partition, signal, this.#published)
       await this.#checkCopies(stored)
+      this.#extraSegmentIds ??= await this.#listExtraSegments()
       this.ensureCurrent()
       if (stored !== undefined && stored.leaderEpoch > this.leaderEpoch) {
         throw new TierError(
@@ -117,6 +123,25 @@ export class Term {
     )
   }
 
+  /**
+   * Lists the segments that the metadata lacks. A cluster that is restored from a backup uses offsets and leader epochs
+   * again, so nothing else in the store shows that they are of a lost history. Such a restore always starts a new term.
+   */
+  async #listExtraSegments(): Promise<readonly Uuid[]> {
+    const { context, log, partition, signal } = this
+    const listing = await context.host.store.listSegments(partition, signal)
+    // A copy is recorded before its upload starts, so the metadata must be read after the listing.
+    const recorded = await context.metadata.catchUp(partition)
+    // A segment in a gap may be the only copy of its records, though too damaged to be recorded again.
+    const gaps = findGaps(recorded, shapeOf(log))
+    const isInGap = (at: number): boolean => gaps.some(({ from, to }) => from <= at && at < to)
+    return listing.segments
+      .filter(({ segmentId }) => recorded.get(segmentId) === undefined)
+      .filter(({ startOffset }) => !isInGap(Math.max(startOffset, log.logStartOffset)))
+      .map(({ segmentId }) => segmentId)
+      .slice(-EXTRA_SEGMENTS_MAX)
+  }
+
   get #objectAgeMs(): number {
     return this.context.host.clock.monotonicMs() - this.#publishedMs
   }
@@ -137,6 +162,9 @@ export class Term {
     const { host, metadata, groupOffsets } = this.context
     const { log, partition } = this
     const bookmark = metadata.bookmarkOf(partition) ?? before?.bookmark ?? null
+    const recorded = metadata.segmentsOf(partition)
+    // A segment that `closeGaps` has recorded again is part of the log.
+    this.#extraSegmentIds = this.#extraSegmentIds?.filter((id) => recorded?.get(id) === undefined)
     return {
       ...partition,
       clusterId: host.clusterId,
@@ -149,6 +177,7 @@ export class Term {
       logStartOffset: log.logStartOffset,
       highWatermark: this.replica.highWatermark,
       groupOffsets: groupOffsets.of(partition) ?? before?.groupOffsets ?? [],
+      extraSegmentIds: this.#extraSegmentIds ?? [],
       writtenMs: host.clock.wallMs(),
       bookmark,
     }
@@ -188,6 +217,7 @@ const layoutOf = (one: PartitionObject): string =>
     one.leaderEpoch,
     one.leaderEpochs,
     one.logStartOffset,
+    one.extraSegmentIds?.length,
   ])
 
 const progressOf = (one: PartitionObject): string =>
