@@ -3,6 +3,7 @@ import { Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { copy, removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'
+import { problemsOf, untilAdvised, untilHealthy } from './problems.ts'
 import { inTieredCluster, labels, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
 const MARKER_BYTES = 78
@@ -60,15 +61,12 @@ test(
       await removeFiles(cluster, 'b2', /snapshot|txnindex/)
       cluster.bucket.onRequest = ({ key }) => (key.endsWith('.indexes') ? 'refuse' : undefined)
       await cluster.boot('b2')
-      await cluster.sleep(15_000)
-      const { problems } = await cluster.describe(2, 't')
+      await untilAdvised(cluster, 'has lost the producer snapshot')
       const fetched = await cluster.fetch('b2', [['t', 0]], { isolationLevel: 1 })
       cluster.bucket.onRequest = () => undefined
-      await cluster.sleep(30_000)
+      await untilHealthy(cluster)
       expect(await cluster.consume('t', 'read_committed')).toEqual(['committed', ...labels(0, 7)])
       expect(fetched).toMatchObject([{ error: 'NONE', offsets: [] }])
-      expect(problems.join()).toContain('has lost the producer snapshot')
-      expect((await cluster.describe(2, 't')).problems).toEqual([])
     }),
 )
 
@@ -108,11 +106,12 @@ test(
       const committed = cluster
         .produce('t', ['new'], { producer })
         .then(() => producer.commitTransaction())
+      // The commit gets time to succeed too early.
       await cluster.sleep(15_000)
       cluster.bucket.onRequest = () => undefined
       await committed
       await producer.close()
-      await cluster.sleep(30_000)
+      await untilAdvised(cluster, 'lost their outcome')
       expect(await cluster.consume('t', 'read_committed')).toEqual([
         'committed',
         ...labels(0, 7),
@@ -148,12 +147,13 @@ test('a controller from before tiering was enabled loses no remote record', thor
     await cluster.produce('t', range(0, 21))
     await cluster.untilMoved('t', 16)
     await restoreController(cluster, ['b2'])
-    await cluster.sleep(30_000)
+    await untilAdvised(cluster, 'does not tier')
     expect(await cluster.consume('t')).toEqual(labels(0, 21))
-    expect((await cluster.describe(2, 't')).problems.join()).toContain('does not tier')
     await enable()
-    await cluster.sleep(30_000)
-    expect(await cluster.consume('t')).toEqual(labels(0, 21))
+    await using producer = new Producer(cluster.client)
+    await cluster.produce('t', range(21, 25), { producer })
+    await cluster.untilMoved('t', 24)
+    expect(await cluster.consume('t')).toEqual(labels(0, 25))
   }),
 )
 
@@ -199,14 +199,14 @@ test.for([0, 4])(
       await cluster.produce('t', range(at + 1, 10))
       await producer.abortTransaction()
       await producer.close()
-      await cluster.sleep(15_000)
+      await cluster.untilCopied('t', 7)
       await removeFiles(cluster, 'b2', new RegExp(`^0*${at}\\.log|snapshot|txnindex`))
       await cluster.boot('b2')
       await cluster.configure({ type: 'topic', name: 't', set: { 'local.retention.bytes': '1' } })
+      // Local retention gets time to pass the gap, which it must not do.
       await cluster.sleep(30_000)
       expect(await cluster.consume('t', 'read_committed')).toEqual(labels(0, at))
-      const { problems } = await cluster.describe(2, 't')
-      expect(problems.join()).toContain(`delete the records before offset ${at + 4}`)
+      expect(await problemsOf(cluster)).toContain(`delete the records before offset ${at + 4}`)
       await cluster.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: at + 4 }])
       expect(await cluster.consume('t', 'read_committed')).toEqual(labels(at + 4, 10))
     }),
