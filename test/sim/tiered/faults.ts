@@ -1,9 +1,10 @@
 /** The faults and operations of the tiered simulation. Each starts in a healthy cluster while the writers run. */
-import { valueOf } from '@samsa/client'
+import { Producer, valueOf } from '@samsa/client'
 import type { SimulatedBucket } from '@samsa/object-store/simulated'
 import { crashModes } from '@samsa/testkit'
 import { BROKERS, type CampaignWorld, hostOf } from './campaign-world.ts'
-import { PARTITIONS, TOPIC } from './ledger.ts'
+import { PARTITIONS, TOPIC, type Transaction } from './ledger.ts'
+import { writeBatch } from './workloads.ts'
 
 type Fault = (world: CampaignWorld) => Promise<void>
 
@@ -134,42 +135,76 @@ export const losslessFaults: Readonly<Record<string, Fault>> = {
   },
 }
 
+/**
+ * Elects a replica that was down during `write`, and returns the ID of the killed leader. `write` must not end a
+ * transaction that began before it, because a lost marker would leave that transaction without an outcome.
+ */
+async function electStaleReplica(
+  world: CampaignWorld,
+  write: () => Promise<void>,
+): Promise<number> {
+  const { ledger, random, simulation } = world
+  const partitions = await describe(world)
+  const { leaderId, replicas } = random.pick(partitions)
+  const stale = replicas.find((id) => id !== leaderId)!
+  const losers = partitions
+    .filter((it) => it.replicas.every((id) => replicas.includes(id)))
+    .map(({ partition }) => ({ topic: TOPIC, partition }))
+  const { count } = ledger
+  const isKilled = random.chance(0.3)
+  if (isKilled) simulation.host(hostOf(stale)).kill('process')
+  else await world.stop(stale)
+  await write()
+  await world.eventually(`${stale} has left the ISR`, async () =>
+    (await describe(world)).some((it) => it.inSyncReplicas.includes(stale)) ? 'no' : undefined,
+  )
+  world.trace(`${hostOf(stale)} replaces ${hostOf(leaderId)}`)
+  simulation.host(hostOf(leaderId)).kill('process')
+  await world.boot(stale)
+  await world.eventually(`${stale} leads`, async () => {
+    await world.admin.electUncleanLeaders(losers)
+    const now = await describe(world)
+    return losers.every(({ partition }) => now[partition]!.leaderId === stale) ? undefined : 'no'
+  })
+  for (const { partition } of losers) {
+    ledger.loseSince(count, partition)
+    if (isKilled) ledger.forgetStart(partition)
+  }
+  return leaderId
+}
+
 export const lossyFaults: Readonly<Record<string, Fault>> = {
-  /** No transaction spans the lost records, because a lost marker would leave it without an outcome. */
   async 'an unclean leader is elected'(world) {
-    const { ledger, random, simulation } = world
     await world.stopWriters()
-    const partitions = await describe(world)
-    const { leaderId, replicas } = random.pick(partitions)
-    const stale = replicas.find((id) => id !== leaderId)!
-    const losers = partitions
-      .filter((it) => it.replicas.every((id) => replicas.includes(id)))
-      .map(({ partition }) => ({ topic: TOPIC, partition }))
-    const { count } = ledger
-    const isKilled = random.chance(0.3)
-    if (isKilled) simulation.host(hostOf(stale)).kill('process')
-    else await world.stop(stale)
-    world.startWriters()
-    await world.sleep(random.between(3000, 8000))
-    await world.stopWriters()
-    await world.eventually(`${stale} has left the ISR`, async () =>
-      (await describe(world)).some((it) => it.inSyncReplicas.includes(stale)) ? 'no' : undefined,
-    )
-    world.trace(`${hostOf(stale)} replaces ${hostOf(leaderId)}`)
-    simulation.host(hostOf(leaderId)).kill('process')
-    await world.boot(stale)
-    await world.eventually(`${stale} leads`, async () => {
-      await world.admin.electUncleanLeaders(losers)
-      const now = await describe(world)
-      return losers.every(({ partition }) => now[partition]!.leaderId === stale) ? undefined : 'no'
+    const killed = await electStaleReplica(world, async () => {
+      world.startWriters()
+      await world.sleep(world.random.between(3000, 8000))
+      await world.stopWriters()
     })
-    for (const { partition } of losers) {
-      ledger.loseSince(count, partition)
-      if (isKilled) ledger.forgetStart(partition)
-    }
     world.startWriters()
     await pause(world)
-    await world.boot(leaderId)
+    await world.boot(killed)
+  },
+  /** The transaction loses records but no marker, so its outcome still decides the records that are left. */
+  async 'an unclean leader is elected during a transaction'(world) {
+    const { ledger, operator, random } = world
+    await world.stopWriters()
+    const options = { transactionalId: 'b', transactionTimeoutMs: 300_000 }
+    await using producer = new Producer({ ...operator.options, ...options })
+    const transaction: Transaction = { state: 'uncommitted' }
+    const write = async (): Promise<void> => {
+      for (let left = random.between(2, 12); left > 0; left--)
+        await writeBatch(operator, producer, ledger, transaction)
+    }
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await write()
+    await world.boot(await electStaleReplica(world, write))
+    world.startWriters()
+    await pause(world)
+    if (random.chance(0.5)) return await producer.abortTransaction()
+    await producer.commitTransaction()
+    transaction.state = 'committed'
   },
   async 'tiering is disabled and enabled'(world) {
     const deletes = { 'remote.log.delete.on.disable': 'true' }

@@ -5,7 +5,7 @@ import { type Ledger, PARTITIONS, TOPIC, type Transaction } from './ledger.ts'
 
 const PAUSE_MS_MAX = 700
 
-async function writeBatch(
+export async function writeBatch(
   client: ClientIncarnation,
   producer: Producer,
   ledger: Ledger,
