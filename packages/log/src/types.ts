@@ -300,6 +300,8 @@ export interface MetaProperties {
   readonly clusterId: string
   readonly nodeId: number
   readonly directoryId: Uuid
+  /** Whether the file is written so that Samsa builds without tiered storage reject it. */
+  readonly needsTiering?: boolean
 }
 
 /** A log directory as found at startup. */

@@ -9,6 +9,7 @@ import { refreshBundle } from '../support/bundled-node.ts'
 import { buildRelease } from './earlier-release.ts'
 import { MixedReleases } from './mixed-releases.ts'
 import { upgradeAndGrow, rollingUpgrade } from './scenarios.ts'
+import { rollBackTiering } from './tiered-rollback.ts'
 
 /**
  * The Git commits that the test upgrades from by default. One is the oldest whose data directories are still
@@ -28,10 +29,12 @@ try {
   for (const [index, revision] of (requested.length === 0 ? REVISIONS : requested).entries()) {
     print(`building ${revision}`)
     const earlier = await buildRelease(revision, join(directory, `release-${index}`))
-    await using nodes = await MixedReleases.in(join(directory, `nodes-${index}`))
-    const scenario = earlier.servesClusters ? rollingUpgrade : upgradeAndGrow
-    await scenario(nodes, earlier, (line) => print(`  ${line}`))
-    passed++
+    const upgrade = earlier.servesClusters ? rollingUpgrade : upgradeAndGrow
+    for (const scenario of earlier.hasTiering ? [upgrade] : [upgrade, rollBackTiering]) {
+      await using nodes = await MixedReleases.in(join(directory, `nodes-${passed}`))
+      await scenario(nodes, earlier, (line) => print(`  ${line}`))
+      passed++
+    }
   }
 } catch (error) {
   print(

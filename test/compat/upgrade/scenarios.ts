@@ -18,7 +18,7 @@ const GROUP = 'billing'
 const PARTITIONS = 3
 const CURRENT = 'bundle'
 
-const newCluster = (): readonly string[] => [
+export const newCluster = (): readonly string[] => [
   '--format',
   `--cluster-id=${randomBytes(16).toString('base64url')}`,
 ]

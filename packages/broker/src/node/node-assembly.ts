@@ -24,6 +24,7 @@ import {
   loggerRelations,
   quorumEndpoints,
   type StaticConfig,
+  TIERING_KEY,
 } from '@samsa/config'
 import type { ProcessStats } from '@samsa/monitor'
 import { type Interceptor, RequestMetrics } from '@samsa/network'
@@ -415,6 +416,7 @@ export class NodeAssembly implements RunningNode {
         deletionsMax: this.#options.deletionsMax,
         openFilesMax: Math.min(limits.openFilesMax, this.#options.openFilesMax),
       },
+      isTieringEnabled: this.#config.flag(TIERING_KEY),
       intervals: logIntervalsOf(this.#config),
       liveLimits: liveLogLimitsOf(this.#config),
       movesMax: movesMaxOf(this.#config),

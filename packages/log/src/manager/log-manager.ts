@@ -58,6 +58,7 @@ import { PeriodicWork } from './periodic-work.ts'
 import { ReplicaResolver } from './replica-resolver.ts'
 import { ReplicaMoves } from './replica-moves.ts'
 import { runRetentionRounds } from './retention-rounds.ts'
+import { TieringMarks } from './tiering-marks.ts'
 import { Volumes } from './volumes.ts'
 
 /** Logs created within this interval share one checkpoint write. */
@@ -86,6 +87,7 @@ export class LocalLogManager implements LogManager, LogOwner {
   readonly #futureLogs: FutureLogs
   readonly #moves: ReplicaMoves
   readonly #replicas: ReplicaResolver
+  readonly #tieringMarks: TieringMarks
   readonly #volumes: Volumes
   readonly #work: PeriodicWork
   /**
@@ -113,6 +115,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     this.#metadata = metadata
     this.#intervals = { ...defaultLogIntervals, ...options.intervals }
     this.#logs = new PartitionMap()
+    this.#tieringMarks = new TieringMarks(environment, directories, options.isTieringEnabled)
     this.#volumes = new Volumes(environment)
     this.#work = new PeriodicWork(environment)
     this.#listNewLogs = this.#work.onDemand(LIST_NEW_LOGS_MS, () => this.#write('recoveryPoints'))
@@ -227,6 +230,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     const loaded = await loading.finally(() => progress.end())
     if (this.unusable !== undefined) throw this.unusable
     await shortage.withRetries('', () => this.#settle(loaded, assignments))
+    await this.#tieringMarks.markIfEnabled()
     const { fileDeleteDelayMs } = configOf('')
     for (const { pendingDeletion } of loaded) {
       for (const path of pendingDeletion)
@@ -410,6 +414,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     )
     const complete = (): Promise<void> => completeManifests(this.#logs.all(), () => work.isStopped)
     work.every(intervals.recoveryPointCheckpointMs, complete, 0)
+    work.every(intervals.startOffsetCheckpointMs, () => this.#tieringMarks.markIfEnabled())
     this.#cleaner.start()
     this.#checker.start()
   }
@@ -482,6 +487,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     const logs = [...this.#all()]
     if (this.#metadataLog !== undefined) logs.push(this.#metadataLog)
     await forEachLimited(logs, limits.loadConcurrencyMax, (log) => this.#closeLog(log))
+    await this.#tieringMarks.close(logs)
     for (const files of this.#files) await closeDirectory(this.#environment, files, this.#sources)
     if (!this.#open.includes(this.#metadata)) await this.#metadata.unlock()
     this.#isClosed = true

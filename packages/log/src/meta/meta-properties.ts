@@ -22,12 +22,17 @@ const META_PROPERTIES_BYTES_MAX = 65_536
 /** Kafka reserves the lowest 100 directory IDs for special values such as unassigned, lost and migrating. */
 const RESERVED_DIRECTORY_IDS = 100
 
+/** Apache Kafka parses the version as a number. Samsa builds without tiered storage compare its text, and reject this. */
+const TIERED_VERSION = '01'
+const TIERED_COMMENT =
+  '#Keep this version: it stops Samsa builds without tiered storage, which would lose the remote records.'
+
 export function formatMetaProperties(meta: MetaProperties): string {
   return [
     `#checksum ${checksumIds(meta)}`,
     `node.id=${meta.nodeId}`,
     `directory.id=${meta.directoryId}`,
-    'version=1',
+    ...(meta.needsTiering === true ? [TIERED_COMMENT, `version=${TIERED_VERSION}`] : ['version=1']),
     `cluster.id=${propertyText(meta.clusterId)}`,
     '',
   ].join('\n')
@@ -42,7 +47,8 @@ export function parseMetaProperties(text: string, path: string): MetaProperties 
   if (!parsed.ok) throw new MetaPropertiesError(path, parsed.failure)
   // Trim the values, because text editors may leave trailing whitespace.
   const values = new Map([...parsed.value].map(([key, value]) => [key, value.trimEnd()]))
-  const version = values.get('version') ?? '0'
+  const needsTiering = values.get('version') === TIERED_VERSION
+  const version = needsTiering ? '1' : (values.get('version') ?? '0')
   if (version !== '0' && version !== '1') {
     throw new MetaPropertiesError(path, `unsupported version ${version}`)
   }
@@ -59,7 +65,12 @@ export function parseMetaProperties(text: string, path: string): MetaProperties 
   if (clusterId === undefined || clusterId === '') {
     throw new MetaPropertiesError(path, 'cluster.id is missing')
   }
-  return { clusterId, nodeId: Number(nodeId), directoryId: directoryIdOf(values, path) }
+  return {
+    clusterId,
+    nodeId: Number(nodeId),
+    directoryId: directoryIdOf(values, path),
+    ...(needsTiering && { needsTiering }),
+  }
 }
 
 /**
