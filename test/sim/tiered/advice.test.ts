@@ -1,11 +1,13 @@
 /** Follows the advice in tiered storage's problem reports, and checks what it costs. */
 import { Producer } from '@samsa/client'
+import { readObject } from '@samsa/object-store/core'
 import { createSegmentStore } from '@samsa/remote'
 import { chooseConfigs, planRestore, readSourceTopic, restoreTopic } from '@samsa/remote/tools'
 import { expect, test } from 'vitest'
 import { copy, removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'
 import { problemsOf, untilAdvised, untilHealthy } from './problems.ts'
+import { withoutIndexes } from './stored-log.ts'
 import { inTieredCluster, labels, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
 const thorough = { tags: 'thorough' }
@@ -128,6 +130,31 @@ test('segments that a lost metadata topic had recorded are still restored', thor
     await cluster.stop('b2')
     // The leader does not record this segment again, but a restore needs no index.
     cluster.bucket.objects.delete(cluster.keyOf(8, 'indexes'))
+    await cluster.boot('b2')
+    await produceAfterRestart(cluster, labels(21, 25))
+    await cluster.untilMoved('t', 24)
+    expect(await restoreAs(cluster, 'restored')).toEqual(labels(0, 24))
+  }),
+)
+
+test('the only copy of a gap is restored even if it starts before the gap', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    await cluster.fill('t')
+    await cluster.untilMoved('t', 20)
+    await cluster.admin.deleteTopics(['__remote_log_metadata'])
+    await cluster.stop('b2')
+    // Replicas roll at different offsets, so a later leader's first copy can start in an earlier one.
+    const { source, from } = await planRestoreOfT(cluster)
+    const [, second, third] = source.partitions[0]!.manifests.keys()
+    const readLog = async (at: number): Promise<Uint8Array> =>
+      (await readObject(from.store.objects, cluster.keyOf(at, 'log'), 10_000))!
+    const bytes = Buffer.concat([await readLog(4), await readLog(8)])
+    const segmentId = cluster.client.random.uuid()
+    await from.store.upload(
+      { ...second!, segmentId, endOffset: third!.endOffset },
+      withoutIndexes(bytes),
+    )
+    deleteObjects(cluster, new RegExp(`${third!.segmentId}|${segmentId}.indexes`))
     await cluster.boot('b2')
     await produceAfterRestart(cluster, labels(21, 25))
     await cluster.untilMoved('t', 24)

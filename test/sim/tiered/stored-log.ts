@@ -35,6 +35,19 @@ export const transactionalAt = (at: number, producerId: number): Uint8Array =>
 export const markerAt = (at: number, producerId: number, outcome: 'commit' | 'abort'): Uint8Array =>
   buildEndMarker(tools, outcome, 0, 1000, { baseOffset: at, producerId, producerEpoch: 0 })
 
+export function withoutIndexes(bytes: Uint8Array): Parameters<SegmentStore['upload']>[1] {
+  const none = new Uint8Array(1)
+  return {
+    sizeBytes: bytes.length,
+    offsetIndex: none,
+    timeIndex: none,
+    producerSnapshot: none,
+    leaderEpochCheckpoint: none,
+    transactionIndex: undefined,
+    read: async (position, into) => into.set(bytes.subarray(position, position + into.length)),
+  }
+}
+
 /** Parses `0@5 2@20` as epoch 0 from offset 5 and epoch 2 from offset 20. */
 const epochsOf = (text: string): PartitionObject['leaderEpochs'] =>
   text
@@ -71,7 +84,6 @@ export class StoredLog {
       new BatchView(batches.at(-1)!).lastOffset,
     ]
     const segmentId = this.#cluster.client.random.uuid()
-    const none = new Uint8Array(1)
     await this.store.upload(
       {
         ...this.partition,
@@ -83,15 +95,7 @@ export class StoredLog {
         eventTimestampMs: ++this.#uploads,
         leaderEpochs: epochsOf(epochs ?? `0@${start}`),
       },
-      {
-        sizeBytes: bytes.length,
-        offsetIndex: none,
-        timeIndex: none,
-        producerSnapshot: none,
-        leaderEpochCheckpoint: none,
-        transactionIndex: undefined,
-        read: async (position, into) => into.set(bytes.subarray(position, position + into.length)),
-      },
+      withoutIndexes(bytes),
     )
     return [...this.bucket.objects.keys()].find((key) => key.endsWith(`${segmentId}.log`))!
   }

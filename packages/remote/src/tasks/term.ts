@@ -133,11 +133,11 @@ export class Term {
     // A copy is recorded before its upload starts, so the metadata must be read after the listing.
     const recorded = await context.metadata.catchUp(partition)
     // A segment in a gap may be the only copy of its records, though too damaged to be recorded again.
-    const gaps = findGaps(recorded, shapeOf(log))
-    const isInGap = (at: number): boolean => gaps.some(({ from, to }) => from <= at && at < to)
+    // A listing has no end offsets, so any segment that starts before a gap may reach into it.
+    const gapsEnd = findGaps(recorded, shapeOf(log)).at(-1)?.to ?? 0
     return listing.segments
       .filter(({ segmentId }) => recorded.get(segmentId) === undefined)
-      .filter(({ startOffset }) => !isInGap(Math.max(startOffset, log.logStartOffset)))
+      .filter(({ startOffset }) => startOffset >= gapsEnd)
       .map(({ segmentId }) => segmentId)
       .slice(-EXTRA_SEGMENTS_MAX)
   }
