@@ -1,5 +1,12 @@
+import type { Disk } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { readMetaProperties, writeMetaProperties } from '../meta/meta-properties.ts'
+import {
+  hasDirectorySuffix,
+  parsePartitionDirectory,
+  STRAY_DIRECTORY_SUFFIX,
+} from '../files/names.ts'
+import { readManifest } from '../manifest/manifest-file.ts'
+import { writeTieringMark } from '../meta/meta-properties.ts'
 import type { Log } from '../partition/log.ts'
 import type { OpenDirectory } from './open-directory.ts'
 
@@ -33,20 +40,19 @@ export class TieringMarks {
   }
 
   async close(logs: readonly Log[]): Promise<void> {
-    if (this.#areLogsLoaded) await this.#write(logs.some(({ config }) => config.isTiered))
+    const needsTiering = logs.some(({ config }) => config.isTiered)
+    if (this.#areLogsLoaded) await this.#write(needsTiering, logs)
   }
 
-  async #write(needsTiering: boolean): Promise<void> {
+  async #write(needsTiering: boolean, logs: readonly Log[] = []): Promise<void> {
     const { disk, logger } = this.#environment
     for (const [directory, isMarked] of this.#marks) {
       const { path, isOffline } = directory
       if (isMarked === needsTiering || isOffline) continue
       try {
-        // The mount point of a disk that was unmounted meanwhile must stay unformatted.
-        const meta = await readMetaProperties(disk, path)
-        if (meta === undefined) continue
-        await writeMetaProperties(disk, path, { ...meta, needsTiering })
-        this.#marks.set(directory, needsTiering)
+        if (!needsTiering && (await hasTieredStray(disk, path, logs))) continue
+        if (await writeTieringMark(disk, path, needsTiering))
+          this.#marks.set(directory, needsTiering)
       } catch (error) {
         const message = 'failed to record in meta.properties whether tiered storage is in use'
         logger.log(this.#hasWarned ? 'debug' : 'warn', message, { path, error })
@@ -54,4 +60,22 @@ export class TieringMarks {
       }
     }
   }
+}
+
+/** Whether a partition directory that is not open is tiered. It is kept because it may be put to use again. */
+async function hasTieredStray(
+  disk: Disk,
+  directory: string,
+  open: readonly Log[],
+): Promise<boolean> {
+  const openPaths = new Set(open.map(({ path }) => path))
+  for (const name of await disk.list(directory)) {
+    const path = `${directory}/${name}`
+    const isKept =
+      hasDirectorySuffix(name, STRAY_DIRECTORY_SUFFIX) ||
+      parsePartitionDirectory(name) !== undefined
+    if (!isKept || openPaths.has(path)) continue
+    if ((await readManifest(disk, path, () => {}))?.isTiered === true) return true
+  }
+  return false
 }

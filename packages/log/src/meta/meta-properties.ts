@@ -27,9 +27,12 @@ const TIERED_VERSION = '01'
 const TIERED_COMMENT =
   '#Keep this version: it stops Samsa builds without tiered storage, which would lose the remote records.'
 
-export function formatMetaProperties(meta: MetaProperties): string {
+export function formatMetaProperties(
+  meta: MetaProperties,
+  checksum: string = String(checksumIds(meta)),
+): string {
   return [
-    `#checksum ${checksumIds(meta)}`,
+    `#checksum ${checksum}`,
     `node.id=${meta.nodeId}`,
     `directory.id=${meta.directoryId}`,
     ...(meta.needsTiering === true ? [TIERED_COMMENT, `version=${TIERED_VERSION}`] : ['version=1']),
@@ -79,12 +82,14 @@ export function parseMetaProperties(text: string, path: string): MetaProperties 
  */
 export function verifyMetaProperties(text: string, path: string): void {
   const actual = checksumIds(parseMetaProperties(text, path))
-  const expected = /^#checksum (\d+)/.exec(text)?.[1]
+  const expected = findChecksum(text)
   if (expected === undefined || Number(expected) === actual) return
   const why =
     'an ID does not match the checksum; if you changed it on purpose, delete the first line'
   throw new MetaPropertiesError(path, why)
 }
+
+const findChecksum = (text: string): string | undefined => /^#checksum (\d+)/.exec(text)?.[1]
 
 function checksumIds({ clusterId, directoryId, nodeId }: MetaProperties): number {
   return xxh32(Buffer.from(`${nodeId} ${directoryId} ${clusterId.trimEnd()}`))
@@ -126,6 +131,24 @@ export function writeMetaProperties(
   meta: MetaProperties,
 ): Promise<void> {
   return replaceFile(disk, directory, META_PROPERTIES_FILE, Buffer.from(formatMetaProperties(meta)))
+}
+
+/**
+ * Durably changes `needsTiering`, and keeps the stored checksum, which may be the only sign of a corrupt ID. Returns false
+ * if there is no file: the mount point of a disk that was unmounted meanwhile must stay unformatted.
+ */
+export async function writeTieringMark(
+  disk: Disk,
+  directory: string,
+  needsTiering: boolean,
+): Promise<boolean> {
+  const path = `${directory}/${META_PROPERTIES_FILE}`
+  const text = await readTextFile(disk, path, META_PROPERTIES_BYTES_MAX)
+  if (text === undefined) return false
+  const meta = { ...parseMetaProperties(text, path), needsTiering }
+  const content = Buffer.from(formatMetaProperties(meta, findChecksum(text)))
+  await replaceFile(disk, directory, META_PROPERTIES_FILE, content)
+  return true
 }
 
 /** Returns a random `directory.id` that is not reserved. */
