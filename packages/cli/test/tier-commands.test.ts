@@ -1,6 +1,15 @@
-import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import { Producer } from '@samsa/client'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { prepareTier } from '../src/local/dev-tier.ts'
@@ -94,6 +103,28 @@ test('damage fails the check and stops a restore, and topics of one name need an
       code: 1,
       stdout: expect.not.stringContaining('at '),
     })
+})
+
+test('a restore reports the extra segments that it leaves out, and takes them without the partition object', async () => {
+  const copy = join(folder, 'extra')
+  cpSync(store, copy, { recursive: true })
+  const path = globSync(join(copy, 't-*/0/samsa-partition.json'))[0]!
+  const lastId = globSync(join(copy, 't-*/0/*00008-*.log'))[0]!.slice(-26, -4)
+  const stored = JSON.parse(readFileSync(path, 'utf8')) as { content: object }
+  const content = { ...stored.content, extraSegmentIds: [lastId] }
+  writeFileSync(path, JSON.stringify({ ...stored, crc32: crc32(JSON.stringify(content)), content }))
+  const line = `tier restore ${copy} t --as extra --dry-run`
+  expect(await node.json(line)).toMatchObject({
+    partitions: [{ endOffset: 8 }],
+    notes: expect.arrayContaining([
+      expect.stringContaining('0 is restored without 1 segment that'),
+    ]),
+    damage: [],
+  })
+  rmSync(path)
+  expect(await node.json(`${line} --accept-damage`)).toMatchObject({
+    partitions: [{ endOffset: 12 }],
+  })
 })
 
 test('a wrong prefix is reported as such, and not as missing segments', async () => {
