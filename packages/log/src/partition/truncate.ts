@@ -8,6 +8,7 @@ import { rebuildIndexes } from '../recovery/recover-segment.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
 import { cursorFrom, positionOf } from '../segment/locate.ts'
 import { NO_FIRST_TIMESTAMP, Segment } from '../segment/segment.ts'
+import { findUncommittedAt } from './aborted-transactions.ts'
 import { deleteSegments } from './delete-segments.ts'
 import type { LogCore } from './log-core.ts'
 import { createSegmentFiles } from './roll.ts'
@@ -28,6 +29,7 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   // The producer state below the first segment is unknown, and a start at `to` would give up the remote records.
   if (index < 0) return restartLog(core, offset(Math.min(to, core.logStartOffset)))
   const { environment, segments, config } = core
+  const uncommitted = await findUncommittedAt(core, to)
   await unlistFrom(core, to)
   core.forgetPositions()
   await deleteSegments(core, segments.remove(index + 1, segments.length).toReversed())
@@ -46,6 +48,8 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   core.logStartOffset = offset(Math.min(core.logStartOffset, to))
   core.epochs.truncateFromEnd(to)
   await rewindProducers(core, to)
+  const { snapshotOffset } = core.producerState
+  if (snapshotOffset < active.baseOffset) core.producerState.reopen(uncommitted, snapshotOffset)
   await dropUndecidedFrom(core, to)
 }
 

@@ -5,7 +5,7 @@ import type { ActiveProducer } from '../types.ts'
 import { endTransactionMarkerOf } from './control-marker.ts'
 import { ProducerEntry } from './producer-entry.ts'
 import { ProducerUpdate } from './producer-update.ts'
-import { Transactions, type TransactionStep } from './transactions.ts'
+import { type OpenTransaction, Transactions, type TransactionStep } from './transactions.ts'
 
 /** The producers of one partition and their transactions, as of `endOffset`. */
 export class ProducerState {
@@ -67,6 +67,18 @@ export class ProducerState {
       added.push(Object.assign(new ProducerEntry(later.producerId), later, { batches }))
     }
     this.load(added)
+  }
+
+  /** Adds the open transactions that a replay from `from` has missed, or has seen begin too late. */
+  reopen(known: readonly OpenTransaction[], from: number): void {
+    for (const { firstOffset, producerId } of known) {
+      const entry = this.producers.get(producerId) ?? new ProducerEntry(producerId)
+      const seen = entry.currentTransactionFirstOffset
+      if (firstOffset < from || (seen !== NO_OFFSET && seen <= firstOffset)) continue
+      entry.currentTransactionFirstOffset = firstOffset
+      this.producers.set(producerId, entry)
+      this.transactions.reopen(producerId, firstOffset)
+    }
   }
 
   /**

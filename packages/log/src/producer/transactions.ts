@@ -12,7 +12,7 @@ export interface TransactionStep {
   readonly isAborted: boolean
 }
 
-interface OpenTransaction {
+export interface OpenTransaction {
   readonly producerId: ProducerId
   readonly firstOffset: Offset
 }
@@ -62,6 +62,12 @@ export class Transactions {
     }
   }
 
+  /** Opens a transaction in place of the producer's open one, if there is one. */
+  reopen(producerId: ProducerId, firstOffset: Offset): void {
+    this.#remove(producerId)
+    this.#begin(producerId, firstOffset)
+  }
+
   /** Removes all open transactions, and those that ended at or after `endOffset`. */
   truncateTo(endOffset: Offset): void {
     this.#open.length = 0
@@ -96,14 +102,18 @@ export class Transactions {
   #end(step: TransactionStep): AbortedTransaction | undefined {
     const { producerId, firstOffset, lastOffset, isAborted } = step
     const open = this.#open
-    const at = open.findIndex((one) => one.producerId === producerId)
-    if (at >= 0) open.splice(at, 1)
+    this.#remove(producerId)
     const ended = this.#ended
     while (ended.length > 0 && ended.at(-1)!.firstOffset >= firstOffset) ended.pop()
     ended.push({ firstOffset, lastOffset })
     if (!isAborted) return undefined
     const lastStableOffset = open[0]?.firstOffset ?? ((lastOffset + 1) as Offset)
     return { producerId, firstOffset, lastOffset, lastStableOffset }
+  }
+
+  #remove(producerId: ProducerId): void {
+    const at = this.#open.findIndex((one) => one.producerId === producerId)
+    if (at >= 0) this.#open.splice(at, 1)
   }
 
   #forgetBelow(highWatermark: Offset): void {

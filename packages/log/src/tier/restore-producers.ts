@@ -2,6 +2,7 @@ import { NO_OFFSET, offset, type Offset } from '@samsa/base'
 import { abortedTransactionAt, TRANSACTION_ENTRY_BYTES } from '../index/transaction-index.ts'
 import { distinctGaps, writeLostMarkers } from '../manifest/lost-markers-file.ts'
 import type { OffsetRange, UndecidedGap } from '../manifest/offset-range.ts'
+import { findUncommittedAt } from '../partition/aborted-transactions.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { syncEntries } from '../partition/sync-files.ts'
 import { ProducerEntry } from '../producer/producer-entry.ts'
@@ -90,7 +91,7 @@ async function replayFrom(
   for (const gap of gaps) undecided.push(...(await findUndecided(core, producers, gap)))
   core.undecided = distinctGaps(undecided)
   if (gaps.length > 0) await writeLostMarkers(environment.disk, core.identity.path, core.undecided)
-  for (const [index, { sizeBytes, transactionIndex }] of segments.all.entries()) {
+  for (const [index, { baseOffset, sizeBytes, transactionIndex }] of segments.all.entries()) {
     const end = segments.at(index + 1)?.baseOffset
     // The index of a lost segment is evidence for a repair.
     if (sizeBytes > 0) await transactionIndex.truncateTo(0)
@@ -100,6 +101,7 @@ async function replayFrom(
     await syncEntries(environment, transactionIndex.entries)
     if (end === undefined) break
     state.addTransactions(begun.get(end) ?? [])
+    state.reopen(await findUncommittedAt(core, end), baseOffset)
     const bytes = encodeProducerSnapshot(state.producers.values(), environment.checksum)
     core.pendingSnapshots.push({ at: end, bytes })
   }

@@ -170,10 +170,10 @@ test(
   },
 )
 
-test(
-  'a restore keeps the abort of a transaction that began in a gap',
+test.each(['with', 'without'])(
+  'a restore keeps the abort of a transaction that began in a gap, %s the snapshot after it',
   { tags: 'thorough' },
-  async () => {
+  async (variant) => {
     await using node = await TieredNode.startWithAbort()
     await node.log.roll()
     for (const batch of [transactional(8), markerOf(8, 'abort')]) {
@@ -183,6 +183,7 @@ test(
     await node.manager.close()
     for (const path of [node.path(1, '.snapshot'), node.path(4)]) rmSync(path)
     await node.open()
+    if (variant === 'without') rmSync(node.path(5, '.snapshot'))
     await node.log.tier.restoreProducers(await remoteUpTo(1))
     expect(await node.log.abortedTransactions(offset(4), offset(5))).toMatchObject([
       { producerId: 8, firstOffset: 4 },
