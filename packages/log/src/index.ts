@@ -21,7 +21,7 @@ export type {
   TimestampOffset,
   WithheldReplica,
 } from './types.ts'
-export type { ClosedSegment, LogTier, SegmentView, TierRestart } from './tier-types.ts'
+export type { ClosedSegment, GapCopy, LogTier, SegmentView, TierRestart } from './tier-types.ts'
 export type { EpochEntry } from './epoch/leader-epoch-cache.ts'
 export type { AbortedTransaction } from './index/aborted-transaction.ts'
 export { type CheckConfig, defaultCheckConfig } from './check/check-config.ts'

@@ -11,7 +11,7 @@ import type {
 import type { EpochEndOffset } from '@samsa/protocol'
 import type { CorruptBatch } from './check/corrupt-batches.ts'
 import type { LostRange } from './checkpoint/lost-records-file.ts'
-import type { UndecidedGap } from './manifest/offset-range.ts'
+import type { OffsetRange, UndecidedGap } from './manifest/offset-range.ts'
 import type { LogConfig } from './config.ts'
 import type { LogDirectoriesLostError } from './errors.ts'
 import type { AbortedTransaction } from './index/aborted-transaction.ts'
@@ -193,6 +193,11 @@ export interface PartitionLog {
   readonly corruptBatches: readonly CorruptBatch[]
   /** Lost offsets that may have held transaction markers, and so hold back the last stable offset. */
   readonly undecidedGaps: readonly UndecidedGap[]
+  /**
+   * Lost offsets of a tiered log in which an aborted transaction began, and which remote storage may have. A log that is
+   * built from the remaining batches would lack that abort, so replication and moves wait.
+   */
+  readonly gapsWithAborts: readonly OffsetRange[]
 
   /** Bytes passed to `append` that have not completed yet. */
   readonly appendQueueBytes: number

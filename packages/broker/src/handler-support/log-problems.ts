@@ -67,7 +67,16 @@ function* describeDamage(log: PartitionLog, directory: string): Generator<string
   const [batch] = log.corruptBatches
   if (batch !== undefined)
     yield `${name} has a corrupt batch at offset ${batch.offset}. ${advice()}`
+  for (const gap of log.gapsWithAborts) {
+    yield (
+      `${name} cannot be copied to a new replica or log directory, because an aborted transaction began in the lost ` +
+      `${formatOffsetRange(gap)}. Lower local.retention.bytes until those offsets are read from remote storage, or ` +
+      `stop the broker and run "samsa log repair ${directory} --partition ${name}"`
+    )
+  }
   for (const gap of log.undecidedGaps) {
+    // Remote storage is still being checked for such a gap, and that task reports its own failures.
+    if (gap.isUnsynced === true) continue
     // A gap without producers may hide the start of aborted transactions, rather than a marker.
     if (gap.producerIds.length === 0) {
       yield (

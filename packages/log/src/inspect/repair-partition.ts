@@ -27,6 +27,8 @@ import { removeManifest } from '../manifest/manifest-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
 import { takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import type { LogDependencies } from '../options.ts'
+import { Log } from '../partition/log.ts'
+import { untrackedGapOf } from '../partition/tracked-gap.ts'
 import {
   type EndedTransaction,
   planRepair,
@@ -197,6 +199,8 @@ async function recover(
   })
   const { logEndOffset } = log
   if (manifest?.isTiered === true && !isBehind) log.tier.restoreGapEpochs(manifest.epochs)
+  // `lost-records` no longer lists a gap whose loss was accepted earlier.
+  if (log instanceof Log) log.core.gaps = manifest?.gaps?.map(untrackedGapOf) ?? []
   await log.close()
   // The log was only assumed to be tiered. Its new manifest would keep it tiered even if the topic's config does not.
   if (mayBeTiered && manifest === undefined) await removeManifest(dependencies.doors.disk, path)

@@ -60,12 +60,15 @@ export function reopenAborted(
 export function ensureGapsAreKnown(survey: PartitionSurvey): void {
   const { gaps, isBehind, logStartOffset, manifest, path, undecided } = survey
   const hiding = undecided.findLast((gap) => hidesTransactions(gap) && gap.to > logStartOffset)
-  if (hiding !== undefined) throw new LogMarkersLostError(path, hiding.to, TIERED_REMEDY)
+  if (hiding !== undefined)
+    throw new LogMarkersLostError(path, hiding.to, hiding.isUnsynced ? CHECK_FIRST : TIERED_REMEDY)
   const to = gaps.at(-1)?.to
   if (to !== undefined && manifest?.isTiered === true && (isBehind || manifest.logEndOffset < to))
     throw new LogMarkersLostError(path, to, EPOCHS_FIRST)
 }
 
+const CHECK_FIRST =
+  'Start the node, which checks remote storage for those batches, stop it, and repair the partition then.'
 const EPOCHS_FIRST =
   'Start the node, which restores the leader epochs of those batches from remote storage, stop it, and repair the partition then.'
 export const TIERED_REMEDY: string =

@@ -59,6 +59,11 @@ export class LostRecords {
     return this.#byPartition.get(partition)?.filter(({ state }) => state !== 'repaired') ?? []
   }
 
+  /** Returns a partition's lost offsets that have a known end and are not assigned again, including repaired ones. */
+  gapsOf(partition: string): LostRange[] {
+    return this.#byPartition.get(partition)?.filter(({ isGap, to }) => isGap && to < Infinity) ?? []
+  }
+
   /** Reads a log directory's file. Rejects with `DiskError`. */
   async load(directoryState: DirectoryState): Promise<void> {
     const directory = directoryState.path

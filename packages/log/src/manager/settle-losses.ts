@@ -2,9 +2,10 @@ import { offset, partitionName } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import { LogPostponedError } from '../errors.ts'
 import { writeLostMarkers } from '../manifest/lost-markers-file.ts'
-import type { OffsetRange } from '../manifest/offset-range.ts'
+import { hidesTransactions, type OffsetRange } from '../manifest/offset-range.ts'
 import type { Log } from '../partition/log.ts'
 import { discardManifest } from '../partition/update-manifest.ts'
+import { trackGaps } from '../recovery/track-gaps.ts'
 import { findUndecidedGaps, firstOffsetsOf } from '../recovery/undecided-gaps.ts'
 import { findHidingGaps } from '../tier/hiding-gaps.ts'
 import type { LogLoss, PartitionAssignments } from '../types.ts'
@@ -48,15 +49,14 @@ export async function settleLosses(settlement: LossSettlement): Promise<readonly
   for (const [log, gaps] of unlisted) {
     if (log.isOffline) continue
     const { core } = log
-    if (core.config.isTiered) {
-      await runOrFailDirectory(core.identity.directory, async () => {
-        const hiding = await findHidingGaps(core, lostRecords.unrepaired(log.name))
-        core.undecided = [...core.undecided, ...hiding]
-      })
-      if (log.isOffline) continue
-    }
+    await runOrFailDirectory(core.identity.directory, () => examineGaps(log, lostRecords))
+    if (log.isOffline) continue
     const hasEarlierGaps =
-      gaps.length + core.undecided.length + (core.damage.undecided?.length ?? 0) > 0
+      gaps.length +
+        core.gaps.length +
+        core.undecided.length +
+        (core.damage.undecided?.length ?? 0) >
+      0
     if (!byLog.has(log) && !log.core.damage.hasChanged && !hasEarlierGaps) continue
     await runOrFailDirectory(log.core.identity.directory, () => relist(log, byLog.get(log), gaps))
   }
@@ -77,6 +77,16 @@ export async function settleLosses(settlement: LossSettlement): Promise<readonly
   )
   await Promise.all(updates)
   return found.flatMap(({ shortened }) => shortened ?? [])
+}
+
+async function examineGaps({ core, name }: Log, lostRecords: LostRecords): Promise<void> {
+  const lost: OffsetRange[] = lostRecords.gapsOf(name)
+  if (core.config.isTiered) {
+    const { gaps, hiding } = await findHidingGaps(core, lostRecords.unrepaired(name))
+    core.undecided = [...core.undecided, ...hiding]
+    lost.push(...gaps, ...core.undecided.filter(hidesTransactions))
+  }
+  await trackGaps(core, lost)
 }
 
 /** Returns the gaps that earlier starts found in a log that has since lost its manifest and `lost-markers`. */

@@ -4,7 +4,7 @@ import type { EpochEntry } from '../epoch/leader-epoch-cache.ts'
 import { LogFileFormatError } from '../errors.ts'
 import { readTextFile, unlinkIfThere } from '../files/small-files.ts'
 import { MANIFEST_FILE } from '../files/names.ts'
-import type { UndecidedGap } from './offset-range.ts'
+import type { ListedGap, UndecidedGap } from './offset-range.ts'
 
 export interface ListedSegment {
   readonly baseOffset: number
@@ -30,6 +30,7 @@ export interface SegmentManifest {
   readonly epochs: readonly EpochEntry[]
   readonly snapshots: readonly (readonly [offset: number, checksum: number])[]
   readonly undecided: readonly UndecidedGap[]
+  readonly gaps?: readonly ListedGap[]
 }
 
 const VERSION = 0

@@ -10,6 +10,14 @@ export interface UndecidedGap extends OffsetRange {
   readonly stableOffset: number
   /** The producers of those transactions; none if the gap `hidesTransactions`. */
   readonly producerIds: readonly number[]
+  /** Set if a power failure can explain a gap that hides transactions. It ends if remote storage has no copy of it. */
+  readonly isUnsynced?: true
+}
+
+/** Lost offsets whose batches a producer may send again. */
+export interface ListedGap extends OffsetRange {
+  /** Set if remote storage had none of them after the loss. */
+  readonly isUncopied?: true
 }
 
 /** Whether aborted transactions of unknown producers may have begun in the gap, so that its remote copy must not be read. */

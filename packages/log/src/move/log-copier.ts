@@ -49,6 +49,10 @@ export class LogCopier {
   async step(): Promise<number> {
     const source = this.#source
     if (!this.#isAligned) await this.#align()
+    if (source.gapsWithAborts.some(({ to }) => this.#copy.logEndOffset < to))
+      throw this.#failed(
+        'an aborted transaction began in lost offsets that local retention has not passed',
+      )
     const { logEndOffset } = source
     const read = await this.#read()
     try {

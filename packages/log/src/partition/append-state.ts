@@ -1,6 +1,6 @@
 import type { LeaderEpoch, Offset, ProducerId } from '@samsa/base'
 import type { EpochEntry } from '../epoch/leader-epoch-cache.ts'
-import type { ProducerEntry } from '../producer/producer-entry.ts'
+import type { ProducerBatch, ProducerEntry } from '../producer/producer-entry.ts'
 import type { ProducerUpdate } from '../producer/producer-update.ts'
 import type { TransactionStep } from '../producer/transactions.ts'
 import type { AppendOutcome } from '../types.ts'
@@ -15,6 +15,8 @@ export interface AppendState {
   readonly bounds: AppendBounds
   /** Whether the producer may have an earlier transaction that began in remote storage and has lost its marker. */
   mayLackMarker?(producerId: ProducerId): boolean
+  /** Returns an error code if a client's batch repeats a lost one, or may do so. `original` is its known duplicate. */
+  checkRetry?(producerId: ProducerId, original: ProducerBatch | undefined): number
 }
 
 /** The active segment's state that is needed to plan a write. */

@@ -7,8 +7,10 @@ import {
   type ProducerId,
   type Uuid,
 } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
 import { TailChunks } from '../cache/tail-chunks.ts'
 import { CorruptBatches } from '../check/corrupt-batches.ts'
+import type { LostRange } from '../checkpoint/lost-records-file.ts'
 import { keepTiering, type LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
@@ -16,7 +18,7 @@ import { LogCorruptBatchError, LogOfflineError, LogPostponedError } from '../err
 import { offlineError, toPostponedError } from '../files/disk-faults.ts'
 import type { SegmentManifest } from '../manifest/manifest-file.ts'
 import { hidesTransactions, type OffsetRange, type UndecidedGap } from '../manifest/offset-range.ts'
-import type { ProducerEntry } from '../producer/producer-entry.ts'
+import type { ProducerBatch, ProducerEntry } from '../producer/producer-entry.ts'
 import type { ProducerState } from '../producer/producer-state.ts'
 import type { ProducerSnapshots } from '../producer/snapshots.ts'
 import type { SegmentList } from '../segment/list.ts'
@@ -24,6 +26,7 @@ import type { Segment } from '../segment/segment.ts'
 import type { AppendBounds, AppendState } from './append-state.ts'
 import type { DirectoryState } from './directory-state.ts'
 import { ReadHints } from './read-hints.ts'
+import { isIn, type TrackedGap, untrackedGapOf } from './tracked-gap.ts'
 
 /** Identifies a partition and its location on disk. */
 export interface LogIdentity {
@@ -155,6 +158,9 @@ export class LogCore implements AppendState {
   readonly damage: LogDamage
   /** Includes gaps that the log start offset has passed; `undecidedGaps` does not. */
   undecided: readonly UndecidedGap[]
+  gaps: readonly TrackedGap[]
+  /** Returns the losses that are not accepted. Set by the `Log` class. */
+  lostRanges: () => readonly LostRange[] = () => []
 
   constructor(
     environment: LogEnvironment,
@@ -203,6 +209,7 @@ export class LogCore implements AppendState {
     this.damage = loaded.damage
     this.undecided =
       loaded.damage.undecided?.filter(({ from }) => from <= loaded.logEndOffset) ?? []
+    this.gaps = loaded.manifest?.gaps?.map(untrackedGapOf) ?? []
     const { active } = loaded.segments
     active.writtenFrom = Math.min(active.writtenFrom, active.sizeBytes)
     this.noteFirstSegment()
@@ -229,6 +236,30 @@ export class LogCore implements AppendState {
     if (at === NO_OFFSET || at >= Math.min(this.restoredProducersAt, this.tieredBaseOffset))
       return false
     return !this.undecidedGaps.some(({ producerIds }) => producerIds.includes(producerId))
+  }
+
+  /** See `PartitionLog`. */
+  get gapsWithAborts(): readonly OffsetRange[] {
+    if (this.gaps.length === 0) return this.gaps
+    const { config, localLogStartOffset } = this
+    return this.gaps.filter(
+      (it) => config.isTiered && it.beginsAbort && it.to > localLogStartOffset,
+    )
+  }
+
+  /** See `AppendState`. */
+  checkRetry(producerId: ProducerId, original: ProducerBatch | undefined): number {
+    if (this.gaps.length === 0) return ErrorCode.NONE
+    const at = (original ?? this.producers.get(producerId))?.lastOffset ?? NO_OFFSET
+    for (const { checkedAt, missing, to } of this.gaps) {
+      if (at >= to || to <= this.logStartOffset) continue
+      if (checkedAt === Infinity && this.config.isTiered) return ErrorCode.KAFKA_STORAGE_ERROR
+      if (original === undefined || !isIn(missing, at)) continue
+      // Until the loss is accepted, a restore may bring the batch back.
+      const isAccepted = !isIn(this.lostRanges(), at)
+      return isAccepted ? ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER : ErrorCode.KAFKA_STORAGE_ERROR
+    }
+    return ErrorCode.NONE
   }
 
   /** Call if the producer state is needed, and no intact snapshot precedes it. */
@@ -265,7 +296,9 @@ export class LogCore implements AppendState {
     // Every follower fetch reads this, so the usual case allocates nothing.
     if (this.undecided.length === 0) return this.undecided
     return this.undecided.filter(
-      (gap) => (hidesTransactions(gap) ? gap.to : gap.from) > this.logStartOffset,
+      (gap) =>
+        (hidesTransactions(gap) ? gap.to : gap.from) > this.logStartOffset &&
+        (this.config.isTiered || gap.isUnsynced !== true),
     )
   }
 

@@ -77,6 +77,10 @@ export class LogProperties {
     return this.core.corruptBatches.all
   }
 
+  get gapsWithAborts(): PartitionLog['gapsWithAborts'] {
+    return this.core.gapsWithAborts
+  }
+
   get undecidedGaps(): PartitionLog['undecidedGaps'] {
     return this.core.undecidedGaps
   }

@@ -95,6 +95,7 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
     this.#cleaning = new ExclusiveCleaning()
     this.core.verifier = (segment) => this.#runExclusively(segment, verifyTimeIndex)
     this.core.rebuilder = (segment) => this.#runExclusively(segment, rebuildIndexes)
+    this.core.lostRanges = () => owner.lostRecords?.unrepaired(this.name) ?? []
     identity.directory.join(this)
   }
 
@@ -108,7 +109,6 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
       roll: () => this.roll(),
       onStableOffset: () => this.#listener?.onStartOffset?.(this),
       truncateFully: (work) => this.#truncate(0, work),
-      lostRanges: () => this.#owner.lostRecords?.unrepaired(this.name) ?? [],
     })
     return this.#tier
   }

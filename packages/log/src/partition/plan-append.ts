@@ -175,6 +175,8 @@ class AppendPlanner implements AppendPlan {
     }
     if (entry.origin === 'client') {
       const duplicate = update.findDuplicate(batch)
+      const lossCode = this.#state.checkRetry?.(update.producerId, duplicate) ?? ErrorCode.NONE
+      if (lossCode !== ErrorCode.NONE) return rejected(lossCode, logStartOffset)
       if (duplicate !== undefined) return duplicateOf(duplicate, logStartOffset)
     }
     const code = update.check(batch, entry)

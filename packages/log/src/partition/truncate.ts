@@ -14,6 +14,7 @@ import type { LogCore } from './log-core.ts'
 import { createSegmentFiles } from './roll.ts'
 import { makeAppendable, makeSearchable } from './segment-readiness.ts'
 import { syncIndexes, syncLogFile } from './sync-files.ts'
+import { truncateGaps } from './tracked-gap.ts'
 import { discardManifest, unlistFrom, writeManifest } from './update-manifest.ts'
 
 /**
@@ -50,11 +51,12 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   await rewindProducers(core, to)
   const { snapshotOffset } = core.producerState
   if (snapshotOffset < active.baseOffset) core.producerState.reopen(uncommitted, snapshotOffset)
-  await dropUndecidedFrom(core, to)
+  await dropGapsFrom(core, to)
 }
 
 /** Call once the truncation is durable, so that a crash cannot leave a gap in the log that no file lists. */
-async function dropUndecidedFrom(core: LogCore, at: number): Promise<void> {
+async function dropGapsFrom(core: LogCore, at: number): Promise<void> {
+  core.gaps = truncateGaps(core.gaps, at)
   if (core.undecided.length === 0) return
   core.undecided = core.undecided.filter(({ from }) => from < at)
   await writeLostMarkers(core.environment.disk, core.identity.path, core.undecided)
@@ -119,7 +121,7 @@ export async function restartLog(core: LogCore, at: Offset): Promise<void> {
   await deleteAllSegments(core)
   await startAt(core, emptyLogAt(at))
   await core.snapshots.remove(() => true)
-  await dropUndecidedFrom(core, 0)
+  await dropGapsFrom(core, 0)
 }
 
 /** The state of a log that has no local records. */
@@ -140,7 +142,7 @@ const emptyLogAt = (at: Offset): LogRestart => ({ logStartOffset: at, nextOffset
 export async function restartTieredLog(core: LogCore, restart: LogRestart): Promise<void> {
   await deleteAllSegments(core)
   await core.snapshots.remove(() => true)
-  await dropUndecidedFrom(core, 0)
+  await dropGapsFrom(core, 0)
   try {
     await writeRestartFiles(core, restart)
   } catch (error) {

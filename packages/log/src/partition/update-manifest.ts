@@ -2,6 +2,7 @@ import { METADATA_TOPIC_ID, renameOver, replaceFile, writeNewFile } from '@samsa
 import { isFullDisk } from '../files/disk-faults.ts'
 import { MANIFEST_FILE, TIERED_LOGS_FILE } from '../files/names.ts'
 import { formatManifest, removeManifest, type SegmentManifest } from '../manifest/manifest-file.ts'
+import type { ListedGap } from '../manifest/offset-range.ts'
 import type { LogCore } from './log-core.ts'
 
 /*
@@ -41,7 +42,21 @@ export function describeLog(core: LogCore): SegmentManifest {
     epochs: epochs.entries.filter(({ startOffset }) => startOffset < logEndOffset),
     snapshots: [],
     undecided: core.undecidedGaps,
+    ...(core.gaps.length > 0 && { gaps: listGaps(core) }),
   }
+}
+
+/** A gap is listed while batches are missing or a copy is due to replace them, and until a snapshot has its sequences. */
+function listGaps({ gaps, logStartOffset, segments }: LogCore): ListedGap[] {
+  return gaps
+    .filter(({ to }) => to > logStartOffset)
+    .filter(
+      ({ checkedAt, isUncopied, missing, to }) =>
+        missing.length > 0 ||
+        (isUncopied !== true && to > segments.first.baseOffset) ||
+        checkedAt >= segments.active.baseOffset,
+    )
+    .map(({ from, isUncopied, to }) => ({ from, to, ...(isUncopied && { isUncopied }) }))
 }
 
 /**

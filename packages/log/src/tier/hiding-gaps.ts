@@ -10,39 +10,46 @@ import { replayProducers } from '../recovery/replay-producers.ts'
 import { findOpenAcross } from '../recovery/undecided-gaps.ts'
 
 /**
- * Finds the gaps of a loaded tiered log in which an aborted transaction may have begun unseen. Only the snapshot after a
- * gap shows those. An index rebuilt without it lacks their aborts, and remote storage may have their records. Call
+ * Finds the gaps of a loaded tiered log that lack the snapshot after them. In the `hiding` ones, an aborted transaction may
+ * have begun unseen. An index rebuilt without the snapshot lacks that abort, and remote storage may have its records. Call
  * before the first flush, which writes rebuilt snapshots. Rejects with `DiskError`.
  */
 export async function findHidingGaps(
   core: LogCore,
   lost: readonly OffsetRange[],
-): Promise<UndecidedGap[]> {
+): Promise<{ gaps: OffsetRange[]; hiding: UndecidedGap[] }> {
   const { config, environment, identity, logEndOffset, logStartOffset, segments, snapshots } = core
   const { manifest, recoveryPoint } = core
   // After a truncation, only its closed segments show how far a manifest reaches.
   const listedEnd = manifest?.segments.at(-1)?.endOffset ?? manifest?.logEndOffset ?? 0
   const syncedTo = Math.max(listedEnd, recoveryPoint)
-  const gaps: UndecidedGap[] = []
+  const gaps: OffsetRange[] = []
+  const hiding: UndecidedGap[] = []
   for (const [index, { baseOffset, sizeBytes }] of segments.all.slice(0, -1).entries()) {
     const to = segments.at(index + 1)!.baseOffset
-    // A power failure can cut short a segment that was never synced, and so never copied.
-    if (to <= logStartOffset || to > syncedTo) continue
+    if (to <= logStartOffset) continue
     // A corrupt snapshot is dropped when it is read, and only those after a known loss are worth reading.
     if (lost.some((gap) => gap.to === to)) await snapshots.loadNewest(to, () => {})
     if (snapshots.offsets.includes(to)) continue
     const found = { path: identity.path, sizes: new Map([[baseOffset, sizeBytes]]) }
     const { nextOffset: from } = await findEnd(environment.disk, found, baseOffset)
     if (from >= to) continue
+    gaps.push({ from, to })
     const known = await findOpenAcross(core, { from, to })
     const later = new FirstMarkers(offset(to))
     for (const { producerId } of known) later.ended.add(producerId)
     await replayProducers(environment, segments, config, later, logEndOffset)
     // A later loss may have held the abort marker.
     if (later.hasAbort || lost.some((gap) => gap.from > to))
-      gaps.push({ from, to, stableOffset: from, producerIds: [] })
+      hiding.push({
+        from,
+        to,
+        stableOffset: from,
+        producerIds: [],
+        ...(to > syncedTo && { isUnsynced: true }),
+      })
   }
-  return gaps
+  return { gaps, hiding }
 }
 
 /** Records whether any producer's first marker is an abort. Producers that are already in `ended` do not count. */

@@ -5,6 +5,7 @@ import type { OffsetRange, UndecidedGap } from '../manifest/offset-range.ts'
 import { findUncommittedAt } from '../partition/aborted-transactions.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { syncEntries } from '../partition/sync-files.ts'
+import { truncateGaps } from '../partition/tracked-gap.ts'
 import { ProducerEntry } from '../producer/producer-entry.ts'
 import { ProducerState } from '../producer/producer-state.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producer/snapshot-format.ts'
@@ -58,6 +59,8 @@ export async function restoreProducers(
   } finally {
     core.unknownProducersAt = baseOffset
   }
+  // A replay drops the sequences that came from a gap's copy.
+  core.gaps = truncateGaps(core.gaps, core.logEndOffset)
   core.restoredProducersAt = baseOffset
   await environment.disk.syncDirectory(identity.path)
   await snapshots.write(baseOffset, bytes)

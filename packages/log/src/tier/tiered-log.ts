@@ -1,6 +1,6 @@
 import { assert, type LeaderEpoch, offset, type Offset } from '@samsa/base'
 import { formatLeaderEpochs, parseLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
-import { formatOffsetRange, type LostRange } from '../checkpoint/lost-records-file.ts'
+import { formatOffsetRange } from '../checkpoint/lost-records-file.ts'
 import { type EpochEntry, LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import { LogSegmentChangedError, LogSegmentDamagedError } from '../errors.ts'
 import { checksumOfEntries } from '../index/transaction-index.ts'
@@ -14,6 +14,7 @@ import { decodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import { firstOffsetsOf } from '../recovery/undecided-gaps.ts'
 import type {
   ClosedSegment,
+  GapCopy,
   LogTier,
   RemoteProducers,
   SegmentView,
@@ -22,6 +23,7 @@ import type {
 import { restoreProducers, rewindSnapshot } from './restore-producers.ts'
 import { flushBoundary, producerSnapshotAt } from './segment-boundary.ts'
 import { SegmentReader } from './segment-reader.ts'
+import { settleGap } from './settle-gap.ts'
 
 /** What the tiered part of a log needs from the rest. */
 export interface TieredLogHost {
@@ -35,8 +37,6 @@ export interface TieredLogHost {
   onStableOffset(): void
   /** Runs work that empties the log, with the locks and checkpoints of a truncation. */
   truncateFully(work: () => Promise<void>): Promise<void>
-  /** Returns the losses that are neither restored nor accepted. */
-  lostRanges(): readonly LostRange[]
 }
 
 export class TieredLog implements LogTier {
@@ -115,7 +115,7 @@ export class TieredLog implements LogTier {
     while (segments.at(first - 1)?.sizeBytes === 0) first -= 1
     const uncopied = Math.max(segments.at(first)!.baseOffset, highestRemoteOffset + 1)
     const start = Math.max(logStartOffset, Math.min(segment.baseOffset, uncopied))
-    const lost = this.#host
+    const lost = this.#core
       .lostRanges()
       .find(({ isGap, from, to }) => isGap && from < nextOffset && to > start)
     if (lost === undefined) return
@@ -209,7 +209,28 @@ export class TieredLog implements LogTier {
   }
 
   lostGaps(): readonly OffsetRange[] {
-    return this.#host.lostRanges().filter(({ isGap }) => isGap)
+    return this.#core.lostRanges().filter(({ isGap }) => isGap)
+  }
+
+  get uncheckedGaps(): readonly OffsetRange[] {
+    const { config, gaps, logStartOffset } = this.#core
+    return gaps.filter(
+      (it) => config.isTiered && it.checkedAt === Infinity && it.to > logStartOffset,
+    )
+  }
+
+  async settleGap(gap: OffsetRange, copy: GapCopy | undefined): Promise<void> {
+    const core = this.#core
+    const snapshot = copy?.producerSnapshot
+    const producers = snapshot === undefined ? [] : this.#parseProducers(snapshot)
+    await this.#host.runExclusively(async () => {
+      core.ensureOnline()
+      await settleGap(core, gap, copy, producers).catch((error: unknown) => {
+        throw core.failOrPostpone('check of a gap', error)
+      })
+    })
+    this.#host.onStableOffset()
+    this.#host.flusher.flushInBackground()
   }
 
   addEpochsIn({ from, to }: OffsetRange, leaderEpochCheckpoint: Uint8Array): void {

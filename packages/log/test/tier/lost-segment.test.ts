@@ -1,14 +1,17 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
+import { repairPartition } from '@samsa/log/inspect'
 import { errorName } from '@samsa/protocol'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import type { Log } from '../../src/partition/log.ts'
 import { batchOf, sequenced } from '../support/batches.ts'
 import { append } from '../support/log-calls.ts'
 import { appendAsCoordinator, markerOf, transactional } from '../support/transactions.ts'
 import { tiered, TieredNode } from './support.ts'
 
 const thorough = { tags: 'thorough' }
+const untiered = { ...tiered, isTiered: false }
 
 const replays: Record<string, (node: TieredNode) => Promise<void>> = {
   'a truncation': async ({ log }) => {
@@ -49,3 +52,82 @@ test.each(Object.keys(replays).flatMap((it) => [[it, true] as const, [it, false]
   },
 )
 
+test('the retry of a lost batch is acknowledged only once it is restored', thorough, async () => {
+  await using node = await TieredNode.start('filled', untiered)
+  const retryAfter = async (change: () => void): Promise<unknown> => {
+    await node.manager.close()
+    change()
+    const { errorCode, baseOffset } = await append(await node.open(untiered), sequenced(15, 5))
+    return [errorName(errorCode), baseOffset]
+  }
+  const backup = readFileSync(node.path(30))
+  const accept = (): void => rmSync(join(node.directories.paths[0]!, 'lost-records'))
+  expect(await retryAfter(() => rmSync(node.path(30)))).toEqual(['KAFKA_STORAGE_ERROR', -1])
+  expect(await retryAfter(accept)).toEqual(['OUT_OF_ORDER_SEQUENCE_NUMBER', -1])
+  expect(await retryAfter(() => writeFileSync(node.path(30), backup))).toEqual(['NONE', 30])
+})
+
+test(
+  'a restored batch is recognized although the snapshots were rebuilt without it',
+  thorough,
+  async () => {
+    await using node = await TieredNode.start('filled', untiered)
+    await node.manager.close()
+    const backup = readFileSync(node.path(30))
+    for (const path of [node.path(30), ...node.pathsEndingIn('.snapshot')]) rmSync(path)
+    await node.open(untiered)
+    await node.manager.close()
+    writeFileSync(node.path(30), backup)
+    expect(await append(await node.open(untiered), sequenced(15, 5))).toMatchObject({
+      baseOffset: 30,
+    })
+  },
+)
+
+test.each([true, false])(
+  'a copied batch is recognized after a repair and a truncation (accepted before: %s)',
+  thorough,
+  async (isAccepted) => {
+    await using node = await TieredNode.start()
+    const { fixture, paths } = node.directories
+    const { producerSnapshot } = await node.log.tier.viewSegment(offset(30))
+    await node.manager.close()
+    rmSync(node.path(30))
+    if (isAccepted) {
+      await node.open()
+      await node.manager.close()
+      rmSync(join(paths[0]!, 'lost-records'))
+    }
+    await repairPartition(fixture.dependencies, paths[0]!, 't-0')
+    const log = await node.open()
+    for (const _ of ['after the repair', 'after the truncation']) {
+      expect(errorName((await append(log, sequenced(15, 5))).errorCode)).toBe('KAFKA_STORAGE_ERROR')
+      const readable = log.tier.uncheckedGaps
+      await log.tier.settleGap(readable[0]!, { readable, producerSnapshot })
+      expect(await append(log, sequenced(15, 5))).toMatchObject({ baseOffset: 30 })
+      await append(log, batchOf())
+      await log.truncateTo(offset(40))
+    }
+  },
+)
+
+test('a move keeps the abort of a transaction that began in a gap', thorough, async () => {
+  await using node = await TieredNode.start('empty')
+  for (const batch of [batchOf(), transactional(9), markerOf(9, 'abort')]) {
+    await appendAsCoordinator(node.log, batch)
+    await node.log.roll()
+  }
+  await node.manager.close()
+  rmSync(node.path(1))
+  const log = await node.open()
+  const logged = vi.spyOn((log as Log).core.environment.logger, 'log')
+  const target = node.manager.directories[1]!
+  const isMoved = (): boolean => log.directoryId === target.meta.directoryId
+  await node.manager.move('t', 0, target)
+  await expect
+    .poll(() => isMoved() || logged.mock.calls.some(([, text]) => text.includes('failed to copy')))
+    .toBe(true)
+  await node.offload(2)
+  await expect.poll(isMoved, { timeout: 10_000 }).toBe(true)
+  expect(await log.abortedTransactions(offset(1), offset(2))).toMatchObject([{ firstOffset: 1 }])
+})

@@ -85,10 +85,10 @@ test.each([['.txnindex'], ['.log'], ['.txnindex', '.log']])(
 test('a gap that a start has found to hold no marker is repaired too', thorough, async () => {
   await using node = await stoppedWith(batchOf(), transactional(9), batchOf(), markerOf(9, 'abort'))
   for (const base of [1, 2]) rmSync(node.path(base))
-  await node.open()
+  expect((await node.open()).gapsWithAborts).toMatchObject([{ from: 1, to: 3 }])
   await node.manager.close()
   await repair(node)
-  await node.open()
+  expect((await node.open()).gapsWithAborts).toEqual([])
   expect(await node.log.abortedTransactions(offset(1), offset(2))).toMatchObject([
     { producerId: 9, firstOffset: 1, lastOffset: 3 },
   ])
@@ -240,9 +240,17 @@ test.each([
   writeFileSync(node.path(40), '')
   if (!isFlushed) for (const base of [41, 42]) rmSync(node.path(base, '.snapshot'))
   await node.open()
+  if (!isFlushed) {
+    await node.manager.close()
+    await expect(repair(node)).rejects.toThrow(/Start the node, which checks remote storage/)
+    const { tier } = await node.open()
+    await tier.settleGap(tier.uncheckedGaps[0]!, undefined)
+  }
   expect([node.epochs, node.log.lastStableOffset(node.log.logEndOffset)]).toEqual([
     '0@0 1@10 2@20 3@30 4@41',
     42,
   ])
   expect(await node.log.abortedTransactions(offset(40), offset(41))).toMatchObject(aborted)
+  await node.manager.close()
+  await repair(node)
 })

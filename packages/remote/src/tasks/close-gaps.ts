@@ -174,7 +174,7 @@ interface Unrecorded {
 }
 
 /** Lists the segments below `to` that have a manifest, and so were uploaded completely, but are not finished. */
-async function findUnrecorded(term: Term, to: Offset): Promise<Unrecorded> {
+export async function findUnrecorded(term: Term, to: Offset): Promise<Unrecorded> {
   const { context, partition } = term
   const listing = (await context.host.store.listSegments(partition, term.signal)).segments
   const recorded = await context.metadata.catchUp(partition)

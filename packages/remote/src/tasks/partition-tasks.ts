@@ -1,6 +1,7 @@
 import { backoffMs, partitionNameOf, type Timer } from '@samsa/base'
 import { spansOf } from '../metadata/spans.ts'
 import { Job } from '../work/job.ts'
+import { checkLocalGaps } from './check-local-gaps.ts'
 import type { TaskContext } from './context.ts'
 import { LeaderTasks } from './leader-tasks.ts'
 import { findCopiedEnd } from './plans.ts'
@@ -11,12 +12,20 @@ import type { TieredReplica } from './types.ts'
 /** The first wait for a closed segment to be committed. */
 const COMMIT_WAIT_MS = 50
 
+const LOST_SNAPSHOT =
+  'has lost the producer snapshot at its local log start, so read_committed consumers, transactions and copying ' +
+  'wait until it is restored from remote storage'
+const LOST_SEGMENT =
+  'has lost local records, so idempotent producers and read_committed consumers may wait until remote storage is ' +
+  'checked for them'
+
 /** Runs the rounds of one term: on a timer, after a roll, and when the partition's remote segments change. */
 export class PartitionTasks {
   readonly term: Term
   readonly leader: LeaderTasks | undefined
   readonly #onPrepared: () => void
   #producersJob: Job | undefined = undefined
+  #gapsJob: Job | undefined = undefined
   #timer: Timer | undefined = undefined
   #dueMs = Infinity
   #commitWaits = 0
@@ -71,17 +80,15 @@ export class PartitionTasks {
     this.leader?.suspend()
   }
 
-  #createProducersJob(): Job {
+  #createJob(work: (term: Term) => Promise<void>, problem: string): Job {
     const { context, partition, signal } = this.term
     const name = partitionNameOf(partition)
     const run = async (): Promise<void> => {
-      await restoreProducers(this.term)
+      await work(this.term)
       this.#onPrepared()
     }
     const report = context.problems.reporter('segments-missing', name)
-    const failureText =
-      `${name} has lost the producer snapshot at its local log start, so read_committed consumers, transactions ` +
-      'and copying wait until it is restored from remote storage'
+    const failureText = `${name} ${problem}`
     return new Job({ ...context.jobSettings, signal }, { run, report, failureText })
   }
 
@@ -92,10 +99,13 @@ export class PartitionTasks {
     this.runSoon(context.intervalMs * (1 - 0.2 * context.host.random.fraction()))
     const segments = isCurrent ? context.metadata.segmentsOf(partition) : undefined
     if (segments === undefined) return this.#suspend()
-    if (log.tier.lacksProducers) (this.#producersJob ??= this.#createProducersJob()).request()
+    if (log.tier.lacksProducers)
+      (this.#producersJob ??= this.#createJob(restoreProducers, LOST_SNAPSHOT)).request()
     const shape = shapeOf(log)
     const spans = spansOf(segments.finished(), shape)
     const areKnown = this.leader?.run(segments, spans) ?? true
+    if (this.term.isLeader && areKnown && log.tier.uncheckedGaps.length > 0)
+      (this.#gapsJob ??= this.#createJob(checkLocalGaps, LOST_SEGMENT)).request()
     // If the store has lost the objects, the local segments are the only copies.
     if (!areKnown || context.claim.isInDoubt || this.term.lacksCopies)
       return log.tier.forgetHighestRemoteOffset()

@@ -119,12 +119,21 @@ export function readLimitOf(
 }
 
 /**
- * Replication stops before a gap that may have held a transaction marker. A follower cannot tell the gap from
- * compaction, so the producer's next marker could commit aborted records in its log.
+ * Replication stops before a gap that may have held a transaction marker, or the start of an aborted transaction. A
+ * follower cannot tell the gap from compaction, so it could serve aborted records as committed.
  */
 function replicationLimitOf({ log }: LocalPartition, fetchOffset: Offset): Offset {
-  let limit = log.logEndOffset
-  for (const { from, to } of log.undecidedGaps) {
+  const limit = stopBefore(log.undecidedGaps, fetchOffset, log.logEndOffset)
+  return stopBefore(log.gapsWithAborts, fetchOffset, limit)
+}
+
+function stopBefore(
+  gaps: LocalPartition['log']['gapsWithAborts'],
+  fetchOffset: Offset,
+  endOffset: Offset,
+): Offset {
+  let limit = endOffset
+  for (const { from, to } of gaps) {
     if (fetchOffset < to) limit = offset(Math.min(limit, from))
   }
   return limit

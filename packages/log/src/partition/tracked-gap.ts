@@ -1,0 +1,42 @@
+import type { ListedGap, OffsetRange } from '../manifest/offset-range.ts'
+
+/** Offsets whose batches a start has found to be lost. They may have been restored since. */
+export interface TrackedGap extends ListedGap {
+  /** The parts that are neither on the disk nor known to be in remote storage. */
+  readonly missing: readonly OffsetRange[]
+  /** Whether an aborted transaction began in a lost batch and ended after the gap. */
+  readonly beginsAbort: boolean
+  /** The log end offset at which the producers got the gap's sequences; Infinity until remote storage is checked. */
+  readonly checkedAt: number
+}
+
+/** Keeps a gap in the manifest until `trackGaps` has examined it. */
+export function untrackedGapOf(gap: ListedGap): TrackedGap {
+  return { ...gap, missing: [gap], beginsAbort: false, checkedAt: Infinity }
+}
+
+export const isIn = (ranges: readonly OffsetRange[], at: number): boolean =>
+  ranges.some(({ from, to }) => from <= at && at < to)
+
+export const overlaps = (one: OffsetRange, other: OffsetRange): boolean =>
+  one.from < other.to && other.from < one.to
+
+/** Returns the parts of these ranges from `from` up to `to`. */
+export function clipRanges<Range extends OffsetRange>(
+  ranges: readonly Range[],
+  from: number,
+  to: number,
+): Range[] {
+  return ranges
+    .map((it) => ({ ...it, from: Math.max(it.from, from), to: Math.min(it.to, to) }))
+    .filter((it) => it.from < it.to)
+}
+
+/** A truncation rebuilds the producers without the sequences from remote storage. */
+export function truncateGaps(gaps: readonly TrackedGap[], endOffset: number): TrackedGap[] {
+  return clipRanges(gaps, 0, endOffset).map((gap) => ({
+    ...gap,
+    missing: clipRanges(gap.missing, 0, endOffset),
+    checkedAt: gap.isUncopied === true ? endOffset : Infinity,
+  }))
+}

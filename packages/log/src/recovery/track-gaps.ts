@@ -1,0 +1,52 @@
+import { offset } from '@samsa/base'
+import type { BatchView } from '@samsa/protocol'
+import type { AbortedTransaction } from '../index/aborted-transaction.ts'
+import { mergeRanges } from '../manifest/compare-segments.ts'
+import type { OffsetRange } from '../manifest/offset-range.ts'
+import { abortedTransactions } from '../partition/aborted-transactions.ts'
+import type { LogCore } from '../partition/log-core.ts'
+import { clipRanges, isIn, overlaps, type TrackedGap } from '../partition/tracked-gap.ts'
+import { ProducerState } from '../producer/producer-state.ts'
+import { replayProducers } from './replay-producers.ts'
+
+/**
+ * Adds these losses to the gaps of a loaded log, and finds what is still missing of each. The producers get the
+ * sequences of restored batches, which a snapshot from the time of the loss may lack. Rejects with `DiskError`.
+ */
+export async function trackGaps(core: LogCore, lost: readonly OffsetRange[]): Promise<void> {
+  const { config, environment, logEndOffset, logStartOffset, segments } = core
+  const tracked: TrackedGap[] = []
+  const all = clipRanges([...core.gaps, ...lost], 0, logEndOffset)
+  for (const gap of mergeRanges(all, logStartOffset)) {
+    const [scan, to] = [new GapScan(offset(gap.from)), offset(gap.to)]
+    await replayProducers(environment, segments, config, scan, to)
+    core.producerState.addSequences(scan.producers.values(), gap)
+    const missing = clipRanges([...scan.missing, { from: scan.batchesEnd, to }], 0, to)
+    const isUncopied =
+      !config.isTiered ||
+      (core.gaps.some((it) => it.isUncopied === true && it.from <= gap.from && to <= it.to) &&
+        !core.undecided.some((it) => it.isUnsynced === true && overlaps(it, gap)))
+    const aborted = isUncopied ? [] : await abortedTransactions(core, to, to)
+    tracked.push({
+      ...gap,
+      ...(isUncopied && { isUncopied }),
+      missing,
+      beginsAbort: aborted.some(({ firstOffset }) => isIn(missing, firstOffset)),
+      checkedAt: isUncopied ? logEndOffset : Infinity,
+    })
+  }
+  core.gaps = tracked
+}
+
+/** Records the offsets between the batches that it replays. */
+class GapScan extends ProducerState {
+  readonly missing: OffsetRange[] = []
+  batchesEnd = this.endOffset
+
+  override replay(batch: BatchView): AbortedTransaction | undefined {
+    if (this.batchesEnd < batch.baseOffset)
+      this.missing.push({ from: this.batchesEnd, to: batch.baseOffset })
+    this.batchesEnd = batch.nextOffset
+    return super.replay(batch)
+  }
+}

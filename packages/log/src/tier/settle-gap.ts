@@ -1,0 +1,34 @@
+import { writeLostMarkers } from '../manifest/lost-markers-file.ts'
+import type { OffsetRange } from '../manifest/offset-range.ts'
+import type { LogCore } from '../partition/log-core.ts'
+import { clipRanges, overlaps } from '../partition/tracked-gap.ts'
+import type { ProducerEntry } from '../producer/producer-entry.ts'
+import type { GapCopy } from '../tier-types.ts'
+
+/** See `LogTier.settleGap`. The caller must hold both locks. Rejects with `DiskError`. */
+export async function settleGap(
+  core: LogCore,
+  range: OffsetRange,
+  copy: GapCopy | undefined,
+  producers: readonly ProducerEntry[],
+): Promise<void> {
+  // A truncation replaces the gaps, and the check must then be repeated.
+  const gap = core.gaps.find((it) => it === range)
+  if (gap === undefined) return
+  const unsynced = core.undecided.filter((it) => it.isUnsynced === true && overlaps(it, gap))
+  if (unsynced.length > 0) {
+    const copied = copy === undefined ? [] : unsynced.map(({ isUnsynced: _, ...it }) => it)
+    const undecided = [...core.undecided.filter((it) => !unsynced.includes(it)), ...copied]
+    await writeLostMarkers(core.environment.disk, core.identity.path, undecided)
+    core.undecided = undecided
+  }
+  core.producerState.addSequences(producers, gap)
+  let { missing } = gap
+  for (const { from, to } of copy?.readable ?? [])
+    missing = [...clipRanges(missing, 0, from), ...clipRanges(missing, to, Infinity)]
+  const outcome =
+    copy === undefined ? ({ isUncopied: true, beginsAbort: false } as const) : { missing }
+  const settled = { ...gap, ...outcome, checkedAt: core.logEndOffset }
+  core.gaps = core.gaps.map((it) => (it === gap ? settled : it))
+  core.isManifestStale = true
+}
