@@ -258,6 +258,11 @@ export interface PartitionLog {
   flush(syncClass: SyncClass): Promise<Offset>
 
   activeProducers(): readonly ActiveProducer[]
+  /**
+   * Returns the producers whose open transactions began in remote storage. A segment is copied only once its transactions
+   * have ended, so their markers are lost. Those that may be in an undecided gap are left to `samsa log repair`.
+   */
+  findProducersWithoutMarker(): readonly ActiveProducer[]
   /** Returns one producer's state, which excludes queued appends. The object changes with later appends. */
   activeProducer(producerId: ProducerId): ActiveProducer | undefined
   readonly producerCount: number

@@ -18,9 +18,8 @@ test.for([
       ...{ logStartOffset: 0, localLogStartOffset: 0, logEndOffset: 0, latestLeaderEpoch: -1 },
       config: { isTiered: true },
       appendQueueBytes: 0,
-      undecidedGaps: [],
       tier: { restart: () => restarted.promise },
-      activeProducers: () => [
+      findProducersWithoutMarker: () => [
         { producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, currentTransactionFirstOffset: 5 },
       ],
       append({ leaderEpoch }: { leaderEpoch: number }, onDone: (outcome: object) => void): void {

@@ -233,8 +233,12 @@ export class LogCore implements AppendState {
     if (!this.hasRemoteOnlyRecords) return false
     if (this.lacksProducers) return true
     const at = this.producers.get(producerId)?.currentTransactionFirstOffset ?? NO_OFFSET
-    if (at === NO_OFFSET || at >= Math.min(this.restoredProducersAt, this.tieredBaseOffset))
-      return false
+    return at < this.restoredProducersAt && this.hasLostMarker(producerId, at)
+  }
+
+  /** See `PartitionLog.findProducersWithoutMarker`. `at` is the first offset of the producer's open transaction, or −1. */
+  hasLostMarker(producerId: ProducerId, at: Offset): boolean {
+    if (!this.hasRemoteOnlyRecords || at === NO_OFFSET || at >= this.tieredBaseOffset) return false
     return !this.undecidedGaps.some(({ producerIds }) => producerIds.includes(producerId))
   }
 

@@ -97,6 +97,12 @@ export class LogProperties {
     return this.core.epochs.epochFor(at)
   }
 
+  findProducersWithoutMarker(): readonly ActiveProducer[] {
+    return this.activeProducers().filter((it) =>
+      this.core.hasLostMarker(it.producerId, it.currentTransactionFirstOffset),
+    )
+  }
+
   activeProducers(): readonly ActiveProducer[] {
     return this.core.producerState.list()
   }

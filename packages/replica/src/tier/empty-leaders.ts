@@ -1,5 +1,5 @@
 import { backoffMs, type Clock, type Logger, offset, type Timer, type Wheel } from '@samsa/base'
-import type { ActiveProducer, LogManager, PartitionLog } from '@samsa/log'
+import type { LogManager } from '@samsa/log'
 import { type BatchTools, buildEndMarker, ErrorCode, errorName } from '@samsa/protocol'
 import type { RemoteReplica, RemoteTier, SavedPartition } from './remote-tier.ts'
 
@@ -136,7 +136,9 @@ export class EmptyLeaders {
   #hasWork(partition: NewLeader): boolean | undefined {
     const needsCheck = this.#needsCheck(partition)
     if (needsCheck !== false) return needsCheck
-    return this.#awaitsProducers(partition) ? undefined : findUndecided(partition.log).length > 0
+    return this.#awaitsProducers(partition)
+      ? undefined
+      : partition.log.findProducersWithoutMarker().length > 0
   }
 
   /** A log that lacks its producers would not recognize their retries. The wait is limited, because DeleteRecords needs a leader. */
@@ -224,7 +226,7 @@ export class EmptyLeaders {
   async #abortUndecided(partition: NewLeader): Promise<void> {
     const { clock, tools } = this.#options
     const { leaderEpoch, log, name } = partition
-    const undecided = findUndecided(log)
+    const undecided = log.findProducersWithoutMarker()
     if (undecided.length === 0) return
     const offsets = undecided.map((it) => it.currentTransactionFirstOffset).join(', ')
     const markers = undecided.map(({ coordinatorEpoch, producerEpoch, producerId }) =>
@@ -251,17 +253,4 @@ export class EmptyLeaders {
     this.#losses.set(partition, [...(this.#losses.get(partition) ?? []), loss])
     this.#options.logger.log('error', loss)
   }
-}
-
-/**
- * Returns the producers whose open transactions began in remote storage. A segment is copied only once its transactions
- * have ended, so their markers are lost. Those that may be in an undecided gap are left to `samsa log repair`.
- */
-function findUndecided(log: PartitionLog): readonly ActiveProducer[] {
-  const { localLogStartOffset, logStartOffset, undecidedGaps } = log
-  if (logStartOffset === localLogStartOffset) return []
-  return log
-    .activeProducers()
-    .filter(({ currentTransactionFirstOffset: at }) => at >= 0 && at < localLogStartOffset)
-    .filter((it) => !undecidedGaps.some(({ producerIds }) => producerIds.includes(it.producerId)))
 }
