@@ -14,6 +14,7 @@ import { buildBatch, createChecksum, createCompression, ErrorCode } from '@samsa
 import { Prng, Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { type RemoteSegment, SegmentState } from '../src/metadata/types.ts'
+import { findAborted } from '../src/read/aborted.ts'
 import type { ReadContext } from '../src/read/context.ts'
 import { FetchQuota } from '../src/read/fetch-quota.ts'
 import { ObjectCache } from '../src/read/object-cache.ts'
@@ -325,3 +326,40 @@ test(
     })
   },
 )
+
+test.for([
+  ['stops soon after its transactions have ended', false, 48],
+  ['reads on if the snapshots are corrupt', true, 1000],
+] as const)('the search for aborts %s', ([, isCorrupt, expected]) => {
+  const fixture = new ReadFixture()
+  return fixture.run(async () => {
+    await fixture.upload([0], 1)
+    let visited = 0
+    const spanAt = (at: number) => {
+      visited++
+      const offsets = { startOffset: offset(at), endOffset: offset(at) }
+      return { ...offsets, segment: { ...fixture.segment, endOffset: offset(at) } }
+    }
+    const index: ReadContext['index'] = {
+      locate: (_, at) => ({ kind: 'segment', span: spanAt(at) }),
+      spansFrom: () => Array.from({ length: 1000 }, (_, at) => spanAt(at)),
+    }
+    const findOpenTransactions = (): number[] => {
+      if (isCorrupt) throw new Error('the CRC is wrong')
+      return [visited < 40 ? 0 : 1]
+    }
+    const log = Object.assign(fixture.logOf(0), {
+      localLogStartOffset: 1000,
+      abortedTransactions: () => [],
+      tier: { findOpenTransactions },
+    })
+    const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+    const bytes = buildBatch(tools, producer, [{ key: null, value: null, timestamp: 0 }])
+    const range = { segment: fixture.segment, bytes, from: offset(0), upTo: offset(1) }
+    const { cache } = fixture.context
+    // All spans share one segment's objects, so nothing may stay cached.
+    cache.get = (_key, _bytes, load) => load()
+    expect(await findAborted({ ...fixture.context, index }, log, range)).toEqual([])
+    expect(visited).toBe(expected)
+  })
+})

@@ -251,3 +251,18 @@ test(
       expect([...bases].filter((base) => base > 8)).toEqual([16])
     }),
 )
+
+test('an aborted transaction that spans twenty remote segments stays hidden', thorough, () =>
+  alone(async (cluster) => {
+    await cluster.createTopic('t', [[2]])
+    const producer = new Producer({ ...cluster.client, transactionalId: 'a' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await cluster.produce('t', ['aborted'], { producer })
+    await cluster.produce('t', range(1, 82))
+    await producer.abortTransaction()
+    await producer.close()
+    await cluster.untilMoved('t', 80)
+    expect(await cluster.consume('t', 'read_committed')).toEqual(labels(1, 82))
+  }),
+)

@@ -98,6 +98,7 @@ export class LogProperties {
   }
 
   findProducersWithoutMarker(): readonly ActiveProducer[] {
+    if (!this.core.hasRemoteOnlyRecords) return []
     return this.activeProducers().filter((it) =>
       this.core.hasLostMarker(it.producerId, it.currentTransactionFirstOffset),
     )

@@ -1,6 +1,7 @@
 import { offset, type Offset, producerId } from '@samsa/base'
 import type { AbortedTransaction, PartitionLog } from '@samsa/log'
 import { CONTROL_ABORT, controlTypeOf, openRecords } from '@samsa/protocol'
+import { isWhole } from '../metadata/spans.ts'
 import type { RemoteSegment, SegmentSpan } from '../metadata/types.ts'
 import { batchesIn } from './batch-scanner.ts'
 import type { ReadContext } from './context.ts'
@@ -8,6 +9,8 @@ import { corruptError, NotReadyError } from './failure.ts'
 import { SegmentFile } from './segment-file.ts'
 
 const ENTRY_BYTES = 34
+/** Without a later abort, only a producer snapshot ends the search. It costs a download, so few are read. */
+const SEGMENTS_PER_SNAPSHOT = 16
 
 /** Checked batches of one segment, and their offsets. */
 export interface BatchRange {
@@ -44,21 +47,56 @@ async function collect(
 ): Promise<AbortedTransaction[]> {
   const { from, upTo } = range
   const { localLogStartOffset } = log
-  const spans = context.index.spansFrom(log, from)
-  if (spans === undefined || from < log.logStartOffset) throw new NotReadyError()
+  if (from < log.logStartOffset) throw new NotReadyError()
   const aborted: AbortedTransaction[] = []
-  for (const span of spans) {
-    if (span.startOffset >= localLogStartOffset) break
-    if (span.segment.isTransactionIndexEmpty) continue
-    const file = await SegmentFile.open(context, span.segment)
-    const own = { ...span, endOffset: offset(Math.min(span.endOffset, localLogStartOffset - 1)) }
-    for (const entry of entriesOf(context, await file.index('transaction'), own)) {
-      if (entry.lastOffset >= from && entry.firstOffset < upTo) aborted.push(entry)
-      if (entry.lastStableOffset >= upTo) return aborted
+  let count = 0
+  for (const span of walkSpans(context, log, from, localLogStartOffset)) {
+    if (!span.segment.isTransactionIndexEmpty) {
+      const file = await SegmentFile.open(context, span.segment)
+      for (const entry of entriesOf(context, await file.index('transaction'), span)) {
+        if (entry.lastOffset >= from && entry.firstOffset < upTo) aborted.push(entry)
+        if (entry.lastStableOffset >= upTo) return aborted
+      }
     }
+    if (++count % SEGMENTS_PER_SNAPSHOT !== 0 || !isWhole(span)) continue
+    // An unreadable snapshot only makes the search longer.
+    const stable = await readStableOffset(context, log, span.segment).catch(() => -1)
+    if (stable >= upTo) return aborted
   }
   const local = await log.abortedTransactions(from, upTo)
   return aborted.concat(local.filter(({ lastOffset }) => lastOffset >= localLogStartOffset))
+}
+
+/** Yields spans that do not overlap. Throws `NotReadyError` at a missing segment, which could hold an abort marker. */
+function* walkSpans(
+  { index }: ReadContext,
+  log: PartitionLog,
+  from: Offset,
+  to: Offset,
+): Generator<SegmentSpan, void> {
+  for (let at = from; at < to;) {
+    const found = index.locate(log, at)
+    if (found.kind === 'loading') throw new NotReadyError()
+    const next = found.kind === 'gap' ? found.nextOffset : Math.min(found.span.endOffset + 1, to)
+    if (found.kind === 'segment')
+      yield { ...found.span, startOffset: at, endOffset: offset(next - 1) }
+    at = offset(next)
+  }
+}
+
+/** Returns the offset below which every transaction has ended by the end of this segment. */
+async function readStableOffset(
+  context: ReadContext,
+  log: PartitionLog,
+  segment: RemoteSegment,
+): Promise<number> {
+  const file = await SegmentFile.open(context, segment)
+  const { buffer, byteLength, byteOffset } = await file.index('producerSnapshot')
+  return context.cache.get(`${segment.segmentId} stable offset`, 0, async () =>
+    log.tier
+      .findOpenTransactions(new Uint8Array(buffer, byteOffset, byteLength))
+      .reduce((lowest, at) => Math.min(lowest, at), segment.endOffset + 1),
+  )
 }
 
 /** Yields the entries whose markers are in the span. The index has no checksum, so each entry must make sense. */
