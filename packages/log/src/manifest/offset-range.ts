@@ -11,13 +11,15 @@ export interface UndecidedGap extends OffsetRange {
   /** The producers of those transactions; none if the gap `hidesTransactions`. */
   readonly producerIds: readonly number[]
   /** Set if a power failure can explain a gap that hides transactions. It ends if remote storage has no copy of it. */
-  readonly isUnsynced?: true
+  readonly isUnsynced?: boolean
 }
 
 /** Lost offsets whose batches a producer may send again. */
 export interface ListedGap extends OffsetRange {
   /** Set if remote storage had none of them after the loss. */
   readonly isUncopied?: true
+  /** Set if it had only those below this offset. A later copy covers the others, but lacks their batches. */
+  readonly copiedTo?: number | undefined
 }
 
 /** Whether aborted transactions of unknown producers may have begun in the gap, so that its remote copy must not be read. */

@@ -56,7 +56,12 @@ function listGaps({ gaps, logStartOffset, segments }: LogCore): ListedGap[] {
         (isUncopied !== true && to > segments.first.baseOffset) ||
         checkedAt >= segments.active.baseOffset,
     )
-    .map(({ from, isUncopied, to }) => ({ from, to, ...(isUncopied && { isUncopied }) }))
+    .map(({ copiedTo, from, isUncopied, to }) => ({
+      from,
+      to,
+      copiedTo,
+      ...(isUncopied && { isUncopied }),
+    }))
 }
 
 /**

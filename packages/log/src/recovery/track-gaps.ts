@@ -30,6 +30,7 @@ export async function trackGaps(core: LogCore, lost: readonly OffsetRange[]): Pr
     tracked.push({
       ...gap,
       ...(isUncopied && { isUncopied }),
+      copiedTo: core.gaps.find((it) => overlaps(it, gap))?.copiedTo,
       missing,
       beginsAbort: aborted.some(({ firstOffset }) => isIn(missing, firstOffset)),
       checkedAt: isUncopied ? logEndOffset : Infinity,

@@ -17,17 +17,19 @@ export async function settleGap(
   if (gap === undefined) return
   const unsynced = core.undecided.filter((it) => it.isUnsynced === true && overlaps(it, gap))
   if (unsynced.length > 0) {
-    const copied = copy === undefined ? [] : unsynced.map(({ isUnsynced: _, ...it }) => it)
+    const copied = copy === undefined ? [] : unsynced.map((it) => ({ ...it, isUnsynced: false }))
     const undecided = [...core.undecided.filter((it) => !unsynced.includes(it)), ...copied]
     await writeLostMarkers(core.environment.disk, core.identity.path, undecided)
     core.undecided = undecided
   }
   core.producerState.addSequences(producers, gap)
   let { missing } = gap
-  for (const { from, to } of copy?.readable ?? [])
+  for (const { from, to } of clipRanges(copy?.readable ?? [], 0, gap.copiedTo ?? Infinity))
     missing = [...clipRanges(missing, 0, from), ...clipRanges(missing, to, Infinity)]
   const outcome =
-    copy === undefined ? ({ isUncopied: true, beginsAbort: false } as const) : { missing }
+    copy === undefined
+      ? ({ isUncopied: true, beginsAbort: false } as const)
+      : { missing, copiedTo: missing[0]?.from }
   const settled = { ...gap, ...outcome, checkedAt: core.logEndOffset }
   core.gaps = core.gaps.map((it) => (it === gap ? settled : it))
   core.isManifestStale = true

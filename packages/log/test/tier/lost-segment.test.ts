@@ -131,3 +131,19 @@ test('a move keeps the abort of a transaction that began in a gap', thorough, as
   await expect.poll(isMoved, { timeout: 10_000 }).toBe(true)
   expect(await log.abortedTransactions(offset(1), offset(2))).toMatchObject([{ firstOffset: 1 }])
 })
+
+test(
+  'a later copy does not acknowledge the part of a gap that was not copied',
+  thorough,
+  async () => {
+    await using node = await TieredNode.start()
+    await node.manager.close()
+    for (const base of [20, 30]) rmSync(node.path(base))
+    for (const to of [30, 40]) {
+      const log = await node.open()
+      await log.tier.settleGap(log.tier.uncheckedGaps[0]!, { readable: [{ from: 20, to }] })
+      expect(errorName((await append(log, sequenced(15, 5))).errorCode)).toBe('KAFKA_STORAGE_ERROR')
+      await node.manager.close()
+    }
+  },
+)
