@@ -57,7 +57,13 @@ test('a report is truncated at 1 MiB, and keeps the partitions that need attenti
 
 test('a partition of __share_group_state that cannot be loaded is a problem of its directory', async () => {
   const name = '__share_group_state-0'
-  const log = { name, directoryId: ZERO_UUID, corruptBatches: [], undecidedGaps: [] }
+  const log = {
+    name,
+    directoryId: ZERO_UUID,
+    corruptBatches: [],
+    undecidedGaps: [],
+    gapsWithAborts: [],
+  }
   const healthy = { loadFailures: () => new Map() }
   const services = {
     groups: healthy,

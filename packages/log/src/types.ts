@@ -194,7 +194,7 @@ export interface PartitionLog {
   /** Lost offsets that may have held transaction markers, and so hold back the last stable offset. */
   readonly undecidedGaps: readonly UndecidedGap[]
   /**
-   * Lost offsets of a tiered log in which an aborted transaction began, and which remote storage may have. A log that is
+   * Lost offsets of a tiered log in which an aborted transaction began, and which remote storage may get. A log that is
    * built from the remaining batches would lack that abort, so replication and moves wait.
    */
   readonly gapsWithAborts: readonly OffsetRange[]

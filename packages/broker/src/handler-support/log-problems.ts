@@ -70,8 +70,8 @@ function* describeDamage(log: PartitionLog, directory: string): Generator<string
   for (const gap of log.gapsWithAborts) {
     yield (
       `${name} cannot be copied to a new replica or log directory, because an aborted transaction began in the lost ` +
-      `${formatOffsetRange(gap)}. Lower local.retention.bytes until those offsets are read from remote storage, or ` +
-      `stop the broker and run "samsa log repair ${directory} --partition ${name}"`
+      `${formatOffsetRange(gap)}. Either accept the loss and lower local.retention.bytes, with copying enabled, until ` +
+      `the local log starts after those offsets, or stop the broker and run "samsa log repair ${directory} --partition ${name}"`
     )
   }
   for (const gap of log.undecidedGaps) {

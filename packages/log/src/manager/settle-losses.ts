@@ -49,7 +49,7 @@ export async function settleLosses(settlement: LossSettlement): Promise<readonly
   for (const [log, gaps] of unlisted) {
     if (log.isOffline) continue
     const { core } = log
-    await runOrFailDirectory(core.identity.directory, () => examineGaps(log, lostRecords))
+    await runOrFailDirectory(core.identity.directory, () => examineGaps(settlement, log))
     if (log.isOffline) continue
     const hasEarlierGaps =
       gaps.length +
@@ -79,10 +79,12 @@ export async function settleLosses(settlement: LossSettlement): Promise<readonly
   return found.flatMap(({ shortened }) => shortened ?? [])
 }
 
-async function examineGaps({ core, name }: Log, lostRecords: LostRecords): Promise<void> {
+async function examineGaps({ assignments, lostRecords }: LossSettlement, log: Log): Promise<void> {
+  const { core, name, partition, topic } = log
   const lost: OffsetRange[] = lostRecords.gapsOf(name)
   if (core.config.isTiered) {
-    const { gaps, hiding } = await findHidingGaps(core, lostRecords.unrepaired(name))
+    const isOnlyReplica = assignments?.byName(topic, partition)?.isOnlyReplica !== false
+    const { gaps, hiding } = await findHidingGaps(core, lostRecords.unrepaired(name), isOnlyReplica)
     core.undecided = [...core.undecided, ...hiding]
     lost.push(...gaps, ...core.undecided.filter(hidesTransactions))
   }

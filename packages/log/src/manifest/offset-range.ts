@@ -10,7 +10,7 @@ export interface UndecidedGap extends OffsetRange {
   readonly stableOffset: number
   /** The producers of those transactions; none if the gap `hidesTransactions`. */
   readonly producerIds: readonly number[]
-  /** Set if a power failure can explain a gap that hides transactions. It ends if remote storage has no copy of it. */
+  /** Set if a power failure can explain an only replica's gap. Readers pass it if remote storage has no copy. */
   readonly isUnsynced?: boolean
 }
 

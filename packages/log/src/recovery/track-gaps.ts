@@ -26,7 +26,8 @@ export async function trackGaps(core: LogCore, lost: readonly OffsetRange[]): Pr
       !config.isTiered ||
       (core.gaps.some((it) => it.isUncopied === true && it.from <= gap.from && to <= it.to) &&
         !core.undecided.some((it) => it.isUnsynced === true && overlaps(it, gap)))
-    const aborted = isUncopied ? [] : await abortedTransactions(core, to, to)
+    // An uncopied gap counts too, because another replica or a restored one may still copy its batches.
+    const aborted = await abortedTransactions(core, to, to)
     tracked.push({
       ...gap,
       ...(isUncopied && { isUncopied }),

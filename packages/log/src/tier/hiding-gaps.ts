@@ -17,6 +17,7 @@ import { findOpenAcross } from '../recovery/undecided-gaps.ts'
 export async function findHidingGaps(
   core: LogCore,
   lost: readonly OffsetRange[],
+  isOnlyReplica: boolean,
 ): Promise<{ gaps: OffsetRange[]; hiding: UndecidedGap[] }> {
   const { config, environment, identity, logEndOffset, logStartOffset, segments, snapshots } = core
   const { manifest, recoveryPoint } = core
@@ -46,7 +47,8 @@ export async function findHidingGaps(
         to,
         stableOffset: from,
         producerIds: [],
-        ...(to > syncedTo && { isUnsynced: true }),
+        // Another replica may have the batches, and copy them after remote storage is checked.
+        ...(isOnlyReplica && to > syncedTo && { isUnsynced: true }),
       })
   }
   return { gaps, hiding }

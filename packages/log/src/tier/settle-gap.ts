@@ -27,9 +27,7 @@ export async function settleGap(
   for (const { from, to } of clipRanges(copy?.readable ?? [], 0, gap.copiedTo ?? Infinity))
     missing = [...clipRanges(missing, 0, from), ...clipRanges(missing, to, Infinity)]
   const outcome =
-    copy === undefined
-      ? ({ isUncopied: true, beginsAbort: false } as const)
-      : { missing, copiedTo: missing[0]?.from }
+    copy === undefined ? ({ isUncopied: true } as const) : { missing, copiedTo: missing[0]?.from }
   const settled = { ...gap, ...outcome, checkedAt: core.logEndOffset }
   core.gaps = core.gaps.map((it) => (it === gap ? settled : it))
   core.isManifestStale = true

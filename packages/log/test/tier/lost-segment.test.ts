@@ -147,3 +147,19 @@ test(
     }
   },
 )
+
+test('an uncopied gap holds back readers if another replica may copy it', thorough, async () => {
+  await using node = await TieredNode.start('empty')
+  for (const batch of [batchOf(), transactional(9), markerOf(9, 'abort')]) {
+    await appendAsCoordinator(node.log, batch)
+    await node.log.roll()
+  }
+  await node.manager.close()
+  const checkpoint = join(node.directories.paths[0]!, 'recovery-point-offset-checkpoint')
+  const derived = ['.snapshot', '.txnindex', 'manifest'].flatMap((it) => node.pathsEndingIn(it))
+  for (const path of [node.path(1), checkpoint, ...derived]) rmSync(path)
+  const log = await node.open(tiered, { isOnlyReplica: false })
+  await log.tier.settleGap(log.tier.uncheckedGaps[0]!, undefined)
+  expect(await log.abortedTransactions(offset(1), offset(2))).toEqual([])
+  expect(log.lastStableOffset(log.logEndOffset)).toBe(1)
+})

@@ -57,10 +57,13 @@ export class TieredNode implements AsyncDisposable {
     return node
   }
 
-  async open(logConfig: LogConfig = tiered): Promise<PartitionLog> {
+  async open(
+    logConfig: LogConfig = tiered,
+    metadata: { isOnlyReplica?: boolean } = {},
+  ): Promise<PartitionLog> {
     const { fixture, paths } = this.directories
     this.manager = await fixture.openManager({ directories: paths })
-    await this.manager.load(() => logConfig, assignmentsOf())
+    await this.manager.load(() => logConfig, assignmentsOf(metadata))
     this.manager.start({ brokerEpoch: () => 5, highWatermark: (log) => log.logEndOffset })
     const { directoryId } = this.manager.directories[0]!.meta
     this.log = await this.manager.getOrCreate('t', TOPIC_ID, 0, logConfig, {

@@ -58,7 +58,7 @@ const lowerRetention = (cluster: TieredCluster): Promise<string> =>
   cluster.configure({ type: 'topic', name: 't', set: { 'local.retention.bytes': '1' } })
 
 /** Sends the first batch of producer 77, and returns its offset or the error's name. */
-async function send(cluster: TieredCluster): Promise<number | string> {
+async function send(cluster: TieredCluster, host = 'b2'): Promise<number | string> {
   const { topicId } = await cluster.admin.describeTopic('t')
   const value = Buffer.from('4'.padEnd(200))
   const batch = buildBatch(
@@ -70,15 +70,15 @@ async function send(cluster: TieredCluster): Promise<number | string> {
   const partitionData = [produceRequestTopicPartition({ records })]
   const topicData = [produceRequestTopic({ topicId, partitionData })]
   const request = produceRequest({ acks: -1, timeoutMs: 1000, topicData })
-  const { responses } = await cluster.send('b2', produceApi, request)
+  const { responses } = await cluster.send(host, produceApi, request)
   const { baseOffset, errorCode } = responses[0]!.partitionResponses[0]!
   return errorCode === 0 ? baseOffset : errorName(errorCode)
 }
 
-async function retry(cluster: TieredCluster): Promise<number | string> {
+async function retry(cluster: TieredCluster, host = 'b2'): Promise<number | string> {
   let result: number | string = ''
   await cluster.until('the retry has an outcome', async () => {
-    result = await send(cluster)
+    result = await send(cluster, host)
     return result !== 'KAFKA_STORAGE_ERROR' && result !== 'NOT_LEADER_OR_FOLLOWER'
   })
   return result
@@ -194,22 +194,48 @@ test('a new replica does not miss the abort of a transaction that began in a gap
     await abortAcrossSegments(cluster)
     await cluster.untilCopied('t', 7)
     await crashAndLose(cluster, SEGMENT)
-    await cluster.boot('b3')
-    await cluster.admin.alterPartitionReassignments([{ topic: 't', partition: 0, replicas: [3] }])
-    const isMoved = async (): Promise<boolean> =>
-      (await cluster.admin.listPartitionReassignments()).length === 0
-    await cluster.until('b3 has fetched', async () => {
-      const { volume } = cluster.simulation.host('b3')
-      return volume.filePaths().some((it) => /t-0.*log$/.test(it) && volume.bytesOf(it)!.length > 0)
-    })
-    const { problems } = await cluster.describe(2, 't')
+    const problems = await reassign(cluster)
     await lowerRetention(cluster)
-    await cluster.until('the reassignment ends', isMoved)
+    await untilReassigned(cluster)
     await cluster.untilMoved('t', 8)
     expect(await cluster.consume('t', 'read_committed')).toEqual([
       ...labels(0, 4),
       ...labels(5, 10),
     ])
-    expect(problems.join()).toContain('Lower local.retention.bytes')
+    expect(problems).toContain('lower local.retention.bytes')
+  }),
+)
+
+/** Starts a reassignment to b3, and returns b2's problems once b3 has fetched. */
+async function reassign(cluster: TieredCluster): Promise<string> {
+  await cluster.boot('b3')
+  await cluster.admin.alterPartitionReassignments([{ topic: 't', partition: 0, replicas: [3] }])
+  await cluster.until('b3 has fetched', async () => {
+    const { volume } = cluster.simulation.host('b3')
+    return volume.filePaths().some((it) => /t-0.*log$/.test(it) && volume.bytesOf(it)!.length > 0)
+  })
+  return (await cluster.describe(2, 't')).problems.join()
+}
+
+const untilReassigned = (cluster: TieredCluster): Promise<void> =>
+  cluster.until(
+    'the reassignment ends',
+    async () => (await cluster.admin.listPartitionReassignments()).length === 0,
+  )
+
+test('a new replica passes an uncopied gap with an abort after local retention', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    await createTopic(cluster, false)
+    await abortAcrossSegments(cluster)
+    await cluster.produce('t', range(11, 15))
+    await cluster.stop('b2')
+    await cluster.boot('b2')
+    await crashAndLose(cluster, SEGMENT)
+    await retry(cluster)
+    expect(await reassign(cluster)).toContain('accept the loss and lower local.retention.bytes')
+    await crashAndLose(cluster, /lost-records/)
+    const set = { 'remote.log.copy.disable': 'false', 'local.retention.bytes': '1' }
+    await cluster.configure({ type: 'topic', name: 't', set })
+    await untilReassigned(cluster)
   }),
 )
