@@ -32,7 +32,7 @@ export function clipRanges<Range extends OffsetRange>(
     .filter((it) => it.from < it.to)
 }
 
-/** A truncation rebuilds the producers without the sequences from remote storage. */
+/** A truncation can drop sequences that came from remote storage, so copied gaps are checked again. */
 export function truncateGaps(gaps: readonly TrackedGap[], endOffset: number): TrackedGap[] {
   return clipRanges(gaps, 0, endOffset).map((gap) => ({
     ...gap,

@@ -107,9 +107,12 @@ async function rewindProducers(core: LogCore, to: Offset): Promise<void> {
     environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
   })
   if (loaded === undefined) core.noteNoSnapshot()
+  const known = [...producerState.producers.values()]
   producerState.reset(loaded?.at ?? segments.first.baseOffset, to)
   producerState.load(loaded?.producers ?? [])
   await replayProducers(environment, segments, config, producerState, to)
+  // The snapshot may lack the batches of a restored segment, and the replay those of a lost one.
+  producerState.addSequences(known, { from: core.logStartOffset, to })
 }
 
 /**

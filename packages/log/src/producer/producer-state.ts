@@ -70,7 +70,7 @@ export class ProducerState {
     this.load(added)
   }
 
-  /** Adds these producers' batches in a gap, unless later ones are known, so that their retries are recognized. */
+  /** Adds these producers' batches in a range, unless later ones are known, so that their retries are recognized. */
   addSequences(producers: Iterable<ProducerEntry>, { from, to }: OffsetRange): void {
     for (const { batches, producerEpoch, producerId } of producers) {
       const entry = this.producers.get(producerId) ?? new ProducerEntry(producerId)

@@ -163,3 +163,26 @@ test('an uncopied gap holds back readers if another replica may copy it', thorou
   expect(await log.abortedTransactions(offset(1), offset(2))).toEqual([])
   expect(log.lastStableOffset(log.logEndOffset)).toBe(1)
 })
+
+test.each(['restored', 'lost while the node runs'])(
+  'a truncation keeps the sequences of a segment that is %s',
+  thorough,
+  async (kind) => {
+    await using node = await TieredNode.start('filled', kind === 'restored' ? untiered : tiered)
+    const backup = readFileSync(node.path(30))
+    if (kind === 'restored') {
+      await node.manager.close()
+      for (const path of [node.path(30), ...node.pathsEndingIn('.snapshot')]) rmSync(path)
+      await node.open(untiered)
+      await node.manager.close()
+      writeFileSync(node.path(30), backup)
+      await node.open(untiered)
+    } else {
+      writeFileSync(node.path(30), '')
+      rmSync(node.path(40, '.snapshot'))
+    }
+    await append(node.log, batchOf())
+    await node.log.truncateTo(offset(40))
+    expect(await append(node.log, sequenced(15, 5))).toMatchObject({ baseOffset: 30 })
+  },
+)
