@@ -63,6 +63,7 @@ test('a partition of __share_group_state that cannot be loaded is a problem of i
     corruptBatches: [],
     undecidedGaps: [],
     gapsWithAborts: [],
+    gapsWithSequences: [],
   }
   const healthy = { loadFailures: () => new Map() }
   const services = {

@@ -198,6 +198,11 @@ export interface PartitionLog {
    * built from the remaining batches would lack that abort, so replication and moves wait.
    */
   readonly gapsWithAborts: readonly OffsetRange[]
+  /**
+   * Lost offsets of a tiered log that are unchecked, or whose remote copy has a producer's latest batch. A follower would
+   * not recognize a retry of that batch, so replication waits. A move keeps the producer state.
+   */
+  readonly gapsWithSequences: readonly OffsetRange[]
 
   /** Bytes passed to `append` that have not completed yet. */
   readonly appendQueueBytes: number

@@ -74,6 +74,13 @@ function* describeDamage(log: PartitionLog, directory: string): Generator<string
       `the local log starts after those offsets, or stop the broker and run "samsa log repair ${directory} --partition ${name}"`
     )
   }
+  for (const gap of log.gapsWithSequences) {
+    if (log.tier.uncheckedGaps.includes(gap)) continue
+    yield (
+      `${name} cannot be copied to a new replica, because a producer may retry a batch in the lost ` +
+      `${formatOffsetRange(gap)}. Lower local.retention.bytes until those offsets are read from remote storage`
+    )
+  }
   for (const gap of log.undecidedGaps) {
     // Remote storage is still being checked for such a gap, and that task reports its own failures.
     if (gap.isUnsynced === true) continue

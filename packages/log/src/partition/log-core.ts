@@ -251,6 +251,21 @@ export class LogCore implements AppendState {
     )
   }
 
+  /** See `PartitionLog`. */
+  get gapsWithSequences(): readonly OffsetRange[] {
+    if (this.gaps.length === 0) return this.gaps
+    return this.gaps.filter(({ checkedAt, from, isUncopied, missing, restoredOffsets, to }) => {
+      if (!this.config.isTiered || isUncopied === true || to <= this.localLogStartOffset)
+        return false
+      if (checkedAt === Infinity) return true
+      for (const { lastOffset: at, lastSequence } of this.producers.values()) {
+        if (lastSequence < 0 || at < from || at >= to) continue
+        if (!isIn(missing, at) && !restoredOffsets.includes(at)) return true
+      }
+      return false
+    })
+  }
+
   /** See `AppendState`. */
   checkRetry(producerId: ProducerId, original: ProducerBatch | undefined): number {
     if (this.gaps.length === 0) return ErrorCode.NONE

@@ -81,6 +81,10 @@ export class LogProperties {
     return this.core.gapsWithAborts
   }
 
+  get gapsWithSequences(): PartitionLog['gapsWithSequences'] {
+    return this.core.gapsWithSequences
+  }
+
   get undecidedGaps(): PartitionLog['undecidedGaps'] {
     return this.core.undecidedGaps
   }

@@ -4,6 +4,8 @@ import type { ListedGap, OffsetRange } from '../manifest/offset-range.ts'
 export interface TrackedGap extends ListedGap {
   /** The parts that are neither on the disk nor known to be in remote storage. */
   readonly missing: readonly OffsetRange[]
+  /** The last offset of each producer's last batch in the gap that is on the disk. */
+  readonly restoredOffsets: readonly number[]
   /** Whether an aborted transaction began in a lost batch and ended after the gap. */
   readonly beginsAbort: boolean
   /** The log end offset at which the producers got the gap's sequences; Infinity until remote storage is checked. */
@@ -12,7 +14,7 @@ export interface TrackedGap extends ListedGap {
 
 /** Keeps a gap in the manifest until `trackGaps` has examined it. */
 export function untrackedGapOf(gap: ListedGap): TrackedGap {
-  return { ...gap, missing: [gap], beginsAbort: false, checkedAt: Infinity }
+  return { ...gap, missing: [gap], restoredOffsets: [], beginsAbort: false, checkedAt: Infinity }
 }
 
 export const isIn = (ranges: readonly OffsetRange[], at: number): boolean =>

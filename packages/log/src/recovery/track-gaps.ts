@@ -33,6 +33,9 @@ export async function trackGaps(core: LogCore, lost: readonly OffsetRange[]): Pr
       ...(isUncopied && { isUncopied }),
       copiedTo: core.gaps.find((it) => overlaps(it, gap))?.copiedTo,
       missing,
+      restoredOffsets: [...scan.producers.values()]
+        .filter((it) => it.lastSequence >= 0)
+        .map((it) => it.lastOffset),
       beginsAbort: aborted.some(({ firstOffset }) => isIn(missing, firstOffset)),
       checkedAt: isUncopied ? logEndOffset : Infinity,
     })

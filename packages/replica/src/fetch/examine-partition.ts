@@ -119,12 +119,14 @@ export function readLimitOf(
 }
 
 /**
- * Replication stops before a gap that may have held a transaction marker, or the start of an aborted transaction. A
- * follower cannot tell the gap from compaction, so it could serve aborted records as committed.
+ * Replication stops before a gap that may have held a transaction marker, the start of an aborted transaction, or a
+ * producer's latest batch. A follower cannot tell the gap from compaction, so it could serve aborted records as
+ * committed, or append a retry twice.
  */
 function replicationLimitOf({ log }: LocalPartition, fetchOffset: Offset): Offset {
-  const limit = stopBefore(log.undecidedGaps, fetchOffset, log.logEndOffset)
-  return stopBefore(log.gapsWithAborts, fetchOffset, limit)
+  let limit = stopBefore(log.undecidedGaps, fetchOffset, log.logEndOffset)
+  limit = stopBefore(log.gapsWithAborts, fetchOffset, limit)
+  return stopBefore(log.gapsWithSequences, fetchOffset, limit)
 }
 
 function stopBefore(

@@ -223,6 +223,20 @@ const untilReassigned = (cluster: TieredCluster): Promise<void> =>
     async () => (await cluster.admin.listPartitionReassignments()).length === 0,
   )
 
+test('a new replica recognizes the retry of a batch in a copied gap', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    await writeBatch(cluster)
+    await crashAndLose(cluster, SEGMENT)
+    expect(await retry(cluster)).toBe(4)
+    const problems = await reassign(cluster)
+    // The segment at offset 8 stays local, so b3 cannot get the sequence from a later snapshot.
+    await cluster.configure({ type: 'topic', name: 't', set: { 'local.retention.bytes': '500' } })
+    await untilReassigned(cluster)
+    expect(await retry(cluster, 'b3')).toBe(4)
+    expect(problems).toContain('Lower local.retention.bytes')
+  }),
+)
+
 test('a new replica passes an uncopied gap with an abort after local retention', thorough, () =>
   inTieredCluster(['b2'], async (cluster) => {
     await createTopic(cluster, false)
