@@ -69,9 +69,20 @@ beforeEach(() => {
     'packages/broker/src/node/network-worker.ts': "export const served: string = 'sockets'\n",
     'packages/cli/src/scripts/launcher.ts': "import '../main.ts'\n",
     'packages/cli/src/scripts/commands.ts': '',
+    'packages/cli/src/container/choose-command.ts': 'export const chooseCommand = () => []\n',
     'packages/cli/src/scripts/node.ts': '',
     'packages/cli/src/scripts/service.ts': '',
     'packages/cli/src/scripts/connectors.ts': '',
+    'packages/console/package.json': '{"type": "module"}',
+    'packages/console/src/node/search-worker.ts': '',
+    'packages/console/src/ui/main.tsx': "import './main.css'\n",
+    'packages/console/src/ui/main.css': 'body { margin: 0 }\n',
+    'packages/console/src/ui/icon.svg': '<svg/>',
+    'packages/registry/package.json': '{"type": "module"}',
+    'packages/registry/src/node/schema-worker.ts': '',
+    'packages/samsa/package.json': '{"type": "module"}',
+    'packages/samsa/src/fault-test/index.ts': '',
+    'packages/remote/package.json': '{"type": "module"}',
     'packages/remote/src/node/index.ts': '',
     'packages/remote/src/node/remote-worker.ts': '',
     'packages/serde/package.json': '{"type": "module"}',
@@ -81,8 +92,11 @@ beforeEach(() => {
   })
   cpSync(join(repository, 'packages/cli/bin'), path('packages/cli/bin'), { recursive: true })
   mkdirSync(path('scripts'))
-  const tables = globSync('packages/cli/src/*.table.ts', { cwd: repository })
-  for (const name of ['scripts/bundle.ts', 'scripts/bundle', ...tables]) {
+  const imported = globSync(
+    ['packages/cli/src/*.table.ts', 'packages/console/src/node/{build-ui,ui-archive}.ts'],
+    { cwd: repository },
+  )
+  for (const name of ['scripts/bundle.ts', 'scripts/bundle', ...imported]) {
     cpSync(join(repository, name), path(name), { recursive: true })
   }
   mkdirSync(path('node_modules'))
