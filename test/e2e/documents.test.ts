@@ -24,6 +24,7 @@ const elsewhere: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx -y pnpm@12 test\b/, 'this'],
   [/^docker\b/, 'test/docker'],
   [/^npx samsa broker start cluster\.properties/, 'test/e2e/clusters-page.test.ts'],
+  [/^samsa kafka-streams-groups .*--group ID/, 'packages/cli/test/streams-commands.test.ts'],
 ]
 
 /** Commands to run before a docs page, to create the state that the page assumes. */

@@ -1,4 +1,5 @@
 /** Tests `samsa group` and kafka-streams-groups with streams groups, run in this process against one node. */
+import { readFileSync } from 'node:fs'
 import { addressText } from '@samsa/base'
 import { Admin, ClientConnection, Producer, type TopologyNode, valueOf } from '@samsa/client'
 import {
@@ -264,6 +265,14 @@ test("kafka-streams-groups deletes only the group's own internal topics", async 
     /'shared-changelog' is not inferred[^]*Failed to delete internal topic: app-repartition\n.*\('app'\) was successful/,
   )
   await expect.poll(listRemaining).toEqual(others)
+})
+
+test("the manual's command resets an application's offsets and deletes its internal topics", async () => {
+  await createGroup('manual')
+  const page = readFileSync(new URL('../../../docs/streams-groups.md', import.meta.url), 'utf8')
+  await succeed(/--reset-offsets --group ID .+/.exec(page)![0].replace('ID', 'manual'))
+  expect(await listOffsets('manual')).toContain('words-0 0')
+  await expect.poll(() => listTopics(/^manual-/)).toEqual([])
 })
 
 test.each([
