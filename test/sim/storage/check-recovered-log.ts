@@ -33,7 +33,7 @@ export function checkRecoveredLog(
     if (!hasLostPower) checkNoGaps(view)
   }
   checkProducers(view, left)
-  checkTransactions(view)
+  checkTransactions(view, topic.isCompacted)
 }
 
 /**

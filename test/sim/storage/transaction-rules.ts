@@ -61,11 +61,20 @@ function isAbortMarker(batch: BatchView): boolean {
   return false
 }
 
+/** Returns the first offsets of the transactions that are open at an offset gap, which may have held their markers. */
+function findOpenAtGaps(view: LogView): number[] {
+  const { batches, endOffset } = view
+  return batches.flatMap(({ nextOffset }, index) => {
+    if (nextOffset === (batches[index + 1]?.baseOffset ?? endOffset)) return []
+    return [...transactionsOf({ ...view, batches: batches.slice(0, index + 1) }).open.values()]
+  })
+}
+
 /**
  * Checks that the log's transaction state matches its batches. If its first batches were deleted, a transaction may
  * have begun before the first remaining batch. In a tiered log, it may also have begun in lost offsets.
  */
-export function checkTransactions(view: LogView): void {
+export function checkTransactions(view: LogView, isCompacted: boolean): void {
   const { aborted, open } = transactionsOf(view)
   const seenStart = view.batches[0]?.baseOffset ?? view.endOffset
   const isGone = (at: number): boolean =>
@@ -99,7 +108,9 @@ export function checkTransactions(view: LogView): void {
     isGone(first),
   )
   const { lastStableOffset } = view
-  if (lastStableOffset > firstOpen || (lastStableOffset < firstOpen && !isAnyStartDeleted)) {
+  const mayBeLower =
+    isAnyStartDeleted || (!isCompacted && findOpenAtGaps(view).includes(lastStableOffset))
+  if (lastStableOffset > firstOpen || (lastStableOffset < firstOpen && !mayBeLower)) {
     throw new Error(
       `${view.name}: the last stable offset is ${lastStableOffset}, expected ${firstOpen}`,
     )
