@@ -8,10 +8,12 @@ import {
   apiVersionsRequest,
   describeLogDirsApi,
   describeLogDirsRequest,
+  getTelemetrySubscriptionsApi,
   offsetCommitApi,
   offsetCommitRequest,
   offsetCommitRequestTopic,
   offsetCommitRequestTopicPartition,
+  pushTelemetryApi,
 } from '@samsa/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
@@ -230,8 +232,10 @@ describe('Apache Kafka and Samsa respond identically', () => {
     for (let version = 0; version <= apiVersionsApi.versionMaxStable; version++) {
       const actual = await ours.client.connection.send(apiVersionsApi, version, request)
       const expected = await theirs.client.connection.send(apiVersionsApi, version, request)
-      const keys = new Set(actual.apiKeys.map(({ apiKey }) => apiKey))
-      expect(actual.apiKeys).toEqual(expected.apiKeys.filter(({ apiKey }) => keys.has(apiKey)))
+      // Apache Kafka advertises client telemetry only with a plug-in.
+      const telemetry = [getTelemetrySubscriptionsApi.key, pushTelemetryApi.key]
+      const others = actual.apiKeys.filter(({ apiKey }) => !telemetry.includes(apiKey))
+      expect(others).toEqual(expected.apiKeys)
       for (const features of ['supportedFeatures', 'finalizedFeatures'] as const) {
         const names = new Set(actual[features].map(({ name }) => name))
         expect(names.has('metadata.version')).toBe(version >= 3)

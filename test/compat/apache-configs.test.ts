@@ -114,6 +114,9 @@ describe('Apache Kafka’s config tools print the same for Samsa as for Apache K
       'group.share.heartbeat.interval.ms=6000',
       'group.share.assignment.interval.ms=500',
       'group.share.min.session.timeout.ms=40000',
+      'group.streams.heartbeat.interval.ms=6000',
+      'group.streams.assignment.interval.ms=500',
+      'group.streams.initial.rebalance.delay.ms=500',
     ])
     await both.each(async ({ bootstrap }) => {
       const [host = '', port] = bootstrap.split(':')

@@ -230,7 +230,7 @@ describe('Apache Kafka’s tools print the same for Samsa as for Apache Kafka', 
         ),
       )
     expect(maskOutput(step, ours.output).split('\n')).toEqual(expected)
-    expect(apisIn(ours.output).size).toBeGreaterThan(served.size)
+    expect(apisIn(ours.output).size).toBe(served.size)
     expect([ours.exitCode, theirs.exitCode]).toEqual([0, 0])
   })
 })
