@@ -55,6 +55,14 @@ const combinedChanges: readonly ConfigChange[] = [
   { 'retention.ms': LIMITS_MS[1]! },
 ]
 
+/**
+ * The offsets do not show that retention has rolled a segment that cannot be copied yet, or has deleted one below the log
+ * start offset. The roll decides which segment gets the next batch, and the deletion which one Apache Kafka searches by time.
+ */
+interface SettledState extends TierOffsets {
+  readonly localSegments: readonly number[]
+}
+
 /** A topic with the same history on Apache Kafka and on Samsa. */
 export class ComparedTopic {
   readonly topics: Outcomes<TieredTopic>
@@ -272,12 +280,16 @@ export class ComparedTopic {
     const before = model.offsets
     model.settle()
     if (model.difference !== undefined) return this.#count(model.difference)
-    const expected = model.offsets
+    const expected: SettledState = { ...model.offsets, localSegments: model.localSegments }
     if (expected.logStart > before.logStart) this.#count('expired')
-    const waitFor = async (topic: TieredTopic): Promise<TierOffsets> => {
-      const check = async (): Promise<TierOffsets | undefined> =>
-        isDeepStrictEqual(await topic.readOffsets(), expected) ? expected : undefined
-      return eventually('settled', check, SETTLE_MS_MAX).catch(() => topic.readOffsets())
+    const waitFor = async (topic: TieredTopic): Promise<SettledState> => {
+      const read = async (): Promise<SettledState> => ({
+        ...(await topic.readOffsets()),
+        localSegments: await topic.listLocalSegments(),
+      })
+      const check = async (): Promise<SettledState | undefined> =>
+        isDeepStrictEqual(await read(), expected) ? expected : undefined
+      return eventually('settled', check, SETTLE_MS_MAX).catch(read)
     }
     const [theirs, ours] = await Promise.all([
       waitFor(this.topics.theirs),
@@ -286,8 +298,8 @@ export class ComparedTopic {
     if (isDeepStrictEqual([theirs, ours], [expected, expected])) return
     this.isEqual = false
     const side = isDeepStrictEqual(theirs, expected) ? 'Samsa' : 'Apache Kafka'
-    const fields = (Object.keys(expected) as (keyof TierOffsets)[]).filter(
-      (field) => theirs[field] !== expected[field] || ours[field] !== expected[field],
+    const fields = (Object.keys(expected) as (keyof SettledState)[]).filter(
+      (field) => [theirs, ours].some((state) => !isDeepStrictEqual(state[field], expected[field])),
     )
     this.#sequence.recordMismatch(`${side} settles at another ${fields.join(', ')}`, [
       `configs: ${JSON.stringify(model.configs)}`,

@@ -72,6 +72,11 @@ export class TieredModel {
     }
   }
 
+  /** The base offsets of the local segments. */
+  get localSegments(): number[] {
+    return this.#local.map(({ baseOffset }) => baseOffset)
+  }
+
   /** Whether the record with the largest timestamp is local. Apache Kafka finds no other. */
   get isMaxTimestampLocal(): boolean {
     return this.#newest.offset >= this.offsets.localStart

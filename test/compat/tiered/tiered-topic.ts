@@ -1,3 +1,5 @@
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import {
   BASE_SEQUENCE_OFFSET,
@@ -150,6 +152,17 @@ export class TieredTopic {
       pendingUpload: await at(Lookup.EARLIEST_PENDING_UPLOAD),
       logEnd: await at(Lookup.LATEST),
     }
+  }
+
+  /** Lists the base offsets of the segments in the broker's only log directory. */
+  async listLocalSegments(): Promise<number[]> {
+    const response = await this.broker.send('DescribeLogDirs', 4, { topics: [] })
+    const [{ logDir }] = (response as JsonObject)['results'] as [{ logDir: string }]
+    const names = await readdir(join(logDir, `${this.target.name}-0`))
+    return names
+      .filter((name) => name.endsWith('.log'))
+      .map((name) => Number.parseInt(name, 10))
+      .toSorted((one, other) => one - other)
   }
 
   /**
