@@ -12,6 +12,7 @@ import {
   atLeast,
   type ConfigChange,
   Lookup,
+  LOOKUP_TIMEOUT_MS,
   type NewBatch,
   partitionIn,
   TieredTopic,
@@ -260,7 +261,7 @@ export class ComparedTopic {
         `ListOffsets ${name}`,
         description,
         async (topic) => {
-          const { leaderEpoch, ...found } = await topic.listOffset(timestamp, isCommitted)
+          const { leaderEpoch, ...found } = await this.#listOffset(topic, timestamp, isCommitted)
           // Apache Kafka remembers the last copied offset after its deletion, until it restarts.
           if (timestamp === Lookup.LATEST_TIERED && Number(found['offset']) < logStart)
             return { errorCode: found['errorCode']! }
@@ -272,6 +273,25 @@ export class ComparedTopic {
       )
       if (timestamp >= 0 && Number(offset) >= 0 && Number(offset) < localStart)
         this.#count('found a remote record by time')
+    }
+  }
+
+  /**
+   * Apache Kafka's `DelayedRemoteListOffsets.tryComplete` checks twice whether a search by time has finished. If it finishes
+   * between the checks, the response is REQUEST_TIMED_OUT at once. Only that case is retried.
+   */
+  async #listOffset(
+    topic: TieredTopic,
+    timestamp: number,
+    isCommitted: boolean,
+  ): Promise<JsonObject> {
+    const canRace = topic === this.topics.theirs && this.model.isTiered && timestamp >= 0
+    const deadlineMs = Date.now() + LOOKUP_TIMEOUT_MS
+    for (;;) {
+      const found = await topic.listOffset(timestamp, isCommitted)
+      const isEarly = outcomeOf(found) === 'REQUEST_TIMED_OUT' && Date.now() < deadlineMs
+      if (!canRace || !isEarly) return found
+      this.#count('Apache Kafka timed out early')
     }
   }
 
@@ -298,8 +318,8 @@ export class ComparedTopic {
     if (isDeepStrictEqual([theirs, ours], [expected, expected])) return
     this.isEqual = false
     const side = isDeepStrictEqual(theirs, expected) ? 'Samsa' : 'Apache Kafka'
-    const fields = (Object.keys(expected) as (keyof SettledState)[]).filter(
-      (field) => [theirs, ours].some((state) => !isDeepStrictEqual(state[field], expected[field])),
+    const fields = (Object.keys(expected) as (keyof SettledState)[]).filter((field) =>
+      [theirs, ours].some((state) => !isDeepStrictEqual(state[field], expected[field])),
     )
     this.#sequence.recordMismatch(`${side} settles at another ${fields.join(', ')}`, [
       `configs: ${JSON.stringify(model.configs)}`,

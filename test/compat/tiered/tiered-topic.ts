@@ -26,6 +26,8 @@ export const Lookup = {
   EARLIEST_PENDING_UPLOAD: -6,
 } as const
 
+export const LOOKUP_TIMEOUT_MS = 10_000
+
 /** A null value deletes the config. */
 export type ConfigChange = Readonly<Record<string, string | null>>
 
@@ -138,7 +140,7 @@ export class TieredTopic {
       replicaId: -1,
       isolationLevel: Number(isCommitted),
       topics,
-      timeoutMs: 10_000,
+      timeoutMs: LOOKUP_TIMEOUT_MS,
     }
     return partitionIn(await this.#sendWhenLoaded('ListOffsets', 11, request))
   }
