@@ -76,7 +76,12 @@ class Bench {
     const config = {
       number: (key: string) => this.#numbers[key],
       live: (read: (config: NodeConfig) => unknown) => () => read(config),
-      topics: { of: () => ({ maxMessageBytes: 4096 }) },
+      topics: {
+        of: () => ({
+          maxMessageBytes: 4096,
+          log: { segmentBytes: this.#numbers['segment.bytes'] ?? Infinity },
+        }),
+      },
     } as unknown as NodeConfig
     const logger = entryLogger('error', ({ message }) => void this.errors.push(message))
     const { clock } = this
@@ -195,6 +200,14 @@ describe('a write', () => {
     await turn()
     expect(calls.map(({ now }) => now.errorCode)).toEqual([0, 0, 0])
     expect([bench.partition.batches.length, bench.coordinator.writes.count]).toEqual([2, 3])
+  })
+
+  test('shares no batch that would exceed segment.bytes, which the log would reject', async () => {
+    const bench = await Bench.start({ 'segment.bytes': 200 })
+    const calls = [1, 2, 3].map((startOffset) => new Call(bench.startWrite({ startOffset })))
+    await turn()
+    expect(calls.map(({ now }) => now.errorCode)).toEqual([0, 0, 0])
+    expect(bench.partition.batches.map(({ length }) => length).filter((it) => it > 200)).toEqual([])
   })
 
   test('that arrives late keeps the higher start offset and its delivery complete count', async () => {

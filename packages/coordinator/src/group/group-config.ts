@@ -1,5 +1,6 @@
 import { CONSUMER_OFFSETS } from '@samsa/protocol'
 import type { NodeConfig } from '@samsa/config'
+import { batchBytesMaxOf } from '../runtime/batch-parts.ts'
 import type { GroupSettings } from './classic/effects.ts'
 
 const MINUTE_MS = 60_000
@@ -59,6 +60,6 @@ export class GroupConfig implements GroupSettings {
   }
 
   get batchBytesMax(): number {
-    return this.#config.topics.of(CONSUMER_OFFSETS).maxMessageBytes
+    return batchBytesMaxOf(this.#config.topics.of(CONSUMER_OFFSETS))
   }
 }

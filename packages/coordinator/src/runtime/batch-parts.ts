@@ -1,3 +1,4 @@
+import type { TopicConfig } from '@samsa/config'
 import { varintBytes, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { CoordinatorRecord, BatchTransaction, WriteResult } from './operation.ts'
 
@@ -15,6 +16,11 @@ const UTF8_BYTES_MAX = 3
 
 export function fits(text: string, bytesMax: number): boolean {
   return text.length * UTF8_BYTES_MAX <= bytesMax || Buffer.byteLength(text) <= bytesMax
+}
+
+/** Returns the size of the largest batch that a topic's log accepts. */
+export function batchBytesMaxOf({ log, maxMessageBytes }: TopicConfig): number {
+  return Math.min(maxMessageBytes, log.segmentBytes)
 }
 
 /** Upper bound on a record's size in an uncompressed batch. Exact except for the offset delta. */

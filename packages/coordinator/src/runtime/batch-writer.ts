@@ -6,7 +6,7 @@ import type { BatchPart } from './batch-parts.ts'
 
 /** The log that a coordinator partition writes its records to. */
 export interface BatchLog {
-  /** Largest batch that the log accepts (`max.message.bytes`). */
+  /** Largest batch that the log accepts (`max.message.bytes` and `segment.bytes`). */
   readonly batchBytesMax: number
   readonly isCompressed?: boolean
   /** Builds a batch that holds either the records or a transaction's commit or abort marker. */

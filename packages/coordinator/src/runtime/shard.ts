@@ -278,7 +278,7 @@ export class Shard<State extends ShardState> {
   #logTooLarge(operation: string): void {
     if (!this.#logThrottle.take(operation)) return
     const message =
-      "a coordinator's write is too large; raise max.message.bytes of __consumer_offsets for a group, of __transaction_state for a transaction, or of __share_group_state for a share partition"
+      "a coordinator's write is too large; raise max.message.bytes of __consumer_offsets for a group, of __transaction_state for a transaction, or of __share_group_state for a share partition, and segment.bytes if it is lower"
     this.#logger.log('error', message, {
       operation,
       partition: this.partition,

@@ -19,7 +19,7 @@ import type {
   ShareStateResult,
   ShareStateSummary,
 } from '../group/share/share-state-admin.ts'
-import { fits, TEXT_BYTES_MAX } from '../runtime/batch-parts.ts'
+import { batchBytesMaxOf, fits, TEXT_BYTES_MAX } from '../runtime/batch-parts.ts'
 import type { MaybeCompletion } from '../runtime/completions.ts'
 import { toCoordinatorError } from '../runtime/coordinator-error.ts'
 import type { CoordinatorLeadership, CoordinatorLog } from '../runtime/coordinator-log.ts'
@@ -98,7 +98,7 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
       codec: config.number('share.coordinator.state.topic.compression.codec'),
       appendsAtEndOfTurn: true,
       commitTimeoutMsNow: config.live((it) => it.number('share.coordinator.write.timeout.ms')),
-      batchBytesMaxNow: () => config.topics.of(SHARE_GROUP_STATE).maxMessageBytes,
+      batchBytesMaxNow: () => batchBytesMaxOf(config.topics.of(SHARE_GROUP_STATE)),
       factory: (context) =>
         new ShareShard(context, {
           writer: (writer ??= new Writer({ chunkBytes: WRITER_CHUNK_BYTES })),

@@ -17,7 +17,7 @@ import {
   TRANSACTION_STATE,
   Writer,
 } from '@samsa/protocol'
-import { fits, TEXT_BYTES_MAX } from '../runtime/batch-parts.ts'
+import { batchBytesMaxOf, fits, TEXT_BYTES_MAX } from '../runtime/batch-parts.ts'
 import { chainCompletion, type MaybeCompletion } from '../runtime/completions.ts'
 import { toCoordinatorError } from '../runtime/coordinator-error.ts'
 import type { CoordinatorLeadership, CoordinatorLog } from '../runtime/coordinator-log.ts'
@@ -108,7 +108,7 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
       loadReadBytesMax: config.number('transaction.state.log.load.buffer.size'),
       codec: NO_COMPRESSION,
       commitTimeoutMsNow: () => COMMIT_MS_MAX,
-      batchBytesMaxNow: () => config.topics.of(TRANSACTION_STATE).maxMessageBytes,
+      batchBytesMaxNow: () => batchBytesMaxOf(config.topics.of(TRANSACTION_STATE)),
       factory: (context) =>
         new TransactionShard(context, {
           writer,

@@ -94,7 +94,12 @@ export function configOf(configs: BenchConfigs): NodeConfig {
     text,
     number: (key: string) => Number(text(key)),
     list: (key: string) => text(key).split(','),
-    topics: { of: () => ({ maxMessageBytes: configs['message.max.bytes'] ?? BATCH_BYTES_MAX }) },
+    topics: {
+      of: () => ({
+        maxMessageBytes: configs['message.max.bytes'] ?? BATCH_BYTES_MAX,
+        log: { segmentBytes: Infinity },
+      }),
+    },
   }
   // This partial config is enough, because the group coordinator reads no other settings.
   return config as unknown as NodeConfig

@@ -174,7 +174,9 @@ export class TransactionBench {
     // This partial config is enough, because the transaction coordinator reads no other settings.
     const config = {
       number: (key: string) => numbers[key],
-      topics: { of: () => ({ maxMessageBytes: this.maxMessageBytes }) },
+      topics: {
+        of: () => ({ maxMessageBytes: this.maxMessageBytes, log: { segmentBytes: Infinity } }),
+      },
     } as unknown as NodeConfig
     const coordinator = new TransactionCoordinator({
       clock: this.clock,
