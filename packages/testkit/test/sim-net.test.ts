@@ -259,6 +259,24 @@ describe('a blocked path', () => {
     expect(far.calls).toEqual(['data'])
   })
 
+  test.each(['before', 'after'])(
+    'that drops the reset of a peer that closed %s the window filled resets the sender when it heals',
+    async (when) => {
+      const scene = await connected(9, { windowBytes: { low: 1000, high: 1000 } })
+      const { simulation, near, far } = scene
+      simulation.network.cut('server', 'client')
+      far.socket.pause()
+      if (when === 'before') far.socket.destroy()
+      const outcome = near.write(pattern(3000))
+      await simulation.run({ untilMs: simulation.nowMs + 100 })
+      far.socket.destroy()
+      expect(await closeOf(scene, near, 5000)).toBe('open')
+      simulation.network.heal()
+      expect(await closeOf(scene, near, 100)).toMatchObject({ code: 'NET_RESET' })
+      expect(await outcome).toMatchObject({ code: 'NET_RESET' })
+    },
+  )
+
   test('with two causes works again when both are healed', async () => {
     const scene = await connected(8)
     const { simulation, near, far } = scene

@@ -144,6 +144,18 @@ export class Pipe {
     for (const segment of held) this.#arrive(segment)
     if (ackBytes > 0) this.#onAcknowledged(ackBytes)
     if (this.#stallsSinceUs < Infinity) this.#stallsSinceUs = sinceUs
+    if (held.length === 0) this.#probeWindow()
+  }
+
+  /**
+   * A sender with a full window sends no new data that could trigger a reset. TCP keeps probing, so the sender still
+   * learns that the receiving socket is gone, even if the first reset was lost.
+   */
+  #probeWindow(): void {
+    const { receiver, sender } = this
+    if (this.#windowUsedBytes < this.#windowBytes || !receiver.isDestroyed) return
+    if (this.isSilent || !this.#wire.reaches(sender.process.host, receiver.process.host)) return
+    this.#wire.sendReset(receiver.process.host, sender)
   }
 
   #pump(): void {
