@@ -18,7 +18,7 @@ const FIRST_TURN_MS_MAX = 1
 /** How long a regular expression whose topics do not fit into a record is not matched again. */
 const TOO_LARGE_RETRY_MS = 30_000
 const TOO_LARGE =
-  'matches more topics than fit into one record of __consumer_offsets. Use a narrower pattern, or raise max.message.bytes of that topic'
+  'matches more topics than fit into one record of __consumer_offsets. Use a narrower pattern, or raise max.message.bytes of that topic, and segment.bytes if it is lower'
 
 const tooLargeKey = (groupId: string, regex: string): string =>
   `large regex ${JSON.stringify([groupId, regex])}`
