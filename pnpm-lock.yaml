@@ -30,6 +30,9 @@ importers:
       find-my-way:
         specifier: ^9.10.2
         version: 9.10.2
+      hyparquet-writer:
+        specifier: 0.17.0
+        version: 0.17.0
       jose:
         specifier: ^6.3.1
         version: 6.3.1

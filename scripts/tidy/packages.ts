@@ -8,6 +8,7 @@ export interface WorkspaceManifest {
   readonly name: string
   /** The `exports` field as written, such as `./inspect` mapped to `./src/inspect/index.ts`. */
   readonly exports: Readonly<Record<string, string>>
+  readonly dependencies: Readonly<Record<string, string>>
 }
 
 /** Returns the manifests of all workspace packages: `packages/*` and top-level directories with a package.json. */
@@ -15,8 +16,12 @@ export function readManifests(tree: Tree): readonly WorkspaceManifest[] {
   return tree.files
     .filter(({ path }) => /^(packages\/)?[^/]+\/package\.json$/.test(path))
     .map(({ path, text }) => {
-      const { name = '', exports = {} } = JSON.parse(text) as Partial<WorkspaceManifest>
-      return { directory: path.slice(0, -'/package.json'.length), name, exports }
+      const {
+        name = '',
+        exports = {},
+        dependencies = {},
+      } = JSON.parse(text) as Partial<WorkspaceManifest>
+      return { directory: path.slice(0, -'/package.json'.length), name, exports, dependencies }
     })
 }
 
@@ -78,6 +83,22 @@ function validateFolderTable({ path, text }: TextFile, tree: Tree): TidyProblem[
   return problems
 }
 
+/** An npm install from git builds the package with only the root's `devDependencies`. */
+function validateDependencies(
+  { dependencies, directory }: WorkspaceManifest,
+  tree: Tree,
+): TidyProblem[] {
+  const root = tree.files.find(({ path }) => path === 'package.json')?.text ?? '{}'
+  const { devDependencies = {} } = JSON.parse(root) as { devDependencies?: Record<string, string> }
+  return Object.entries(dependencies)
+    .filter(([name, range]) => !range.startsWith('workspace:') && devDependencies[name] !== range)
+    .map(([name, range]) => ({
+      path: `${directory}/package.json`,
+      line: 0,
+      message: `an npm install from git needs "${name}": "${range}" in the root's devDependencies too`,
+    }))
+}
+
 /** Whether the source declares anything, apart from comments, imports and re-exports. */
 function hasCode(text: string): boolean {
   const bare = text.replaceAll(/\/\*[^]*?\*\/|\/\/.*$/gm, '')
@@ -91,5 +112,8 @@ export const packageRule: TidyRule = {
   check: (tree) =>
     readManifests(tree)
       .filter(({ directory }) => directory.startsWith('packages/'))
-      .flatMap((manifest) => validatePackage(manifest, tree)),
+      .flatMap((manifest) => [
+        ...validatePackage(manifest, tree),
+        ...validateDependencies(manifest, tree),
+      ]),
 }
