@@ -1,11 +1,14 @@
 /** Tests that crash recovery treats an offset gap between segments as lost records, unless compaction left the gap. */
 import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { defaultCleanerConfig, type LogConfig, type LogManager } from '@samsa/log'
+import { offset } from '@samsa/base'
+import { defaultCleanerConfig, defaultLogConfig, type LogConfig, type LogManager } from '@samsa/log'
 import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
+import { batchOf } from './support/batches.ts'
 import { compactedConfig, contentOf, write } from './support/compacted.ts'
 import { Directories, assignmentsOf } from './support/directories.ts'
+import { append, read } from './support/log-calls.ts'
 import { TOPIC_ID } from './support/log-fixture.ts'
 
 const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
@@ -78,4 +81,21 @@ test('a restored backup is compacted from its start, whatever the replaced log h
   const restored = await start(directories, compactedConfig)
   await restored.runCleaner()
   expect(await contentOf(logOf(restored))).toEqual(cleaned)
+})
+
+test('a crash keeps the records after a gap that the truncation of a sent batch left', async () => {
+  await using directories = await Directories.make()
+  const manager = await start(directories, defaultLogConfig)
+  const placement = { isNew: true, directoryId: directories.idOf(0) }
+  await manager.getOrCreate('t', TOPIC_ID, 0, defaultLogConfig, placement)
+  const log = logOf(manager)
+  await append(log, batchOf({ count: 1 }))
+  await log.checkpointFlushedUpTo(log.logEndOffset)
+  await append(log, batchOf({ count: 2, valueBytes: 50_000 }))
+  await read(log, 0, { isToBeSent: true })
+  await log.truncateTo(offset(2))
+  await append(log, batchOf({ count: 1 }))
+  expect(log.segmentCount).toBe(2)
+  await manager.abandon()
+  expect(logOf(await start(directories, defaultLogConfig)).logEndOffset).toBe(3)
 })

@@ -1,10 +1,11 @@
+import { readSync } from 'node:fs'
 import { type FileSpan, offset } from '@samsa/base'
 import type { LogRead, PartitionLog, ReadOptions } from '@samsa/log'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
 import { batchOf } from './support/batches.ts'
-import { append, batchRanges, read } from './support/log-calls.ts'
+import { append, batchRanges, read, readAll } from './support/log-calls.ts'
 import { LogFixture } from './support/log-fixture.ts'
 
 const LIMITS = { tailCacheBytesMax: 0, spanBytesMin: 200 }
@@ -128,5 +129,52 @@ test('a span stays readable to its end if its segment is deleted', async () => {
   await (log as PartitionLog as Log).applyRetention(log.logEndOffset, Date.now())
   expect(log.segmentCount).toBe(1)
   expect(Buffer.from(await bytesOf(sent.span!)).equals(before)).toBe(true)
+  sent.release()
+})
+
+/** Reads by descriptor, as sendfile and network threads do. */
+function readRange({ range }: FileSpan): Buffer {
+  const bytes = Buffer.alloc(range.sizeBytes)
+  return bytes.subarray(0, readSync(range.file, bytes, 0, bytes.length, range.position))
+}
+
+async function regrow(log: PartitionLog, from: number): Promise<void> {
+  await log.truncateTo(offset(from))
+  for (let index = 0; index < 12; index += 1) {
+    const batch = batchOf({ count: 1 + (index % 3), valueBytes: 100, seed: 100 + index })
+    expect((await append(log, batch, { leaderEpoch: 1 })).errorCode).toBe(0)
+  }
+}
+
+test.for([
+  { ends: [6], preallocate: false },
+  { ends: [0], preallocate: false },
+  { ends: [12, 6, 0], preallocate: true },
+])('a span never returns batches appended after truncations to $ends', async (row) => {
+  const config = { preallocate: row.preallocate, segmentBytes: 100_000 }
+  await using fixture = new LogFixture({ config, limits: LIMITS })
+  const log = await filledLog(fixture, 9)
+  const sent = await readToSend(log, 0)
+  const span = sent.span!
+  const before = batchRanges(readRange(span))
+  for (const end of row.ends) {
+    await regrow(log, end)
+    expect(batchRanges(readRange(span))).toEqual(before.filter(([base]) => base < end))
+    await expect(bytesOf(span)).rejects.toThrow('nothing at')
+  }
+  sent.release()
+  const written = await readAll(log, 0)
+  await log.abandon()
+  expect(await readAll(await fixture.open(), 0)).toEqual(written)
+})
+
+test('a truncation above all spans does not roll the log', async () => {
+  await using fixture = new LogFixture({ limits: LIMITS })
+  const log = await filledLog(fixture, 9)
+  const sent = await readToSend(log, 0)
+  const before = readRange(sent.span!)
+  await append(log, batchOf({ count: 1 }))
+  await regrow(log, sent.nextOffset)
+  expect([log.segmentCount, readRange(sent.span!)]).toEqual([1, before])
   sent.release()
 })

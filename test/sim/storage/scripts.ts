@@ -318,6 +318,21 @@ export const crashScripts: readonly CrashScript[] = [
     },
   },
   {
+    name: 'truncations-of-sent-batches',
+    limits: { spanBytesMin: 1, tailCacheBytesMax: 0 },
+    run: async (driver) => {
+      for (const batches of [2, 1]) {
+        const name = `t${batches}`
+        await times(2, () => driver.append(name, { count: 1, valueBytes: 20 }))
+        await driver.flush(name)
+        await driver.read(name)
+        await driver.truncate(name, batches)
+        await times(2, () => driver.append(name))
+        await driver.flush(name)
+      }
+    },
+  },
+  {
     name: 'compressed-batches',
     run: (driver) =>
       times(28, async (index) => {

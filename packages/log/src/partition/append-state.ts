@@ -30,6 +30,7 @@ export interface AppendSegmentState {
   readonly bytesSinceIndexEntry: number
   readonly maxTimestamp: number
   readonly maxTimestampOffset: Offset
+  readonly isSealed: boolean
   readonly offsetIndexRoom: number
   readonly timeIndexRoom: number
 }

@@ -1,4 +1,4 @@
-import { assert, type DiskError, type SyncClass, type TurnJob } from '@samsa/base'
+import { assert, type DiskError, type Offset, type SyncClass, type TurnJob } from '@samsa/base'
 import { BatchView, ErrorCode, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { LogDiskFullError, LogTooManyFilesError } from '../errors.ts'
 import { isFullDisk } from '../files/disk-faults.ts'
@@ -21,6 +21,7 @@ export interface AppendHost {
   /** Rolls the log. The caller must have exclusive use of the append queue. */
   rollNow(): Promise<void>
   flush(syncClass: SyncClass): Promise<unknown>
+  checkpointFlushedUpTo(endOffset: Offset): Promise<void>
   onAppended(): void
 }
 
@@ -168,8 +169,11 @@ export class Appender implements TurnJob {
 
   /** If the roll fails, for example on a full disk, the log is unchanged. */
   async #roll(): Promise<void> {
+    const { isSealed } = this.#core.segment
     try {
       await this.#host.rollNow()
+      // A truncated segment can end below the next one's base offset. Recovery must not mistake that for lost records.
+      if (isSealed) await this.#host.checkpointFlushedUpTo(this.#core.logEndOffset)
     } catch (error) {
       this.#rejectQueued('failed to roll the log', error)
     }

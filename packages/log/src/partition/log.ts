@@ -203,8 +203,8 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   }
 
   /**
-   * Flushes the log and checkpoints its recovery point before compaction. Otherwise crash recovery could find
-   * compaction gaps above the checkpointed recovery point, and mistake them for lost records.
+   * Flushes the log and checkpoints its recovery point. Otherwise crash recovery could find the gaps that compaction
+   * or truncation leaves above the checkpointed recovery point, and mistake them for lost records.
    */
   async checkpointFlushedUpTo(endOffset: Offset): Promise<void> {
     if (this.core.recoveryPoint < endOffset) await this.flush('flush')

@@ -205,7 +205,7 @@ class AppendPlanner implements AppendPlan {
     const segmentSizeBytes = segment.sizeBytes + this.sizeBytes
     if (this.#entryLastOffset - segment.baseOffset > RELATIVE_OFFSET_MAX) return true
     if (segmentSizeBytes === 0) return false
-    if (segmentSizeBytes + sizeBytes > bounds.segmentBytes) return true
+    if (segment.isSealed || segmentSizeBytes + sizeBytes > bounds.segmentBytes) return true
     if (segment.offsetIndexRoom <= this.indexEntries.length) return true
     if (segment.timeIndexRoom <= this.indexEntries.length) return true
     const waitedMs =

@@ -5,7 +5,7 @@ import type { LogCore } from './log-core.ts'
 
 /**
  * A byte range of whole batches in a segment's file. The file stays open until `release`, even if the segment is
- * deleted or evicted from the file table.
+ * deleted or evicted from the file table. A truncation can shorten the range, but nothing is written to it again.
  */
 export class SegmentSpan implements FileSpan {
   readonly byteLength: number
@@ -21,6 +21,7 @@ export class SegmentSpan implements FileSpan {
     this.#segment = segment
     this.#file = disk.hold(files.use(segment.log))
     this.#position = position
+    segment.sentTo = Math.max(segment.sentTo, position + byteLength)
   }
 
   get range(): FileRange {

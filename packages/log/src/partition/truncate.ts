@@ -1,7 +1,8 @@
-import { NO_OFFSET, offset, type Offset } from '@samsa/base'
+import { NO_OFFSET, offset, type Offset, replaceFile } from '@samsa/base'
 import { writeLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
 import type { EpochEntry } from '../epoch/leader-epoch-cache.ts'
 import { isFullDisk } from '../files/disk-faults.ts'
+import { CLEANED_SUFFIX, fileNameOf } from '../files/names.ts'
 import { writeLostMarkers } from '../manifest/lost-markers-file.ts'
 import type { ProducerEntry } from '../producer/producer-entry.ts'
 import { rebuildIndexes } from '../recovery/recover-segment.ts'
@@ -92,6 +93,20 @@ async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Pro
   if (position > 0) return
   segment.firstTimestamp = NO_FIRST_TIMESTAMP
   segment.createdMs = environment.clock.wallMs()
+  if (segment.isSealed) await replaceEmptyFile(core, segment)
+}
+
+/** Gives an empty, sealed segment a new `.log` file. It cannot roll, because the next one could have the same name. */
+async function replaceEmptyFile(core: LogCore, segment: Segment): Promise<void> {
+  const { disk, files } = core.environment
+  const name = fileNameOf(segment.log.path)
+  // Windows cannot replace an open file.
+  await files.close(segment.log)
+  await replaceFile(disk, core.identity.path, name, [], { temporaryName: name + CLEANED_SUFFIX })
+  // A reader may have opened the old file again.
+  await files.close(segment.log)
+  await files.open(segment.log, 'write')
+  segment.sentTo = 0
 }
 
 /**

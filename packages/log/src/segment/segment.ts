@@ -31,6 +31,8 @@ export class Segment {
   readonly transactionIndex: TransactionIndex
   /** Size of the batches written to the `.log` file, excluding preallocated space. */
   sizeBytes: number
+  /** The highest file position at which a span has ended. It outlasts the span, as sendfile's use of the file does. */
+  sentTo: number
   /** File position up to which the kernel has been asked to write dirty pages to disk. */
   writtenBackTo: number
   /** Whether the `.log` file has preallocated space after its batches. */
@@ -93,6 +95,7 @@ export class Segment {
       baseOffset,
     )
     this.sizeBytes = sizeBytes
+    this.sentTo = 0
     this.writtenBackTo = sizeBytes
     this.isPreallocated = false
     this.isIndexLoaded = false
@@ -133,6 +136,14 @@ export class Segment {
     return (
       this.isIndexLoaded && this.log.descriptor !== CLOSED && this.offsetIndex.entries.isReadable
     )
+  }
+
+  /**
+   * Whether a truncation removed bytes that a Fetch response may still be sending. The file must not grow again,
+   * because that response would continue with the new bytes.
+   */
+  get isSealed(): boolean {
+    return this.sizeBytes < this.sentTo
   }
 
   get offsetIndexRoom(): number {

@@ -40,6 +40,7 @@ export function planState(options: PlanStateOptions = {}): AppendState & {
       bytesSinceIndexEntry: options.bytesSinceIndexEntry ?? options.segmentSizeBytes ?? 0,
       maxTimestamp: -1,
       maxTimestampOffset: offset(0),
+      isSealed: false,
       offsetIndexRoom: options.indexRoom ?? 1000,
       timeIndexRoom: options.indexRoom ?? 1000,
     },
