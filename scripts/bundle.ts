@@ -114,7 +114,7 @@ async function bundleAll(): Promise<void> {
   writeOutputs([container])
   const metafiles = results.map(({ metafile }) => metafile)
   writeAtomically(NOTICES_FILE, buildNotices(root, metafiles, listRunTimePackages()))
-  writeAtomically('all.inputs', formatInputList(results))
+  writeAtomically('all.inputs', formatInputList([...results, container]))
 }
 
 async function bundleForStart(names: readonly string[]): Promise<void> {
