@@ -34,7 +34,7 @@ export function transferred(
 }
 
 /** File content. Large content can be an iterable of pieces, each produced just before it is written. */
-export type FileContent = Uint8Array | Iterable<Uint8Array>
+export type FileContent = Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>
 
 export interface ReplaceOptions {
   /** Name of the file while it is being written. Defaults to the final name plus `.tmp`. */
@@ -86,7 +86,7 @@ export async function writeNewFile(
   try {
     await disk.truncate(file, 0)
     let position = 0
-    for (const piece of content instanceof Uint8Array ? [content] : content) {
+    for await (const piece of content instanceof Uint8Array ? [content] : content) {
       await writeFully(disk, file, piece, position)
       position += piece.length
     }

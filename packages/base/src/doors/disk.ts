@@ -55,6 +55,8 @@ export interface Disk {
   statusOf?(file: FileDescriptor): Promise<OpenFileStatus>
   truncate(file: FileDescriptor, sizeBytes: number): Promise<void>
   rename(from: string, to: string): Promise<void>
+  /** True on Windows, where a rename onto an open file first unlinks that file, so a crash can leave neither. */
+  unlinksOpenRenameTarget?(): boolean
   unlink(path: string): Promise<void>
   makeDirectory(path: string): Promise<void>
   removeDirectory(path: string): Promise<void>

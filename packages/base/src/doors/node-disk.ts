@@ -134,6 +134,10 @@ export class NodeDisk implements Disk {
     return callFs<void>(`rename to ${to}`, from, (done) => this.#fs.rename(from, to, done))
   }
 
+  unlinksOpenRenameTarget(): boolean {
+    return this.#isWindows
+  }
+
   unlink(path: string): Promise<void> {
     return callFs<void>('remove', path, (done) => this.#fs.unlink(path, done))
   }
