@@ -81,6 +81,8 @@ export interface ReadOptions {
    * segment file instead of their bytes.
    */
   readonly isToBeSent?: boolean
+  /** Whether the batches are sent to a follower. Followers check CRCs, so a truncation may zero their bytes in flight. */
+  readonly isForFollower?: boolean
   /** Replaces `maxBytes` if the read returns a location in the segment file, which takes no memory. */
   readonly spanBytesMax?: number
   /** Whether this is a read_committed read, whose result includes the aborted transactions. */

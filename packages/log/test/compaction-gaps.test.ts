@@ -92,7 +92,7 @@ test('a crash keeps the records after a gap that the truncation of a sent batch 
   await append(log, batchOf({ count: 1 }))
   await log.checkpointFlushedUpTo(log.logEndOffset)
   await append(log, batchOf({ count: 2, valueBytes: 50_000 }))
-  await read(log, 0, { isToBeSent: true })
+  await read(log, 0, { isToBeSent: true, isForFollower: true })
   await log.truncateTo(offset(2))
   await append(log, batchOf({ count: 1 }))
   expect(log.segmentCount).toBe(2)

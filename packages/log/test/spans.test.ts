@@ -1,6 +1,7 @@
-import { readSync } from 'node:fs'
+import { existsSync, readFileSync, readSync, statSync } from 'node:fs'
 import { type FileSpan, offset } from '@samsa/base'
 import type { LogRead, PartitionLog, ReadOptions } from '@samsa/log'
+import { FailingDisk } from '@samsa/testkit/failing-disk'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
@@ -8,6 +9,7 @@ import { batchOf } from './support/batches.ts'
 import { append, batchRanges, read, readAll } from './support/log-calls.ts'
 import { LogFixture } from './support/log-fixture.ts'
 
+const SEGMENT = '00000000000000000000.log'
 const LIMITS = { tailCacheBytesMax: 0, spanBytesMin: 200 }
 
 function readToSend(
@@ -150,11 +152,11 @@ test.for([
   { ends: [6], preallocate: false },
   { ends: [0], preallocate: false },
   { ends: [12, 6, 0], preallocate: true },
-])('a span never returns batches appended after truncations to $ends', async (row) => {
+])("a follower's span never returns batches appended after truncations to $ends", async (row) => {
   const config = { preallocate: row.preallocate, segmentBytes: 100_000 }
   await using fixture = new LogFixture({ config, limits: LIMITS })
   const log = await filledLog(fixture, 9)
-  const sent = await readToSend(log, 0)
+  const sent = await readToSend(log, 0, { isForFollower: true })
   const span = sent.span!
   const before = batchRanges(readRange(span))
   for (const end of row.ends) {
@@ -177,4 +179,65 @@ test('a truncation above all spans does not roll the log', async () => {
   await regrow(log, sent.nextOffset)
   expect([log.segmentCount, readRange(sent.span!)]).toEqual([1, before])
   sent.release()
+})
+
+test("a truncation copies the segment only if it removes bytes of a consumer's span", async (context) => {
+  context.skip(process.platform === 'win32', 'Windows truncates in place')
+  await using fixture = new LogFixture({ limits: LIMITS })
+  const log = await fixture.open()
+  for (const seed of [1, 2, 3]) await append(log, batchOf({ valueBytes: 700_000, seed }))
+  const sent = await readToSend(log, 0, { maxBytes: 3_000_000 })
+  const before = readRange(sent.span!)
+  const isCopiedAt = async (to: number): Promise<boolean> => {
+    const { ino } = statSync(fixture.path(SEGMENT))
+    await regrow(log, to)
+    return statSync(fixture.path(SEGMENT)).ino !== ino
+  }
+  await append(log, batchOf())
+  expect([await isCopiedAt(3), await isCopiedAt(2), await isCopiedAt(2)]).toEqual([
+    false,
+    true,
+    false,
+  ])
+  expect(readRange(sent.span!).equals(before)).toBe(true)
+  sent.release()
+  const file = readFileSync(fixture.path(SEGMENT))
+  expect(file.indexOf(before.subarray(0, (before.length / 3) * 2))).toBe(0)
+  expect(file.equals(await readAll(log, 0))).toBe(true)
+})
+
+test.for(['a full disk', 'a disk that fills up', 'Windows'])(
+  "a consumer's span is truncated in place on %s",
+  async (kind) => {
+    await using fixture = new LogFixture({ limits: LIMITS })
+    const disk = Object.assign(fixture.disk, { unlinksOpenRenameTarget: () => kind === 'Windows' })
+    const log = await filledLog(fixture, 9)
+    const sent = await readToSend(log, 0)
+    if (kind === 'a full disk') disk.volume = async () => ({ totalBytes: 9000, usableBytes: 500 })
+    if (kind === 'a disk that fills up') disk.bytesLeft = 500
+    await log.truncateTo(offset(6))
+    disk.bytesLeft = Infinity
+    await regrow(log, 6)
+    expect(batchRanges(readRange(sent.span!)).at(-1)).toEqual([3, 5])
+    sent.release()
+    expect(existsSync(fixture.path(`${SEGMENT}.cleaned`))).toBe(false)
+    expect(fixture.logger.lines.join().includes('no disk space to copy')).toBe(kind !== 'Windows')
+  },
+)
+
+test('a read during a truncation gets no span, and its position is forgotten', async () => {
+  await using fixture = new LogFixture({ limits: LIMITS })
+  const failing = new FailingDisk(fixture.disk)
+  const log = await fixture.open({ doors: { ...fixture.dependencies.doors, disk: failing.disk } })
+  for (const seed of [1, 2]) await append(log, batchOf({ valueBytes: 1000, seed }))
+  const held = failing.hold(['truncate'], /\.log$/)
+  const regrown = regrow(log, 1)
+  await expect.poll(() => held.paths.size).toBe(1)
+  const sent = await readToSend(log, 0)
+  const { span, nextOffset } = sent
+  sent.release()
+  held.release()
+  await regrown
+  expect([span === undefined, nextOffset]).toEqual([true, 2])
+  expect(await read(log, 2)).toMatchObject({ errorCode: 0, baseOffset: 2 })
 })

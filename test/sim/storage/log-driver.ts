@@ -247,13 +247,13 @@ export class LogDriver {
     this.#replace(this.#newTopic(name, this.#topic(name).generation + 1))
   }
 
-  /** Reads from the start of the log, like a consumer whose batches are sent with sendfile. */
-  async read(name: string): Promise<void> {
+  /** Reads from the start of the log, like a consumer or follower whose batches are sent with sendfile. */
+  async read(name: string, isForFollower: boolean = false): Promise<void> {
     const log = await this.#log(name)
     const { localLogStartOffset, logEndOffset } = log
     const options = { maxBytes: 400, upTo: logEndOffset, minOneBatch: true, isToBeSent: true }
     const got = await new Promise<LogRead>((resolve) =>
-      log.read(localLogStartOffset, options, resolve),
+      log.read(localLogStartOffset, { ...options, isForFollower }, resolve),
     )
     const { span } = got
     if (span !== undefined) {

@@ -321,11 +321,14 @@ export const crashScripts: readonly CrashScript[] = [
     name: 'truncations-of-sent-batches',
     limits: { spanBytesMin: 1, tailCacheBytesMax: 0 },
     run: async (driver) => {
-      for (const batches of [2, 1]) {
-        const name = `t${batches}`
+      for (const { name, batches, isForFollower } of [
+        { name: 'emptied', batches: 2, isForFollower: false },
+        { name: 'sealed', batches: 1, isForFollower: true },
+        { name: 'copied', batches: 1, isForFollower: false },
+      ]) {
         await times(2, () => driver.append(name, { count: 1, valueBytes: 20 }))
         await driver.flush(name)
-        await driver.read(name)
+        await driver.read(name, isForFollower)
         await driver.truncate(name, batches)
         await times(2, () => driver.append(name))
         await driver.flush(name)

@@ -46,6 +46,7 @@ export class FileShortage {
       sizeOf: (file) => disk.sizeOf(file),
       truncate: (file, sizeBytes) => disk.truncate(file, sizeBytes),
       rename: (from, to) => disk.rename(from, to),
+      unlinksOpenRenameTarget: () => disk.unlinksOpenRenameTarget?.() === true,
       unlink: (path) => disk.unlink(path),
       makeDirectory: (path) => disk.makeDirectory(path),
       removeDirectory: (path) => disk.removeDirectory(path),

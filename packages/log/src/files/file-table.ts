@@ -124,6 +124,13 @@ export class FileTable {
     }
   }
 
+  /** Switches an open, pinned file to the one that has replaced it. Readers never find it closed. */
+  async reopen(file: LogFile): Promise<void> {
+    const old = file.descriptor
+    await this.#openNow(file, 'write')
+    await this.#disk.close(old)
+  }
+
   /** Closes the file after its pending operations have finished. Does nothing if the file is not open. */
   async close(file: LogFile): Promise<void> {
     if (file.opening !== undefined) await file.opening.catch(() => CLOSED)

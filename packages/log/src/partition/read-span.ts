@@ -19,11 +19,13 @@ export function readSpan(
   startOffset: Offset,
   options: ReadOptions,
 ): LogReadResult | undefined {
+  // A running truncation may already have decided that no consumer has a span of the bytes that it removes.
+  if (core.truncatingTo !== Infinity) return undefined
   const { maxBytes, spanBytesMax = maxBytes } = options
-  const span = readSpanWithin(core, segment, position, startOffset, options.upTo, spanBytesMax)
+  const span = readSpanWithin(core, segment, position, startOffset, options, spanBytesMax)
   if (span !== undefined || spanBytesMax === maxBytes) return span
   // The larger range may reach past the high watermark or into unverified batches, while a smaller one does not.
-  return readSpanWithin(core, segment, position, startOffset, options.upTo, maxBytes)
+  return readSpanWithin(core, segment, position, startOffset, options, maxBytes)
 }
 
 function readSpanWithin(
@@ -31,7 +33,7 @@ function readSpanWithin(
   segment: Segment,
   position: number,
   startOffset: Offset,
-  upTo: Offset,
+  options: ReadOptions,
   maxBytes: number,
 ): LogReadResult | undefined {
   const available = segment.sizeBytes - position
@@ -46,7 +48,7 @@ function readSpanWithin(
       available <= maxBytes
         ? endOf(core, segment)
         : batchBelow(core, segment, position, position + maxBytes)
-    if (end === undefined || end.nextOffset > upTo) return undefined
+    if (end === undefined || end.nextOffset > options.upTo) return undefined
     // Use zero copy only for bytes whose CRCs have been verified. Other bytes need a normal read, which verifies
     // them.
     const needsCheck = core.environment.checks().isOnRead
@@ -54,6 +56,8 @@ function readSpanWithin(
     const { nextOffset } = end
     const sizeBytes = end.position - position
     const span = new SegmentSpan(core, segment, position, sizeBytes)
+    if (options.isForFollower !== true)
+      segment.consumedTo = Math.max(segment.consumedTo, end.position)
     core.hints.note(startOffset, nextOffset, segment, end.position)
     if (nextOffset === core.logEndOffset) {
       core.lastTailReadMs = core.environment.clock.monotonicMs()

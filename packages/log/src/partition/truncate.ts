@@ -8,6 +8,7 @@ import type { ProducerEntry } from '../producer/producer-entry.ts'
 import { rebuildIndexes } from '../recovery/recover-segment.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
 import { cursorFrom, positionOf } from '../segment/locate.ts'
+import { replaceWithPrefix } from '../segment/replace-with-prefix.ts'
 import { NO_FIRST_TIMESTAMP, Segment } from '../segment/segment.ts'
 import { findUncommittedAt } from './aborted-transactions.ts'
 import { deleteSegments } from './delete-segments.ts'
@@ -44,6 +45,8 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
     await makeAppendable(environment, active, config)
     await truncateSegment(core, active, to)
   })
+  // Reads during the truncation may have cached the positions of removed batches.
+  core.forgetPositions()
   core.sizeBytes = segments.sizeBytes
   core.logEndOffset = to
   core.recoveryPoint = offset(Math.min(core.recoveryPoint, to))
@@ -72,7 +75,11 @@ async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Pro
   }
   const position = found < 0 ? segment.sizeBytes : found
   const descriptor = await environment.files.open(segment.log, 'write')
-  await environment.disk.truncate(descriptor, position)
+  // ftruncate zeroes the rest of the last page that it keeps. At position 0, it keeps none.
+  const needsCopy = position > 0 && position < segment.consumedTo
+  const isReplaced =
+    needsCopy && (await replaceWithPrefix(environment, core.identity.path, segment.log, position))
+  if (!isReplaced) await environment.disk.truncate(descriptor, position)
   segment.sizeBytes = position
   // Clear the corruption flag. Any corrupt batch that survived the truncation will be detected again.
   segment.isDamaged = false
@@ -80,6 +87,10 @@ async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Pro
   await segment.offsetIndex.truncateTo(to)
   await segment.timeIndex.truncateTo(to)
   await segment.transactionIndex.truncateTo(to)
+  if (isReplaced) {
+    await environment.files.reopen(segment.log)
+    segment.forgetSpans()
+  }
   await syncLogFile(environment, segment.log, 'flush')
   await syncIndexes(environment, segment)
   const { count } = segment.offsetIndex.entries
@@ -106,7 +117,7 @@ async function replaceEmptyFile(core: LogCore, segment: Segment): Promise<void> 
   // A reader may have opened the old file again.
   await files.close(segment.log)
   await files.open(segment.log, 'write')
-  segment.sentTo = 0
+  segment.forgetSpans()
 }
 
 /**

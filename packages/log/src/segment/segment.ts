@@ -33,6 +33,8 @@ export class Segment {
   sizeBytes: number
   /** The highest file position at which a span has ended. It outlasts the span, as sendfile's use of the file does. */
   sentTo: number
+  /** Like `sentTo`, but only for the spans of consumers, which may not check CRCs. */
+  consumedTo: number
   /** File position up to which the kernel has been asked to write dirty pages to disk. */
   writtenBackTo: number
   /** Whether the `.log` file has preallocated space after its batches. */
@@ -96,6 +98,7 @@ export class Segment {
     )
     this.sizeBytes = sizeBytes
     this.sentTo = 0
+    this.consumedTo = 0
     this.writtenBackTo = sizeBytes
     this.isPreallocated = false
     this.isIndexLoaded = false
@@ -139,11 +142,17 @@ export class Segment {
   }
 
   /**
-   * Whether a truncation removed bytes that a Fetch response may still be sending. The file must not grow again,
+   * Whether a truncation in place removed bytes that a Fetch response may still be sending. The file must not grow again,
    * because that response would continue with the new bytes.
    */
   get isSealed(): boolean {
     return this.sizeBytes < this.sentTo
+  }
+
+  /** Call this once the `.log` file has been replaced. Earlier spans refer to the old file. */
+  forgetSpans(): void {
+    this.sentTo = 0
+    this.consumedTo = 0
   }
 
   get offsetIndexRoom(): number {

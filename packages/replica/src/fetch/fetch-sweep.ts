@@ -24,6 +24,7 @@ class SweepRead implements ReadOptions {
   upTo: Offset = offset(0)
   minOneBatch = false
   isCommitted = false
+  isForFollower = false
   nextBytes = 0
   readonly isToBeSent = true
 }
@@ -252,6 +253,7 @@ export class FetchSweep {
     options.upTo = partition.upTo
     options.minOneBatch = !this.#hasData
     options.isCommitted = this.#params!.isReadCommitted
+    options.isForFollower = this.#params!.follower !== undefined
     const { log } = partition.replica!
     if (from < log.localLogStartOffset) return this.#readRemote(partition, from)
     this.#isReadInFlight = true
