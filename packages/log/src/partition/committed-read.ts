@@ -17,8 +17,9 @@ export function withAbortedTransactions(
   done: ReadDone,
 ): ReadDone {
   const before = core.truncations + core.deletions
+  const beganInTruncation = core.truncatingTo !== Infinity
   const give = (read: LogRead, aborted: readonly AbortedTransaction[]): void => {
-    if (core.truncations + core.deletions === before) {
+    if (!beganInTruncation && core.truncations + core.deletions === before) {
       read.abortedTransactions = aborted
       return done(read)
     }

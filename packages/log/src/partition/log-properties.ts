@@ -89,6 +89,10 @@ export class LogProperties {
     return this.core.undecidedGaps
   }
 
+  get isTruncating(): boolean {
+    return this.core.truncatingTo !== Infinity
+  }
+
   get isOffline(): boolean {
     return this.core.isOffline
   }

@@ -10,7 +10,9 @@ export function canServeFetch(replica: LocalPartition, acceptsFollower: boolean)
   const { errorCode } = replica
   if (errorCode === ErrorCode.NONE) return true
   if (!acceptsFollower || errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER) return false
-  return !replica.isStopped && !replica.isOpening && replica.leader !== NO_NODE_ID
+  if (replica.isStopped || replica.isOpening || replica.leader === NO_NODE_ID) return false
+  // The high watermark and last stable offset are lowered only after a truncation, which can take seconds.
+  return !replica.log.isTruncating
 }
 
 /**
