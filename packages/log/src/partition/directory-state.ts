@@ -1,4 +1,4 @@
-import type { BrokerError, Disk, Uuid } from '@samsa/base'
+import { type BrokerError, type Disk, SerialQueue, type Uuid } from '@samsa/base'
 
 /**
  * State of a log directory in use. The first failure takes it and all its logs offline, because a disk that has
@@ -10,6 +10,8 @@ export class DirectoryState {
   failure: BrokerError | undefined
   /** Whether partition directories were created or renamed since the last sync of the log directory. */
   isDirty: boolean
+  /** Truncations copy one segment at a time, so that two copies do not count on the same free space. */
+  readonly truncationCopies: SerialQueue
   #lastSync: Promise<void>
   readonly #members: Set<DirectoryMember>
 
@@ -18,6 +20,7 @@ export class DirectoryState {
     this.id = id
     this.failure = undefined
     this.isDirty = false
+    this.truncationCopies = new SerialQueue()
     this.#lastSync = Promise.resolve()
     this.#members = new Set()
   }

@@ -74,23 +74,10 @@ async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Pro
     found = positionOf(environment, segment, to, config.indexIntervalBytes)
   }
   const position = found < 0 ? segment.sizeBytes : found
-  const descriptor = await environment.files.open(segment.log, 'write')
   // ftruncate zeroes the rest of the last page that it keeps. At position 0, it keeps none.
   const needsCopy = position > 0 && position < segment.consumedTo
-  const isReplaced =
-    needsCopy && (await replaceWithPrefix(environment, core.identity.path, segment.log, position))
-  if (!isReplaced) await environment.disk.truncate(descriptor, position)
-  segment.sizeBytes = position
-  // Clear the corruption flag. Any corrupt batch that survived the truncation will be detected again.
-  segment.isDamaged = false
-  core.corruptBatches.forget(segment.log.path)
-  await segment.offsetIndex.truncateTo(to)
-  await segment.timeIndex.truncateTo(to)
-  await segment.transactionIndex.truncateTo(to)
-  if (isReplaced) {
-    await environment.files.reopen(segment.log)
-    segment.forgetSpans()
-  }
+  const shorten = (): Promise<void> => shortenFiles(core, segment, to, position, needsCopy)
+  await (needsCopy ? core.identity.directory.truncationCopies.run(shorten) : shorten())
   await syncLogFile(environment, segment.log, 'flush')
   await syncIndexes(environment, segment)
   const { count } = segment.offsetIndex.entries
@@ -105,6 +92,31 @@ async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Pro
   segment.firstTimestamp = NO_FIRST_TIMESTAMP
   segment.createdMs = environment.clock.wallMs()
   if (segment.isSealed) await replaceEmptyFile(core, segment)
+}
+
+async function shortenFiles(
+  core: LogCore,
+  segment: Segment,
+  to: Offset,
+  position: number,
+  needsCopy: boolean,
+): Promise<void> {
+  const { environment } = core
+  const descriptor = await environment.files.open(segment.log, 'write')
+  const isReplaced =
+    needsCopy && (await replaceWithPrefix(environment, core.identity.path, segment.log, position))
+  if (!isReplaced) await environment.disk.truncate(descriptor, position)
+  segment.sizeBytes = position
+  // Clear the corruption flag. Any corrupt batch that survived the truncation will be detected again.
+  segment.isDamaged = false
+  core.corruptBatches.forget(segment.log.path)
+  await segment.offsetIndex.truncateTo(to)
+  await segment.timeIndex.truncateTo(to)
+  await segment.transactionIndex.truncateTo(to)
+  if (isReplaced) {
+    await environment.files.reopen(segment.log)
+    segment.forgetSpans()
+  }
 }
 
 /** Gives an empty, sealed segment a new `.log` file. It cannot roll, because the next one could have the same name. */

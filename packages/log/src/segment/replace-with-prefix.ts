@@ -23,7 +23,8 @@ export async function replaceWithPrefix(
   // On Windows, a crash in the rename could lose the segment. Without sendfile, no copy is needed there.
   if (disk.unlinksOpenRenameTarget?.() === true) return false
   // A copy that fills the disk would fail the writes of other logs.
-  const hasRoom = (await disk.volume(directory)).usableBytes > sizeBytes
+  const volume = await disk.volume(directory).catch(() => undefined)
+  const hasRoom = volume === undefined || volume.usableBytes > sizeBytes
   if (hasRoom && (await replaceUnlessFull(environment, file, sizeBytes))) {
     await disk.syncDirectory(directory)
     return true
