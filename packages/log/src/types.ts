@@ -193,6 +193,8 @@ export interface PartitionLog {
   readonly isOffline: boolean
   /** While a truncation runs, the last stable offset may depend on transaction markers that are already removed. */
   readonly isTruncating: boolean
+  /** Grows during and after each truncation. */
+  readonly truncationCount: number
   /** The first few corrupt batches found since the log was opened. */
   readonly corruptBatches: readonly CorruptBatch[]
   /** Lost offsets that may have held transaction markers, and so hold back the last stable offset. */

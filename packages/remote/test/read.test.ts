@@ -212,6 +212,23 @@ test('a read ends where the segment continues with the records of a lost history
   })
 })
 
+test('records that were prepared before a truncation are prepared again', () => {
+  const fixture = new ReadFixture()
+  return fixture.run(async () => {
+    await fixture.upload([0, 2], 1)
+    const log = Object.assign(fixture.logOf(0), { truncationCount: 0 })
+    const options = { maxBytes: MIB, nextBytes: 0, upTo: END, minOneBatch: true, isCommitted: true }
+    const poll = (onReady: () => void) =>
+      fixture.reads.poll({ log, leaderEpoch: leaderEpoch(3) }, offset(0), options, onReady)
+    await new Promise<void>(poll)
+    log.truncationCount += 1
+    await new Promise<void>((resolve) => expect(poll(resolve)).toBeUndefined())
+    const read = poll(() => {})!
+    expect(read.nextOffset).toBe(4)
+    read.release()
+  })
+})
+
 test('a segment with the gaps of an earlier compaction, and batches larger than a read, is read from any offset', () => {
   const fixture = new ReadFixture()
   return fixture.run(async () => {

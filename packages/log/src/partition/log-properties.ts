@@ -93,6 +93,10 @@ export class LogProperties {
     return this.core.truncatingTo !== Infinity
   }
 
+  get truncationCount(): number {
+    return this.core.truncations
+  }
+
   get isOffline(): boolean {
     return this.core.isOffline
   }

@@ -285,13 +285,16 @@ export class RemoteReads {
   }
 }
 
-/** The epochs are part of the key, because another leader can have other records and markers at these offsets. */
+/**
+ * The epochs are part of the key, because another leader can have other records and markers at these offsets. So is
+ * the truncation count, because a read misses an abort marker that is truncated and then fetched again.
+ */
 function keyOf(
   { leaderEpoch, log }: RemoteReplica,
   from: Offset,
   { isCommitted }: RemoteReadOptions,
 ): string {
-  return `${offsetKeyOf(log, from)} ${leaderEpoch} ${log.latestLeaderEpoch} ${isCommitted}`
+  return `${offsetKeyOf(log, from)} ${leaderEpoch} ${log.latestLeaderEpoch} ${log.truncationCount} ${isCommitted}`
 }
 
 const offsetKeyOf = ({ partition, topicId }: PartitionLog, at: Offset): string =>
