@@ -256,6 +256,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy:
       'Move the conflicting file or directory elsewhere, or use a topic name that differs by more than letter case.',
   },
+  LOG_RESTORE_CONFLICT: {
+    meaning: 'A restored segment would duplicate a retried batch.',
+    remedy: 'Undo the restore of that segment.',
+  },
   LOG_RIVALS: {
     meaning:
       'The same partition exists in several log directories, and the metadata does not identify the current one.',

@@ -355,6 +355,20 @@ export class LogRepairUnfinishedError extends BrokerError {
   }
 }
 
+/** A restored segment has a batch that its producer appended again while the segment was lost. */
+export class LogRestoreConflictError extends BrokerError {
+  override readonly name = 'LogRestoreConflictError'
+  readonly code = 'LOG_RESTORE_CONFLICT'
+
+  constructor(path: string, originalOffset: number, retryOffset: number) {
+    super(
+      `${path} cannot be restored, because a producer has retried one of its batches: consumers would read it at ` +
+        `offsets ${originalOffset} and ${retryOffset}. Move the file out of the log directory, put back the file ` +
+        'that it replaced, if any, and start the node again. "samsa dump --records" prints the records of the moved file.',
+    )
+  }
+}
+
 /** The metadata log has a corrupt batch followed by complete ones. Truncating there would lose committed metadata. */
 export class MetadataLogDamagedError extends BrokerError {
   override readonly name = 'MetadataLogDamagedError'

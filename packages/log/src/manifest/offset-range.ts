@@ -16,6 +16,8 @@ export interface UndecidedGap extends OffsetRange {
 
 /** Lost offsets whose batches a producer may send again. */
 export interface ListedGap extends OffsetRange {
+  /** The parts that have not been restored; if absent, all of the gap. */
+  readonly missing?: readonly OffsetRange[]
   /** Set if remote storage had none of them after the loss. */
   readonly isUncopied?: true
   /** Set if it had only those below this offset. A later copy covers the others, but lacks their batches. */

@@ -14,7 +14,13 @@ export interface TrackedGap extends ListedGap {
 
 /** Keeps a gap in the manifest until `trackGaps` has examined it. */
 export function untrackedGapOf(gap: ListedGap): TrackedGap {
-  return { ...gap, missing: [gap], restoredOffsets: [], beginsAbort: false, checkedAt: Infinity }
+  return {
+    missing: [{ from: gap.from, to: gap.to }],
+    ...gap,
+    restoredOffsets: [],
+    beginsAbort: false,
+    checkedAt: Infinity,
+  }
 }
 
 export const isIn = (ranges: readonly OffsetRange[], at: number): boolean =>

@@ -47,7 +47,7 @@ export function describeLog(core: LogCore): SegmentManifest {
 }
 
 /** A gap is listed while batches are missing or a copy is due to replace them, and until a snapshot has its sequences. */
-function listGaps({ gaps, logStartOffset, segments }: LogCore): ListedGap[] {
+function listGaps({ config, gaps, logStartOffset, segments }: LogCore): ListedGap[] {
   return gaps
     .filter(({ to }) => to > logStartOffset)
     .filter(
@@ -56,10 +56,12 @@ function listGaps({ gaps, logStartOffset, segments }: LogCore): ListedGap[] {
         (isUncopied !== true && to > segments.first.baseOffset) ||
         checkedAt >= segments.active.baseOffset,
     )
-    .map(({ copiedTo, from, isUncopied, to }) => ({
+    .map(({ copiedTo, from, isUncopied, missing, to }) => ({
       from,
       to,
       copiedTo,
+      // Compaction can leave a missing part after every batch.
+      ...(!config.isCompacted && { missing }),
       ...(isUncopied && { isUncopied }),
     }))
 }

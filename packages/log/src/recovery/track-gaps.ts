@@ -7,14 +7,16 @@ import { abortedTransactions } from '../partition/aborted-transactions.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { clipRanges, isIn, overlaps, type TrackedGap } from '../partition/tracked-gap.ts'
 import { ProducerState } from '../producer/producer-state.ts'
+import { checkRestored } from './check-restored.ts'
 import { replayProducers } from './replay-producers.ts'
 
 /**
  * Adds these losses to the gaps of a loaded log, and finds what is still missing of each. The producers get the
- * sequences of restored batches, which a snapshot from the time of the loss may lack. Rejects with `DiskError`.
+ * sequences of restored batches, which a snapshot from the time of the loss may lack. Rejects like `checkRestored`.
  */
 export async function trackGaps(core: LogCore, lost: readonly OffsetRange[]): Promise<void> {
   const { config, environment, logEndOffset, logStartOffset, segments } = core
+  await checkRestored(core)
   const tracked: TrackedGap[] = []
   const all = clipRanges([...core.gaps, ...lost], 0, logEndOffset)
   for (const gap of mergeRanges(all, logStartOffset)) {
