@@ -1,10 +1,14 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { offset } from '@samsa/base'
 import { repairPartition } from '@samsa/log/inspect'
-import { expect, test } from 'vitest'
+import { ErrorCode } from '@samsa/protocol'
+import { expect, test, vi } from 'vitest'
+import { formatManifest, parseManifest } from '../src/manifest/manifest-file.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { assignmentsOf, config, Directories } from './support/directories.ts'
-import { append } from './support/log-calls.ts'
+import { append, readAll } from './support/log-calls.ts'
+import { LogFixture } from './support/log-fixture.ts'
 import {
   appendAsCoordinator,
   markerOf,
@@ -21,17 +25,18 @@ const repair = ({ fixture, paths }: Directories): Promise<unknown> =>
   repairPartition(fixture.dependencies, paths[0]!, 't-0')
 
 /** Writes the offsets 0 to 2 and loses offset 1. Returns functions that restore its segment and undo that. */
-async function loseSegment(directories: Directories, cause: string) {
+async function loseSegment(directories: Directories, cause: string, last = batchOf()) {
   const manager = await directories.open()
   const log = await directories.make(manager)
   await append(log, sequenced(0))
   await log.flush('flush')
   const manifestPath = join(log.path, 'segment-manifest')
   const manifest = readFileSync(manifestPath)
-  for (const batch of [lostBatch(), batchOf()]) {
+  for (const batch of [lostBatch(), last]) {
     await log.roll()
     await append(log, batch)
   }
+  await log.flush('flush')
   await (cause === 'a power failure' ? manager.abandon() : manager.close())
   const path = join(log.path, SEGMENT)
   const backup = readFileSync(path)
@@ -63,9 +68,8 @@ async function run(
 }
 
 test.each([
-  ['a power failure', 'abandon'],
   ['a repair', 'close'],
-  ['the loss of the snapshots', 'close'],
+  ['the loss of the snapshots', 'abandon'],
 ] as const)('a restore is rejected if a retry was appended after %s', async (cause, stop) => {
   await using directories = await Directories.make()
   const { restore, undo } = await loseSegment(directories, cause)
@@ -137,3 +141,107 @@ test(
     expect(await run(directories)).toEqual([3, 5])
   },
 )
+
+test.each([true, false])(
+  'a retry after a power failure waits until the loss is accepted (only replica: %s)',
+  async (isOnlyReplica) => {
+    await using directories = await Directories.make()
+    await loseSegment(directories, 'a power failure')
+    const send = async (batch: Uint8Array): Promise<number> => {
+      const manager = await directories.open({}, {}, assignmentsOf({ isOnlyReplica }))
+      const { errorCode } = await append(manager.get('t', 0)!, batch)
+      await manager.abandon()
+      return errorCode
+    }
+    expect(await send(lostBatch())).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+    // The producer must still learn of the loss, or it would commit an incomplete transaction.
+    expect(await send(sequenced(2))).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+    expect(await send(sequenced(0, 1, { producerId: 8 }))).toBe(ErrorCode.NONE)
+    expect(await send(lostBatch())).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+    rmSync(join(directories.paths[0]!, 'lost-records'))
+    expect(await send(lostBatch())).toBe(ErrorCode.NONE)
+  },
+)
+
+test.each([
+  ['with regrouped records', 'a deletion', batchOf(), sequenced(1, 2)],
+  ['before a surviving batch', 'the loss of the snapshots', sequenced(2), lostBatch()],
+])('a retry %s gets KAFKA_STORAGE_ERROR', thorough, async (_, cause, last, retry) => {
+  await using directories = await Directories.make()
+  await loseSegment(directories, cause, last)
+  const log = (await directories.open({}, {}, assignmentsOf())).get('t', 0)!
+  expect((await append(log, retry)).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+})
+
+test.each([
+  ['a retry', lostBatch(), 1],
+  ['a retry in the next epoch', inNextEpoch(1), 1],
+  ['a new batch in the next epoch', sequenced(0, 1, { producerEpoch: 1, timestamp: 1500 }), 0],
+])('a follower that kept the lost batch reports only duplicates: %s', async (_, batch, count) => {
+  await using directories = await Directories.make()
+  await using fixture = new LogFixture()
+  const logged = vi.spyOn(fixture.logger, 'log')
+  const follower = await fixture.open()
+  for (const kept of [sequenced(0), lostBatch(), batchOf()]) await append(follower, kept)
+  await loseSegment(directories, 'the loss of the snapshots')
+  const leader = (await directories.open({}, {}, assignmentsOf())).get('t', 0)!
+  await append(leader, batch)
+  await append(follower, await readAll(leader, 3), { origin: 'replication' })
+  expect(follower.logEndOffset).toBe(4)
+  expect(logged.mock.calls.filter(([level]) => level === 'warn').map((it) => it[2])).toEqual(
+    Array(count).fill({ partition: 't-0', producerId: 7, originalOffset: 1, retryOffset: 3 }),
+  )
+})
+
+test('a restore is accepted if the duplicate is older than the loss', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a deletion', inNextEpoch(1))
+  await run(directories)
+  restore()
+  expect(await run(directories)).toEqual([0, 1, 2])
+})
+
+test('a restore is accepted if other records have reused the sequence', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a repair')
+  await run(directories, [sequenced(1, 1, { seed: 2 })])
+  restore()
+  expect(await run(directories)).toEqual([0, 1, 2, 3])
+})
+
+test('a gap that is listed without its missing parts rejects no start', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a deletion')
+  await run(directories)
+  restore()
+  await run(directories, [inNextEpoch(1)])
+  const path = join(directories.paths[0]!, 't-0', 'segment-manifest')
+  const manifest = parseManifest(readFileSync(path, 'utf8'), path)
+  writeFileSync(path, formatManifest({ ...manifest, gaps: [{ from: 1, to: 2 }] }))
+  await repair(directories)
+  expect(await run(directories)).toEqual([0, 1, 2, 3])
+})
+
+test('batches that are fetched again after a truncation are no restore', thorough, async () => {
+  await using directories = await Directories.make()
+  await loseSegment(directories, 'a deletion')
+  const manager = await directories.open({}, {}, assignmentsOf())
+  const log = manager.get('t', 0)!
+  await log.truncateTo(offset(1))
+  for (const batch of [lostBatch(), batchOf(), inNextEpoch(1)]) await append(log, batch)
+  await manager.abandon()
+  expect(await run(directories)).toEqual([0, 1, 2, 3])
+})
+
+test('a restore is rejected if the retry is in a second restored segment', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a repair')
+  await run(directories, [lostBatch(), batchOf({ valueBytes: 1900 })])
+  const path = join(directories.paths[0]!, 't-0', '00000000000000000002.log')
+  const backup = readFileSync(path)
+  rmSync(path)
+  expect(await run(directories)).toEqual([0, 4])
+  restore()
+  writeFileSync(path, backup)
+  await expect(run(directories)).rejects.toThrow('offsets 1 and 3')
+})

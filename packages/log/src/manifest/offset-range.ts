@@ -14,10 +14,25 @@ export interface UndecidedGap extends OffsetRange {
   readonly isUnsynced?: boolean
 }
 
+/** The end of a producer's last known batch. */
+export interface LastSequence {
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly lastSequence: number
+  readonly lastOffset: number
+}
+
 /** Lost offsets whose batches a producer may send again. */
 export interface ListedGap extends OffsetRange {
   /** The parts that have not been restored; if absent, all of the gap. */
   readonly missing?: readonly OffsetRange[]
+  /** The log end offset when the loss was found. If absent, batches in `missing` do not prove a restore. */
+  readonly foundAt?: number | undefined
+  /**
+   * The producers' last batches in the gap, until the loss is accepted. They are not added to a rebuilt producer state,
+   * which would accept the next sequence and so hide the loss from the producer.
+   */
+  readonly sequences?: readonly LastSequence[] | undefined
   /** Set if remote storage had none of them after the loss. */
   readonly isUncopied?: true
   /** Set if it had only those below this offset. A later copy covers the others, but lacks their batches. */

@@ -7,7 +7,7 @@ import {
   type ProducerId,
   type Uuid,
 } from '@samsa/base'
-import { ErrorCode } from '@samsa/protocol'
+import { type BatchView, ErrorCode } from '@samsa/protocol'
 import { TailChunks } from '../cache/tail-chunks.ts'
 import { CorruptBatches } from '../check/corrupt-batches.ts'
 import type { LostRange } from '../checkpoint/lost-records-file.ts'
@@ -26,7 +26,13 @@ import type { Segment } from '../segment/segment.ts'
 import type { AppendBounds, AppendState } from './append-state.ts'
 import type { DirectoryState } from './directory-state.ts'
 import { ReadHints } from './read-hints.ts'
-import { isIn, type TrackedGap, untrackedGapOf } from './tracked-gap.ts'
+import {
+  isIn,
+  mayRepeatLostBatch,
+  overlaps,
+  type TrackedGap,
+  untrackedGapOf,
+} from './tracked-gap.ts'
 
 /** Identifies a partition and its location on disk. */
 export interface LogIdentity {
@@ -43,6 +49,8 @@ export interface LogIdentity {
 export interface LogDamage {
   /** Lost offsets below the log end offset. */
   readonly gaps: readonly OffsetRange[]
+  /** The producers whose last batches were in those gaps, according to the snapshots from before recovery. */
+  readonly producers: readonly ProducerEntry[]
   /** An offset that the log is known to have reached. */
   readonly endOffset: number
   /** Whether the log may have gone on to any later offset. */
@@ -267,9 +275,16 @@ export class LogCore implements AppendState {
   }
 
   /** See `AppendState`. */
-  checkRetry(producerId: ProducerId, original: ProducerBatch | undefined): number {
+  checkRetry(batch: BatchView, original: ProducerBatch | undefined): number {
     if (this.gaps.length === 0) return ErrorCode.NONE
-    const at = (original ?? this.producers.get(producerId))?.lastOffset ?? NO_OFFSET
+    const current = this.producers.get(batch.producerId)
+    // OUT_OF_ORDER_SEQUENCE_NUMBER would make the producer send the records again under a new epoch or ID.
+    const mayRepeat = (gap: TrackedGap): boolean =>
+      gap.to > this.logStartOffset &&
+      mayRepeatLostBatch(gap, batch, current) &&
+      this.lostRanges().some((lost) => overlaps(lost, gap))
+    if (original === undefined && this.gaps.some(mayRepeat)) return ErrorCode.KAFKA_STORAGE_ERROR
+    const at = (original ?? current)?.lastOffset ?? NO_OFFSET
     for (const { checkedAt, missing, to } of this.gaps) {
       if (at >= to || to <= this.logStartOffset) continue
       if (checkedAt === Infinity && this.config.isTiered) return ErrorCode.KAFKA_STORAGE_ERROR

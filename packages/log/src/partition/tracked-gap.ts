@@ -1,4 +1,6 @@
-import type { ListedGap, OffsetRange } from '../manifest/offset-range.ts'
+import type { BatchView } from '@samsa/protocol'
+import type { LastSequence, ListedGap, OffsetRange } from '../manifest/offset-range.ts'
+import { decrementSequence, SEQUENCE_MAX } from '../producer/producer-entry.ts'
 
 /** Offsets whose batches a start has found to be lost. They may have been restored since. */
 export interface TrackedGap extends ListedGap {
@@ -29,6 +31,23 @@ export const isIn = (ranges: readonly OffsetRange[], at: number): boolean =>
 export const overlaps = (one: OffsetRange, other: OffsetRange): boolean =>
   one.from < other.to && other.from < one.to
 
+/** Whether a batch starts at a sequence that its producer has used already, possibly in a missing part of the gap. */
+export function mayRepeatLostBatch(
+  { missing, sequences = [] }: TrackedGap,
+  { baseSequence, producerEpoch, producerId }: BatchView,
+  current: LastSequence | undefined,
+): boolean {
+  if (current !== undefined && current.producerEpoch > producerEpoch) return false
+  const isUsed = (last: LastSequence | undefined): boolean =>
+    last?.producerId === producerId &&
+    last.producerEpoch === producerEpoch &&
+    last.lastOffset >= (missing[0]?.from ?? Infinity) &&
+    // Sequences wrap, so the nearer direction decides which one is earlier.
+    decrementSequence(last.lastSequence, baseSequence) < SEQUENCE_MAX / 2
+  if (isUsed(current)) return true
+  return sequences.some((it) => it.lastOffset > (current?.lastOffset ?? -1) && isUsed(it))
+}
+
 /** Returns the parts of these ranges from `from` up to `to`. */
 export function clipRanges<Range extends OffsetRange>(
   ranges: readonly Range[],
@@ -45,6 +64,8 @@ export function truncateGaps(gaps: readonly TrackedGap[], endOffset: number): Tr
   return clipRanges(gaps, 0, endOffset).map((gap) => ({
     ...gap,
     missing: clipRanges(gap.missing, 0, endOffset),
+    foundAt: Math.min(gap.foundAt ?? endOffset, endOffset),
+    sequences: gap.sequences?.filter(({ lastOffset }) => lastOffset < endOffset),
     checkedAt: gap.isUncopied === true ? endOffset : Infinity,
   }))
 }

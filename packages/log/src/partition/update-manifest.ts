@@ -56,12 +56,13 @@ function listGaps({ config, gaps, logStartOffset, segments }: LogCore): ListedGa
         (isUncopied !== true && to > segments.first.baseOffset) ||
         checkedAt >= segments.active.baseOffset,
     )
-    .map(({ copiedTo, from, isUncopied, missing, to }) => ({
+    .map(({ copiedTo, foundAt, from, isUncopied, missing, sequences, to }) => ({
       from,
       to,
       copiedTo,
+      sequences,
       // Compaction can leave a missing part after every batch.
-      ...(!config.isCompacted && { missing }),
+      ...(!config.isCompacted && { missing, foundAt }),
       ...(isUncopied && { isUncopied }),
     }))
 }
@@ -140,6 +141,10 @@ export async function unlistFrom(core: LogCore, endOffset: number): Promise<void
     segments: manifest.segments.filter((it) => (it.endOffset ?? Infinity) <= endOffset),
     epochs: manifest.epochs.filter(({ startOffset }) => startOffset < endOffset),
     snapshots: manifest.snapshots.filter(([at]) => at <= endOffset),
+    // Replication may fill a truncated gap before the next flush, and that is not a restore.
+    ...(manifest.gaps && {
+      gaps: manifest.gaps.map((it) => (it.to > endOffset ? { ...it, foundAt: undefined } : it)),
+    }),
   })
 }
 

@@ -25,7 +25,13 @@ import { SegmentList } from '../segment/list.ts'
 import { cursorFrom } from '../segment/locate.ts'
 import { Segment } from '../segment/segment.ts'
 import { loadEpochs } from './load-epochs.ts'
-import { type LoadHints, type LoadingLog, loadProducers, removeSegments } from './loading-log.ts'
+import {
+  type LoadHints,
+  type LoadingLog,
+  loadProducers,
+  readLostProducers,
+  removeSegments,
+} from './loading-log.ts'
 import { readTail } from './read-tail.ts'
 import { recoverLog } from './recover-log.ts'
 import { rebuildIndexes } from './recover-segment.ts'
@@ -87,6 +93,7 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
   const epochs = await loadEpochs(log, names, comparison)
   const snapshots = new ProducerSnapshots(disk, checksum, log.path, names, log.manifest?.snapshots)
   const hadSnapshots = snapshots.offsets.length > 0
+  const lostProducers = await readLostProducers(log, snapshots)
   expectTransactionIndexes(log, names, comparison)
   // If the first local segment is lost, its snapshot is still the only record of the producers in remote segments.
   const localStart = listedLocalStart(log.manifest, log.hints.logStartOffset)
@@ -124,7 +131,7 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
     segments: log.segments,
     manifest: log.manifest,
     isManifestStale: isRebuilt || isRecovered || damage.hasChanged,
-    damage,
+    damage: { ...damage, producers: lostProducers },
     epochs,
     producers,
     snapshots,
@@ -190,7 +197,7 @@ async function describeDamage(
   comparison: SegmentComparison,
   names: readonly string[],
   logEndOffset: number,
-): Promise<LogDamage> {
+): Promise<Omit<LogDamage, 'producers'>> {
   const { hasChanged, isBehind, isEndUnknown } = comparison
   const gaps = comparison.gaps
     .map(({ from, to }) => ({ from, to: Math.min(to, logEndOffset) }))

@@ -1,4 +1,4 @@
-import type { Offset } from '@samsa/base'
+import { offset, type Offset } from '@samsa/base'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { unlinkIfThere } from '../files/small-files.ts'
@@ -6,6 +6,7 @@ import type { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
 import type { SegmentManifest } from '../manifest/manifest-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
 import type { PendingSnapshot } from '../partition/log-core.ts'
+import type { ProducerEntry } from '../producer/producer-entry.ts'
 import type { ProducerState } from '../producer/producer-state.ts'
 import type { ProducerSnapshots } from '../producer/snapshots.ts'
 import type { SegmentList } from '../segment/list.ts'
@@ -76,6 +77,23 @@ export async function removeSegments(log: LoadingLog, segments: readonly Segment
     await segment.close()
     for (const file of segment.files.toReversed()) await unlinkIfThere(disk, file.path)
   }
+}
+
+/** See `LogDamage.producers`. Call before recovery, which rebuilds the snapshots without the lost batches. */
+export async function readLostProducers(
+  { environment, gaps }: LoadingLog,
+  snapshots: ProducerSnapshots,
+): Promise<ProducerEntry[]> {
+  const lost: ProducerEntry[] = []
+  for (const { from, to } of gaps) {
+    const next = snapshots.offsets.find((at) => at >= to) ?? offset(to)
+    const after = await snapshots.loadNewest(next, (error) => {
+      environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
+    })
+    for (const entry of after?.producers ?? [])
+      if (from <= entry.lastOffset && entry.lastOffset < to) lost.push(entry)
+  }
+  return lost
 }
 
 export async function loadProducers(

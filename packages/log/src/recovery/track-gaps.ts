@@ -2,7 +2,7 @@ import { offset } from '@samsa/base'
 import type { BatchView } from '@samsa/protocol'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import { mergeRanges } from '../manifest/compare-segments.ts'
-import type { OffsetRange } from '../manifest/offset-range.ts'
+import type { LastSequence, OffsetRange } from '../manifest/offset-range.ts'
 import { abortedTransactions } from '../partition/aborted-transactions.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { clipRanges, isIn, overlaps, type TrackedGap } from '../partition/tracked-gap.ts'
@@ -30,11 +30,14 @@ export async function trackGaps(core: LogCore, lost: readonly OffsetRange[]): Pr
         !core.undecided.some((it) => it.isUnsynced === true && overlaps(it, gap)))
     // An uncopied gap counts too, because another replica or a restored one may still copy its batches.
     const aborted = await abortedTransactions(core, to, to)
+    const earlier = core.gaps.filter((it) => overlaps(it, gap))
     tracked.push({
       ...gap,
       ...(isUncopied && { isUncopied }),
-      copiedTo: core.gaps.find((it) => overlaps(it, gap))?.copiedTo,
+      copiedTo: earlier[0]?.copiedTo,
       missing,
+      foundAt: Math.min(logEndOffset, ...earlier.map((it) => it.foundAt ?? Infinity)),
+      sequences: findLostSequences(core, gap),
       restoredOffsets: [...scan.producers.values()]
         .filter((it) => it.lastSequence >= 0)
         .map((it) => it.lastOffset),
@@ -43,6 +46,18 @@ export async function trackGaps(core: LogCore, lost: readonly OffsetRange[]): Pr
     })
   }
   core.gaps = tracked
+}
+
+/** See `ListedGap.sequences`. */
+function findLostSequences(core: LogCore, gap: OffsetRange): LastSequence[] {
+  const unaccepted = clipRanges(core.lostRanges(), gap.from, gap.to)
+  const known = [...core.gaps.flatMap((it) => it.sequences ?? []), ...core.damage.producers]
+  const byOffset = new Map<number, LastSequence>()
+  for (const { lastOffset, lastSequence, producerEpoch, producerId } of known) {
+    if (lastSequence >= 0 && isIn(unaccepted, lastOffset))
+      byOffset.set(lastOffset, { producerId, producerEpoch, lastSequence, lastOffset })
+  }
+  return [...byOffset.values()]
 }
 
 /** Records the offsets between the batches that it replays. */
