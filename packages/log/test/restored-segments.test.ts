@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import { repairPartition } from '@samsa/log/inspect'
-import { ErrorCode } from '@samsa/protocol'
+import { CONSUMER_OFFSETS, ErrorCode } from '@samsa/protocol'
 import { expect, test, vi } from 'vitest'
 import { formatManifest, parseManifest } from '../src/manifest/manifest-file.ts'
 import { batchOf, sequenced } from './support/batches.ts'
@@ -244,4 +244,60 @@ test('a restore is rejected if the retry is in a second restored segment', thoro
   restore()
   writeFileSync(path, backup)
   await expect(run(directories)).rejects.toThrow('offsets 1 and 3')
+})
+
+test('a restore is rejected if the retry has regrouped the records', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a repair')
+  await run(directories, [sequenced(1, 2, { seed: 1 })])
+  restore()
+  await expect(run(directories)).rejects.toThrow('offsets 1 and 3')
+})
+
+test.each([
+  ['another timestamp', sequenced(1, 2, { seed: 5, timestamp: 1500 })],
+  ['the next epoch', sequenced(0, 2, { seed: 5, producerEpoch: 1 })],
+])('a restore is accepted after a larger batch with %s', thorough, async (_, batch) => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a repair')
+  await run(directories, [batch])
+  restore()
+  expect(await run(directories)).toEqual([0, 1, 2, 3, 4])
+})
+
+test('a restored batch with a wrong CRC is no proof of a duplicate', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a repair')
+  await run(directories, [lostBatch()])
+  restore()
+  const path = join(directories.paths[0]!, 't-0', SEGMENT)
+  const crcPosition = 17
+  writeFileSync(path, readFileSync(path).fill(0, crcPosition, crcPosition + 4))
+  const manager = await directories.open({}, {}, assignmentsOf())
+  expect(manager.get('t', 0)!.logEndOffset).toBe(4)
+})
+
+test.each([
+  ['t', 1],
+  [CONSUMER_OFFSETS, 0],
+])('a follower of %s logs %i warnings for a repeated sequence 0', async (topic, count) => {
+  await using fixture = new LogFixture()
+  const follower = await fixture.open({ topic })
+  for (const baseOffset of [0, 1]) {
+    const batch = sequenced(0, 1, { baseOffset, leaderEpoch: 0, isTransactional: true })
+    await append(follower, batch, { origin: 'replication' })
+  }
+  expect(follower.logEndOffset).toBe(2)
+  expect(fixture.logger.lines.filter((it) => it.includes('duplicate batch'))).toHaveLength(count)
+})
+
+test('deleting lost-records lets a retry through while the node runs', async () => {
+  await using directories = await Directories.make()
+  await loseSegment(directories, 'a power failure')
+  const intervals = { highWatermarkCheckpointMs: 5 }
+  const log = (await directories.open({ intervals }, {}, assignmentsOf())).get('t', 0)!
+  const retry = async (): Promise<number> => (await append(log, lostBatch())).errorCode
+  expect(await retry()).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+  rmSync(join(directories.paths[0]!, 'lost-records'))
+  await expect.poll(retry).toBe(ErrorCode.NONE)
 })

@@ -409,6 +409,7 @@ export class LocalLogManager implements LogManager, LogOwner {
       initialDelayMs,
     )
     work.every(intervals.highWatermarkCheckpointMs, () => this.#write('highWatermarks'))
+    work.every(intervals.highWatermarkCheckpointMs, () => this.lostRecords.checkAccepted())
     work.every(intervals.producerExpiryCheckMs, () =>
       expireProducers(this.#environment.clock, this.#logs.all()),
     )

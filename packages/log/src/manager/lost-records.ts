@@ -107,6 +107,14 @@ export class LostRecords {
     return this.#rangesIn(directory).filter(({ state }) => state === 'lost')
   }
 
+  /** Drops the losses whose file an administrator has deleted. Call periodically: producers' retries wait for that. */
+  async checkAccepted(): Promise<void> {
+    if (this.#byPartition.size === 0) return
+    for (const [path, { isOffline }] of this.#directories) {
+      if (!isOffline) await this.#work.run(() => this.#dropAccepted(path))
+    }
+  }
+
   /**
    * Writes the files that have changed. A disk fault takes the log directory offline. On a full disk the next call
    * tries again, unless the write is required.
