@@ -121,7 +121,7 @@ test('the operator’s RBAC permissions allow it to create every rendered object
 test('the printed manifests work with client-side kubectl apply', async () => {
   const printed = await runSamsa(['operator', 'install', '--namespace', NAMESPACE])
   await cluster().kubectl(['apply', '-f', '-'], printed)
-  await expect.poll(establishedCount).toBe(10)
+  await expect.poll(establishedCount).toBe(printed.match(/CustomResourceDefinition/g)!.length)
 })
 
 test.for([
