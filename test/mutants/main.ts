@@ -26,7 +26,8 @@ import { workerMutants } from './worker-mutants.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const hook = new URL('load-hook.ts', import.meta.url).href
-const SUITE_MS_MAX = 300_000
+const SUITE_MS_MAX = 900_000
+const TIMED_OUT = 'timed out'
 
 interface Suite {
   readonly name: string
@@ -263,12 +264,10 @@ async function runSuite({ args, isThorough }: Suite, mutant: string): Promise<st
       ...(isThorough === true && { SAMSA_TEST_THOROUGH: '1' }),
     },
   }
-  const [status, stdout, stderr] = await new Promise<[number | null, string, string]>((resolve) => {
-    const child = execFile(process.execPath, args, execOptions, (_, out, err) =>
-      resolve([child.exitCode, out, err]),
-    )
-  })
-  if (status === 0) return undefined
+  const { promise: output, resolve } = Promise.withResolvers<[string, string]>()
+  const child = execFile(process.execPath, args, execOptions, (_, out, err) => resolve([out, err]))
+  const [stdout, stderr] = await output
+  if (child.exitCode === 0) return undefined
   // The simulations catch an error, and print only its message.
   if (/SyntaxError|ReferenceError/.test(stderr) || /\w is not defined$/m.test(stdout))
     throw new Error(`mutant ${mutant} is not valid code: ${stdout}${stderr}`)
@@ -276,7 +275,7 @@ async function runSuite({ args, isThorough }: Suite, mutant: string): Promise<st
   if (failedSeed !== null) return failedSeed.slice(1).join('')
   return (
     FAILURE_MESSAGE.exec(stdout + stderr)?.[1] ??
-    (status === null ? 'timed out' : `exit code ${status}`)
+    (child.killed ? TIMED_OUT : `exited with ${child.exitCode ?? child.signalCode}`)
   )
 }
 
@@ -346,7 +345,9 @@ async function tryMutant(
   const rank = (suite: Suite): number => (suite.name === mutant.likeliestSuite ? 0 : 1)
   for (const suite of suitesFor(mutant).toSorted((one, other) => rank(one) - rank(other))) {
     const failure = await runSuite(suite, mutant.name)
-    if (failure !== undefined && (await passesWithoutMutant(suite, failure)))
+    // A timeout does not catch a bug, because the machine may only have been busy.
+    if (failure === TIMED_OUT) print(`"${suite.name}" timed out with ${mutant.name}`)
+    else if (failure !== undefined && (await passesWithoutMutant(suite, failure)))
       return [suite.name, failure]
   }
   return undefined

@@ -74,12 +74,14 @@ export const raftMutants: readonly Mutant[] = [
     file: `${core}/proceed.ts`,
     find: 'context.state.isStopping ||\n    checkQuorumDeadlineMs(',
     replace: 'checkQuorumDeadlineMs(',
+    likeliestSuite: 'Raft stories',
   },
   {
     name: 'voter-change-is-acknowledged-uncommitted',
     file: `${core}/change-voters.ts`,
     find: 'if (!role.change.ackWhenCommitted) respondToChange(context, accepted)',
     replace: 'respondToChange(context, accepted)',
+    likeliestSuite: 'quorum simulation',
   },
   {
     name: 'voter-that-never-caught-up',
