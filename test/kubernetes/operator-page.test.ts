@@ -52,5 +52,10 @@ test('the commands also work with Strimzi’s own roles and Deployment and the S
   await kubectl('apply -f -', manifests)
   await kubectl('rollout status deployment/strimzi-cluster-operator --timeout 2m')
   expect(await runBlocks(namespace, firstCluster)).toMatch(/^hello$/m)
-  expect(await kubectl('logs deployment/strimzi-cluster-operator')).not.toMatch(/forbidden/)
+  const log = await kubectl('logs deployment/strimzi-cluster-operator')
+  // Strimzi's roles lack only Samsa's own kinds, which the operator reports once each.
+  expect(log.match(/(\S+ is )?forbidden/g)?.sort()).toEqual([
+    'kafkaconsoles.kafka.samsa.io is forbidden',
+    'kafkaschemaregistries.kafka.samsa.io is forbidden',
+  ])
 })
