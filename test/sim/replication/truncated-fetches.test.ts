@@ -1,6 +1,7 @@
-import { ClientConnection, Producer, valueOf } from '@samsa/client'
+import { ClientConnection, Producer } from '@samsa/client'
 import {
   ErrorCode,
+  errorName,
   fetchApi,
   fetchRequest,
   fetchRequestTopic,
@@ -48,8 +49,10 @@ test.for([true, false])(
         await disk.close(file)
         follower.start()
       }
-      await operator.sleep(20_000)
-      valueOf((await admin.electUncleanLeaders([T0]))[0]!)
+      await topic.world.eventually('a follower is elected', HEALTHY_MS_MAX, async () => {
+        const [result] = await admin.electLeaders('unclean', [T0])
+        return result!.errorCode === ErrorCode.NONE ? undefined : errorName(result!.errorCode)
+      })
       const errorCodes: number[] = []
       const rename = leader.host.doors.disk.rename.bind(leader.host.doors.disk)
       leader.host.doors.disk.rename = async (from, to) => {
