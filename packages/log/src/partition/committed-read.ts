@@ -17,7 +17,7 @@ export function withAbortedTransactions(
   done: ReadDone,
 ): ReadDone {
   const before = core.truncations + core.deletions
-  const beganInTruncation = core.truncatingTo !== Infinity
+  const beganInTruncation = core.isTruncating
   const give = (read: LogRead, aborted: readonly AbortedTransaction[]): void => {
     if (!beganInTruncation && core.truncations + core.deletions === before) {
       read.abortedTransactions = aborted

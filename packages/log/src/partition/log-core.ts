@@ -326,6 +326,10 @@ export class LogCore implements AppendState {
     return this.isClosed || this.identity.directory.isOffline
   }
 
+  get isTruncating(): boolean {
+    return this.truncatingTo !== Infinity
+  }
+
   get undecidedGaps(): readonly UndecidedGap[] {
     // Every follower fetch reads this, so the usual case allocates nothing.
     if (this.undecided.length === 0) return this.undecided

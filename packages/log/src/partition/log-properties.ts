@@ -90,7 +90,7 @@ export class LogProperties {
   }
 
   get isTruncating(): boolean {
-    return this.core.truncatingTo !== Infinity
+    return this.core.isTruncating
   }
 
   get truncationCount(): number {

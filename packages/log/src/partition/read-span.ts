@@ -20,7 +20,7 @@ export function readSpan(
   options: ReadOptions,
 ): LogReadResult | undefined {
   // A running truncation may already have decided that no consumer has a span of the bytes that it removes.
-  if (core.truncatingTo !== Infinity) return undefined
+  if (core.isTruncating) return undefined
   const { maxBytes, spanBytesMax = maxBytes } = options
   const span = readSpanWithin(core, segment, position, startOffset, options, spanBytesMax)
   if (span !== undefined || spanBytesMax === maxBytes) return span

@@ -59,7 +59,7 @@ export class TieredLog implements LogTier {
 
   setHighestRemoteOffset(at: Offset, epoch: LeaderEpoch): boolean {
     const core = this.#core
-    if (!core.config.isTiered || core.truncatingTo !== Infinity) return false
+    if (!core.config.isTiered || core.isTruncating) return false
     const last = offset(Math.min(at, core.logEndOffset - 1))
     if (last >= core.logStartOffset && core.epochs.epochFor(last) !== epoch) return false
     core.highestRemoteOffset = last
