@@ -141,9 +141,7 @@ async function rewindProducers(core: LogCore, to: Offset): Promise<void> {
   core.pendingSnapshots = core.pendingSnapshots.filter((pending) => pending.at <= to)
   await snapshots.remove((at) => at > to)
   if (producerState.endOffset <= to) return
-  const loaded = await snapshots.loadNewest(to, (error) => {
-    environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
-  })
+  const loaded = await snapshots.loadNewest(to)
   if (loaded === undefined) core.noteNoSnapshot()
   const known = [...producerState.producers.values()]
   producerState.reset(loaded?.at ?? segments.first.baseOffset, to)

@@ -1,5 +1,6 @@
-import { type Disk, type Offset, offset, writeNewFile } from '@samsa/base'
+import { type Disk, type Logger, type Offset, offset, writeNewFile } from '@samsa/base'
 import { type Checksum, xxh32 } from '@samsa/protocol'
+import type { LogEnvironment } from '../environment.ts'
 import { LogFileFormatError } from '../errors.ts'
 import { readSmallFile, unlinkIfThere } from '../files/small-files.ts'
 import { offsetFileName, offsetOfFileName, SNAPSHOT_SUFFIX } from '../files/names.ts'
@@ -21,6 +22,7 @@ const checksumOf = (bytes: Uint8Array): number => xxh32(bytes, 0, HEAD_BYTES)
 export class ProducerSnapshots {
   readonly #disk: Disk
   readonly #checksum: Checksum
+  readonly #logger: Logger
   #directory: string
   /** Offsets of the producer snapshots, ascending. */
   #offsets: Offset[]
@@ -28,8 +30,7 @@ export class ProducerSnapshots {
   readonly #checksums: Map<number, number>
 
   constructor(
-    disk: Disk,
-    checksum: Checksum,
+    { checksum, disk, logger }: LogEnvironment,
     directory: string,
     names: readonly string[],
     checksums: Iterable<readonly [number, number]> = [],
@@ -37,6 +38,7 @@ export class ProducerSnapshots {
     this.#checksums = new Map(checksums)
     this.#disk = disk
     this.#checksum = checksum
+    this.#logger = logger
     this.#directory = directory
     this.#offsets = names
       .map((name) => offsetOfFileName(name, SNAPSHOT_SUFFIX))
@@ -76,11 +78,10 @@ export class ProducerSnapshots {
 
   /**
    * Loads the newest producer snapshot at or below `upTo`, or returns undefined if there is none. A corrupt
-   * snapshot is deleted and the next older one is tried.
+   * snapshot is logged and deleted, and the next older one is tried.
    */
   async loadNewest(
     upTo: Offset,
-    onCorrupt: (error: LogFileFormatError) => void,
   ): Promise<{ readonly at: Offset; readonly producers: readonly ProducerEntry[] } | undefined> {
     for (;;) {
       const at = this.#offsets.findLast((candidate) => candidate <= upTo)
@@ -96,7 +97,7 @@ export class ProducerSnapshots {
         }
       } catch (error) {
         if (!(error instanceof LogFileFormatError)) throw error
-        onCorrupt(error)
+        this.#logger.log('warn', 'dropped a corrupt producer snapshot', { error })
       }
       await this.remove((candidate) => candidate === at)
     }

@@ -83,7 +83,7 @@ export async function loadLog(
 }
 
 async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<LoadedLog> {
-  const { disk, logger, checksum } = log.environment
+  const { disk, logger } = log.environment
   const swapEnd = (name: string): Promise<number> => findSwapEnd(log, name)
   const names = await tidyDirectory(disk, logger, log.path, found, swapEnd)
   await findSegments(log, names)
@@ -91,7 +91,7 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
   await removeOffloadedSegments(log)
   const comparison = await compareWithManifest(log, found)
   const epochs = await loadEpochs(log, names, comparison)
-  const snapshots = new ProducerSnapshots(disk, checksum, log.path, names, log.manifest?.snapshots)
+  const snapshots = new ProducerSnapshots(log.environment, log.path, names, log.manifest?.snapshots)
   const hadSnapshots = snapshots.offsets.length > 0
   const lostProducers = await readLostProducers(log, snapshots)
   expectTransactionIndexes(log, names, comparison)
@@ -155,15 +155,13 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
 }
 
 async function lacksFirstSnapshot(
-  { environment, segments }: LoadingLog,
+  { segments }: LoadingLog,
   snapshots: ProducerSnapshots,
   logStartOffset: number,
 ): Promise<boolean> {
   const { baseOffset } = segments.first
   if (logStartOffset >= baseOffset) return false
-  const loaded = await snapshots.loadNewest(baseOffset, (error) => {
-    environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
-  })
+  const loaded = await snapshots.loadNewest(baseOffset)
   return loaded?.at !== baseOffset
 }
 

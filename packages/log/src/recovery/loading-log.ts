@@ -81,15 +81,13 @@ export async function removeSegments(log: LoadingLog, segments: readonly Segment
 
 /** See `LogDamage.producers`. Call before recovery, which rebuilds the snapshots without the lost batches. */
 export async function readLostProducers(
-  { environment, gaps }: LoadingLog,
+  { gaps }: LoadingLog,
   snapshots: ProducerSnapshots,
 ): Promise<ProducerEntry[]> {
   const lost: ProducerEntry[] = []
   for (const { from, to } of gaps) {
     const next = snapshots.offsets.find((at) => at >= to) ?? offset(to)
-    const after = await snapshots.loadNewest(next, (error) => {
-      environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
-    })
+    const after = await snapshots.loadNewest(next)
     for (const entry of after?.producers ?? [])
       if (from <= entry.lastOffset && entry.lastOffset < to) lost.push(entry)
   }
@@ -102,10 +100,7 @@ export async function loadProducers(
   snapshots: ProducerSnapshots,
   upTo: Offset,
 ): Promise<void> {
-  const { logger } = log.environment
-  const loaded = await snapshots.loadNewest(upTo, (error) => {
-    logger.log('warn', 'dropped a corrupt producer snapshot', { error })
-  })
+  const loaded = await snapshots.loadNewest(upTo)
   const from = loaded?.at ?? log.segments.first.baseOffset
   producers.reset(from)
   producers.load(loaded?.producers ?? [])

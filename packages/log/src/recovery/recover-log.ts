@@ -61,7 +61,7 @@ async function recoverFrom(
   for (let index = first; index < log.segments.length; index += 1) {
     const segment = log.segments.at(index)!
     if (index > first && followsGap(segment.baseOffset)) {
-      const after = await snapshots.loadNewest(segment.baseOffset, () => {})
+      const after = await snapshots.loadNewest(segment.baseOffset)
       if (after?.at === segment.baseOffset) producers.addTransactions(after.producers)
     }
     if (index > first) queueSnapshot(log, producers, segment.baseOffset)

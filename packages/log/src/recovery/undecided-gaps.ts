@@ -28,7 +28,7 @@ export async function findUndecidedGaps(
       undecided.push(gap)
   }
   for (const gap of [...unlisted, ...gaps]) {
-    const after = await core.snapshots.loadNewest(offset(gap.to), () => {})
+    const after = await core.snapshots.loadNewest(offset(gap.to))
     // A node that has run since the loss may have rebuilt the snapshot without the lost batches.
     const isTrusted = after?.at === gap.to && !unlisted.includes(gap)
     const stillOpen = isTrusted ? firstOffsetsOf(after.producers) : []
@@ -49,7 +49,7 @@ export async function findOpenAcross(
 ): Promise<ProducerEntry[]> {
   const { config, environment, segments, snapshots } = core
   if (from <= core.logStartOffset) return []
-  const loaded = await snapshots.loadNewest(offset(from), () => {})
+  const loaded = await snapshots.loadNewest(offset(from))
   const state = new ProducerState(loaded?.at ?? segments.first.baseOffset)
   state.load(loaded?.producers ?? [])
   await replayProducers(environment, segments, config, state, offset(to))

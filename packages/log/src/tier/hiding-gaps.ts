@@ -30,7 +30,7 @@ export async function findHidingGaps(
     const to = segments.at(index + 1)!.baseOffset
     if (to <= logStartOffset) continue
     // A corrupt snapshot is dropped when it is read, and only those after a known loss are worth reading.
-    if (lost.some((gap) => gap.to === to)) await snapshots.loadNewest(to, () => {})
+    if (lost.some((gap) => gap.to === to)) await snapshots.loadNewest(to)
     if (snapshots.offsets.includes(to)) continue
     const found = { path: identity.path, sizes: new Map([[baseOffset, sizeBytes]]) }
     const { nextOffset: from } = await findEnd(environment.disk, found, baseOffset)

@@ -82,7 +82,7 @@ async function replayFrom(
   // Only the snapshot after a gap shows the transactions that began in it.
   const begun = new Map<number, readonly ProducerEntry[]>()
   for (const at of [...snapshots.offsets]) {
-    const loaded = await snapshots.loadNewest(at, () => {})
+    const loaded = await snapshots.loadNewest(at)
     if (loaded?.at !== at) continue
     begun.set(
       at,

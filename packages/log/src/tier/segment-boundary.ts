@@ -20,9 +20,7 @@ export async function producerSnapshotAt(
   const { config, environment, segments, snapshots } = core
   const pending = core.pendingSnapshots.findLast((snapshot) => snapshot.at === at)
   if (pending !== undefined) return pending.bytes
-  const loaded = await snapshots.loadNewest(at, (error) => {
-    environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
-  })
+  const loaded = await snapshots.loadNewest(at)
   if (loaded === undefined) core.noteNoSnapshot()
   if (core.lacksProducers) return undefined
   if (loaded?.at === at) return encodeProducerSnapshot(loaded.producers, environment.checksum)
