@@ -106,8 +106,8 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'sim-tiered', kind: 'simulated', script: ['sim:tiered', '--seeds', '200'] },
   { name: 'sim-operator', kind: 'simulated', script: ['sim:operator', '--seeds', '100'] },
   { name: 'sim-balancer', kind: 'simulated', script: ['sim:balancer', '--seeds', '10000'] },
-  { name: 'mutants', kind: 'simulated', script: ['mutants'] },
 
+  { name: 'mutants', kind: 'exclusive', script: ['mutants'] },
   {
     name: 'thorough',
     kind: 'exclusive',
