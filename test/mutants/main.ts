@@ -78,6 +78,7 @@ const storageSuites: readonly Suite[] = [
       '--bail',
     ],
   },
+  { name: 'restored segments', args: vitest('packages/log/test/restored-segments.test.ts') },
   { name: 'log model', args: vitest('packages/log/test/model.test.ts') },
   { name: 'transaction model', args: vitest('packages/log/test/transactions.test.ts') },
 ]

@@ -202,4 +202,18 @@ export const storageMutants: readonly Mutant[] = [
     replace: '',
     likeliestSuite: 'crashes in a restart from the tier',
   },
+  {
+    name: 'restore-ignores-new-producer-ids',
+    file: `${log}/recovery/retry-scan.ts`,
+    find: ' || batch.baseSequence === 0',
+    replace: '',
+    likeliestSuite: 'restored segments',
+  },
+  {
+    name: 'restore-misses-split-batches',
+    file: `${log}/recovery/check-restored.ts`,
+    find: 'await findFirstRecord(core, retries, originals)',
+    replace: 'undefined',
+    likeliestSuite: 'restored segments',
+  },
 ]

@@ -2,10 +2,10 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import { repairPartition } from '@samsa/log/inspect'
-import { CONSUMER_OFFSETS, ErrorCode } from '@samsa/protocol'
+import { CODEC_GZIP, CONSUMER_OFFSETS, ErrorCode } from '@samsa/protocol'
 import { expect, test, vi } from 'vitest'
 import { formatManifest, parseManifest } from '../src/manifest/manifest-file.ts'
-import { batchOf, sequenced } from './support/batches.ts'
+import { batchOf, sequenced, type TestBatch } from './support/batches.ts'
 import { assignmentsOf, config, Directories } from './support/directories.ts'
 import { append, readAll } from './support/log-calls.ts'
 import { LogFixture } from './support/log-fixture.ts'
@@ -25,14 +25,19 @@ const repair = ({ fixture, paths }: Directories): Promise<unknown> =>
   repairPartition(fixture.dependencies, paths[0]!, 't-0')
 
 /** Writes the offsets 0 to 2 and loses offset 1. Returns functions that restore its segment and undo that. */
-async function loseSegment(directories: Directories, cause: string, last = batchOf()) {
+async function loseSegment(
+  directories: Directories,
+  cause: string,
+  last = batchOf(),
+  lost = lostBatch(),
+) {
   const manager = await directories.open()
   const log = await directories.make(manager)
   await append(log, sequenced(0))
   await log.flush('flush')
   const manifestPath = join(log.path, 'segment-manifest')
   const manifest = readFileSync(manifestPath)
-  for (const batch of [lostBatch(), last]) {
+  for (const batch of [lost, last]) {
     await log.roll()
     await append(log, batch)
   }
@@ -301,3 +306,102 @@ test('deleting lost-records lets a retry through while the node runs', async () 
   rmSync(join(directories.paths[0]!, 'lost-records'))
   await expect.poll(retry).toBe(ErrorCode.NONE)
 })
+
+const withNewId = (count: number, options: TestBatch): Uint8Array =>
+  sequenced(0, count, { producerId: 8, ...options })
+
+test.each([
+  ['a new producer ID', withNewId(2, { seed: 1 })],
+  ['a new epoch and more records', sequenced(0, 3, { seed: 1, producerEpoch: 1 })],
+  ['only the second record', withNewId(1, { seed: 2, timestamp: 1001 })],
+  ['an earlier record first', withNewId(2, { seed: 0, timestamp: 999 })],
+  ['another codec', sequenced(1, 2, { seed: 1, codec: CODEC_GZIP })],
+  ['more records and new timestamps', sequenced(1, 3, { seed: 1, timestamp: 1500 })],
+])('a restore is rejected after a retry with %s', async (_, retry) => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(
+    directories,
+    'a repair',
+    batchOf(),
+    sequenced(1, 2, { seed: 1 }),
+  )
+  await run(directories, [retry])
+  restore()
+  await expect(run(directories)).rejects.toThrow('offsets 1 and 4')
+})
+
+test.each([
+  ['an equal value with another timestamp', withNewId(1, { seed: 1, timestamp: 1500 })],
+  ['other values with the same sequence and timestamp', sequenced(1, 2, { seed: 5 })],
+])('a restore is accepted after %s', thorough, async (_, batch) => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a repair')
+  await run(directories, [batch])
+  restore()
+  expect(await run(directories)).toContain(1)
+})
+
+test.each([0, 1])(
+  'aborted records may be sent again in epoch %i',
+  thorough,
+  async (producerEpoch) => {
+    await using directories = await Directories.make()
+    const write = async (
+      log: Parameters<typeof append>[0],
+      batches: Uint8Array[],
+    ): Promise<void> => {
+      await log.roll()
+      for (const batch of batches) await appendAsCoordinator(log, batch)
+    }
+    const first = await directories.open()
+    const log = await directories.make(first)
+    await append(log, batchOf())
+    await write(log, [transactional(9, { baseSequence: 0 }), markerOf(9, 'abort')])
+    await write(log, [batchOf()])
+    await first.close()
+    const path = join(log.path, SEGMENT)
+    const backup = readFileSync(path)
+    rmSync(path)
+    await repair(directories)
+    const second = await directories.open({}, {}, assignmentsOf())
+    await write(second.get('t', 0)!, [
+      transactional(9, { baseSequence: 0, producerEpoch }),
+      markerOf(9, 'commit', { producerEpoch }),
+    ])
+    await second.close()
+    writeFileSync(path, backup)
+    expect(await run(directories)).toEqual([0, 3, 4])
+  },
+)
+
+test('a retry cannot be restored after its original', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a repair')
+  const large = (): Uint8Array => batchOf({ valueBytes: 1900 })
+  await run(directories, [large(), lostBatch(), large()])
+  const path = join(directories.paths[0]!, 't-0', '00000000000000000004.log')
+  const backup = readFileSync(path)
+  rmSync(path)
+  restore()
+  expect(await run(directories)).toEqual([0, 1, 2, 3, 5])
+  writeFileSync(path, backup)
+  await expect(run(directories)).rejects.toThrow(/04\.log .* offsets 1 and 4/)
+  rmSync(path)
+  expect(await run(directories)).not.toContain(4)
+})
+
+test.each(['close', 'abandon'] as const)(
+  'lost-records shows a restore if the manifest is missing (%s)',
+  thorough,
+  async (stop) => {
+    await using directories = await Directories.make()
+    const { restore, undo } = await loseSegment(directories, 'a deletion')
+    await run(directories, [inNextEpoch(1)])
+    restore()
+    rmSync(join(directories.paths[0]!, 't-0', 'segment-manifest'))
+    await expect(run(directories, [], stop)).rejects.toThrow('offsets 1 and 3')
+    await expect(run(directories, [], stop)).rejects.toThrow('offsets 1 and 3')
+    undo()
+    expect(await run(directories)).toEqual([0, 2, 3])
+  },
+)

@@ -1,0 +1,60 @@
+import { BrokerError } from '@samsa/base'
+import { BatchView, type Checksum, openRecords, xxh32 } from '@samsa/protocol'
+import type { LogEnvironment } from '../environment.ts'
+import type { LogCore } from '../partition/log-core.ts'
+import { makeReadable } from '../partition/segment-readiness.ts'
+import { positionOf } from '../segment/locate.ts'
+import type { ScannedBatch } from './retry-scan.ts'
+
+/**
+ * Returns strings of which a record shares at least one with its retry: its key, value and headers, together with
+ * either its sequence or its timestamp. A corrupt batch has none. Rejects with `DiskError`.
+ */
+export function readRecordIdentities(
+  { config, environment, segments }: LogCore,
+  { baseOffset, sizeBytes }: ScannedBatch,
+  recordsMax: number,
+): Promise<Iterable<string>> {
+  const segment = segments.at(segments.floorIndex(baseOffset))!
+  return environment.files.pin([segment.log], async () => {
+    await new Promise<void>((resolve) => environment.clock.afterIo(resolve))
+    await makeReadable(environment, segment, config)
+    const position = positionOf(environment, segment, baseOffset, config.indexIntervalBytes)
+    if (position < 0) return []
+    const bytes = Buffer.alloc(sizeBytes)
+    environment.disk.readNow(environment.files.use(segment.log), bytes, position)
+    const batch = new BatchView(bytes)
+    const isValid = batch.sizeBytes === sizeBytes && batch.isValid(environment.checksum)
+    return isValid ? identifyRecords(environment, batch, recordsMax) : []
+  })
+}
+
+function* identifyRecords(
+  { checksum, compression }: LogEnvironment,
+  batch: BatchView,
+  recordsMax: number,
+): Generator<string, void> {
+  const { baseTimestampWide, isTransactional, producerEpoch, producerId } = batch
+  function* identify(content: string, sequence: number, delta: bigint): Generator<string, void> {
+    yield `${content} sequence ${producerId} ${producerEpoch} ${sequence}`
+    // This sum is the producer's timestamp even with LogAppendTime. A retry in a transaction keeps its sequence.
+    if (!isTransactional) yield `${content} timestamp ${baseTimestampWide + delta}`
+  }
+  try {
+    const record = openRecords(batch, compression)
+    while (record.recordsRead < recordsMax && record.next()) {
+      const fields = [record, ...record.headers].flatMap(({ key, value }) => [key, value])
+      const hashes = fields.map((field) => hashBytes(checksum, field))
+      const content = hashBytes(checksum, Buffer.from(hashes.join()))
+      yield* identify(content, record.sequence, record.timestampDelta)
+    }
+  } catch (error) {
+    if (!(error instanceof BrokerError)) throw error
+    // Consumers may be able to read a batch that exceeds the decompression limit, so it counts as one record.
+    yield* identify(hashBytes(checksum, batch.payload), batch.baseSequence, 0n)
+  }
+}
+
+function hashBytes(checksum: Checksum, bytes: Uint8Array | null): string {
+  return bytes === null ? 'null' : `${checksum.crc32c(bytes, 0, bytes.length)}:${xxh32(bytes)}`
+}

@@ -1,0 +1,109 @@
+import type { Offset, ProducerId } from '@samsa/base'
+import type { BatchView } from '@samsa/protocol'
+import { isIn, type TrackedGap } from '../partition/tracked-gap.ts'
+import { endTransactionMarkerOf } from '../producer/control-marker.ts'
+import {
+  decrementSequence,
+  PRODUCER_BATCHES_MAX,
+  SEQUENCE_MAX,
+} from '../producer/producer-entry.ts'
+import { ProducerState } from '../producer/producer-state.ts'
+
+/*
+ * An original is a batch in a gap that may have been in flight when the loss was found: one of its producer's last five.
+ * A reset is a batch that reuses a sequence, or is the first of a new producer ID or epoch. A producer sends its retries
+ * before new records, so they directly follow a reset.
+ */
+
+/** Batches compared from a reset on. More than can be in flight, because a producer may split them for the retry. */
+const RETRY_BATCHES_MAX = 32
+
+export interface ScannedBatch {
+  readonly baseOffset: Offset
+  readonly sizeBytes: number
+  /** Whether the batch was missing at the previous start. */
+  readonly isRestored: boolean
+  readonly gap: TrackedGap | undefined
+  /** The offset of the producer's latest reset up to this batch; −1 if there is none. */
+  readonly resetAt: number
+  /** The marker that ended the batch's transaction. */
+  marker?: { readonly offset: Offset; readonly isAbort: boolean }
+}
+
+interface ScannedProducer {
+  readonly producerEpoch: number
+  readonly lastSequence: number
+  readonly recent: ScannedBatch[]
+  readonly resetAt: number
+  readonly retriesLeft: number
+}
+
+/** Whether an equal record in both batches is a retry since the loss, which this restore turns into a duplicate. */
+export function mayRepeat(original: ScannedBatch, retry: ScannedBatch): boolean {
+  const { baseOffset, gap, marker } = original
+  if (!original.isRestored && !retry.isRestored) return false
+  if (marker?.isAbort === true && marker.offset < retry.baseOffset) return false
+  return retry.resetAt > baseOffset && retry.resetAt >= (gap?.foundAt ?? Infinity)
+}
+
+/** Collects the originals and their possible retries from batch headers. Every gap must have `foundAt`. */
+export class RetryScan extends ProducerState {
+  readonly originals = new Set<ScannedBatch>()
+  readonly retries: ScannedBatch[] = []
+  readonly #scanned = new Map<ProducerId, ScannedProducer>()
+  readonly #gaps: readonly TrackedGap[]
+  readonly #firstFoundAt: number
+
+  constructor(gaps: readonly TrackedGap[]) {
+    super()
+    this.#gaps = gaps
+    this.#firstFoundAt = Math.min(...gaps.map(({ foundAt }) => foundAt!))
+  }
+
+  override replay(batch: BatchView): undefined {
+    if (!batch.hasProducerId) return
+    if (batch.isControl) this.#addMarker(batch)
+    else if (batch.baseSequence >= 0) this.#addBatch(batch)
+  }
+
+  #addMarker(batch: BatchView): void {
+    const isAbort = endTransactionMarkerOf(batch)?.isCommit === false
+    for (const earlier of this.#scanned.get(batch.producerId)?.recent ?? [])
+      earlier.marker ??= { offset: batch.baseOffset, isAbort }
+  }
+
+  #addBatch(batch: BatchView): void {
+    const { baseOffset, lastSequence, producerEpoch, producerId, sizeBytes } = batch
+    const last = this.#scanned.get(producerId)
+    const isReset = baseOffset >= this.#firstFoundAt && this.#isReset(batch, last)
+    const resetAt = isReset ? baseOffset : (last?.resetAt ?? -1)
+    const retriesLeft = isReset ? RETRY_BATCHES_MAX : (last?.retriesLeft ?? 0) - 1
+    const gap = this.#gaps.find(({ from, to }) => from <= baseOffset && baseOffset < to)
+    const isRestored = gap !== undefined && isIn(gap.missing, baseOffset)
+    const scanned = { baseOffset, sizeBytes, isRestored, gap, resetAt }
+    if (gap !== undefined) this.originals.add(scanned)
+    if (retriesLeft > 0) this.retries.push(scanned)
+    const recent = last?.recent ?? []
+    if (recent.push(scanned) > PRODUCER_BATCHES_MAX) {
+      const oldest = recent.shift()!
+      if (baseOffset < lossOffsetOf(oldest)) this.originals.delete(oldest)
+    }
+    this.#scanned.set(producerId, { producerEpoch, lastSequence, recent, resetAt, retriesLeft })
+  }
+
+  #isReset(batch: BatchView, last: ScannedProducer | undefined): boolean {
+    if (last?.producerEpoch === batch.producerEpoch)
+      return decrementSequence(last.lastSequence, batch.baseSequence) < SEQUENCE_MAX / 2
+    // A transactional producer's new ID or epoch belongs to another transaction.
+    if (batch.isTransactional) return false
+    if (last !== undefined || batch.baseSequence === 0) return true
+    // The first batch of a new producer ID may be in a later gap.
+    return this.#gaps.some(({ to }) => this.#firstFoundAt < to && to <= batch.baseOffset)
+  }
+}
+
+/** An offset that the log had reached before the batch was lost. A merged gap has the `foundAt` of its oldest part. */
+function lossOffsetOf({ baseOffset, gap }: ScannedBatch): number {
+  if (gap === undefined) return -1
+  return baseOffset < gap.foundAt! ? gap.foundAt! : gap.to
+}
