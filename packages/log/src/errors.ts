@@ -219,6 +219,16 @@ export class LogDiskFullError extends LogPostponedError {
   }
 }
 
+/** There is no room for the segment copy that a truncation needs. */
+export class TruncationDiskFullError extends LogDiskFullError {
+  constructor(path: string, sizeBytes: number, options?: ErrorOptions) {
+    super(`the truncation of ${path}`, options)
+    this.message =
+      `the truncation of ${path} is delayed because the disk has no room to copy ${sizeBytes} bytes of it. ` +
+      'Without the copy, consumers could receive corrupt records. Free that much space and it will resume automatically.'
+  }
+}
+
 /** The process or the machine has reached its open file limit. */
 export class LogTooManyFilesError extends LogPostponedError {
   override readonly name = 'LogTooManyFilesError'

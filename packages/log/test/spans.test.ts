@@ -206,22 +206,51 @@ test("a truncation copies the segment only if it removes bytes of a consumer's s
   expect(file.equals(await readAll(log, 0))).toBe(true)
 })
 
-test.for(['a full disk', 'a disk that fills up', 'Windows'])(
-  "a consumer's span is truncated in place on %s",
+test("a consumer's span is truncated in place on Windows", async () => {
+  await using fixture = new LogFixture({ limits: LIMITS })
+  Object.assign(fixture.disk, { unlinksOpenRenameTarget: () => true })
+  const log = await filledLog(fixture, 9)
+  const sent = await readToSend(log, 0)
+  await regrow(log, 6)
+  expect(batchRanges(readRange(sent.span!)).at(-1)).toEqual([3, 5])
+  sent.release()
+})
+
+test.for(['a full disk', 'a disk that fills up'])(
+  "the truncation of a consumer's span is postponed on %s",
   async (kind) => {
     await using fixture = new LogFixture({ limits: LIMITS })
-    const disk = Object.assign(fixture.disk, { unlinksOpenRenameTarget: () => kind === 'Windows' })
+    const disk = Object.assign(fixture.disk, { unlinksOpenRenameTarget: () => false })
     const log = await filledLog(fixture, 9)
     const sent = await readToSend(log, 0)
-    if (kind === 'a full disk') disk.volume = async () => ({ totalBytes: 9000, usableBytes: 500 })
-    if (kind === 'a disk that fills up') disk.bytesLeft = 500
-    await log.truncateTo(offset(6))
-    disk.bytesLeft = Infinity
-    await regrow(log, 6)
-    expect(batchRanges(readRange(sent.span!)).at(-1)).toEqual([3, 5])
+    const before = readRange(sent.span!)
     sent.release()
+    if (kind === 'a full disk') disk.volume = async () => ({ totalBytes: 9000, usableBytes: 500 })
+    else disk.bytesLeft = 500
+    await expect(log.truncateTo(offset(6))).rejects.toThrow(/0\.log is delayed .* copy \d+ bytes/)
+    disk.bytesLeft = Infinity
+    expect(readFileSync(fixture.path(SEGMENT))).toEqual(before)
     expect(existsSync(fixture.path(`${SEGMENT}.cleaned`))).toBe(false)
-    expect(fixture.logger.lines.join().includes('no disk space to copy')).toBe(kind !== 'Windows')
+    // The replica may be elected leader before the retry.
+    await append(log, batchOf({ count: 1 }), { leaderEpoch: 1 })
+    expect([log.isTruncating, log.logEndOffset]).toEqual([false, 19])
+  },
+)
+
+test.for([
+  { to: 6, mayBeCommitted: true, isCopied: true },
+  { to: 6, mayBeCommitted: false, isCopied: false },
+  { to: 18, mayBeCommitted: true, isCopied: false },
+])(
+  'after a restart, only committed records from before it need a copy: %o',
+  async (row, context) => {
+    context.skip(process.platform === 'win32', 'Windows truncates in place')
+    await using fixture = new LogFixture({ limits: LIMITS })
+    await (await filledLog(fixture, 9)).abandon()
+    const log = await filledLog(fixture, 1)
+    const { ino } = statSync(fixture.path(SEGMENT))
+    await log.truncateTo(offset(row.to), row)
+    expect(statSync(fixture.path(SEGMENT)).ino !== ino).toBe(row.isCopied)
   },
 )
 

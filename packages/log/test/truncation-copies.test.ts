@@ -1,5 +1,5 @@
 /** Tests what happens around the copy that replaces a segment if a truncation removes bytes that a consumer fetched. */
-import { statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { offset } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { beforeEach, describe, expect, test } from 'vitest'
@@ -65,17 +65,25 @@ describe('a truncation that copies its segment', () => {
     const manager = await directories.open()
     const logs = await Promise.all([0, 1].map((at) => createFetchedLog(directories, manager, at)))
     const { disk } = directories.fixture
-    const { rename, volume } = disk
-    const steps: string[] = []
+    const { volume } = disk
+    const inodes = logs.map(inodeOf)
+    const isCopied = (log: PartitionLog, index: number): boolean =>
+      existsSync(`${log.path}/00000000000000000000.log.cleaned`) || inodeOf(log) !== inodes[index]
+    const copiesAtCheck: number[] = []
     disk.volume = (path) => {
-      steps.push('check space')
+      copiesAtCheck.push(logs.filter(isCopied).length)
       return volume(path)
     }
-    disk.rename = (from, to) => {
-      if (COPIES.test(from)) steps.push('replace')
-      return rename(from, to)
-    }
     await Promise.all(logs.map((log) => log.truncateTo(offset(1))))
-    expect(steps).toEqual(['check space', 'replace', 'check space', 'replace'])
+    expect(copiesAtCheck).toEqual([0, 1])
+  })
+
+  test('restarts the log if there is no room and it would keep only deleted records', async () => {
+    await using directories = await Directories.make({ limits })
+    const log = await createFetchedLog(directories, await directories.open())
+    await log.deleteRecordsBefore(offset(1))
+    directories.fixture.disk.volume = async () => ({ totalBytes: 9000, usableBytes: 1 })
+    await log.truncateTo(offset(1))
+    expect([log.logStartOffset, log.logEndOffset, log.sizeBytes]).toEqual([1, 1, 0])
   })
 })

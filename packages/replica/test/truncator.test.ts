@@ -1,8 +1,9 @@
 import { type Logger, nodeId, offset } from '@samsa/base'
+import { LogTooManyFilesError } from '@samsa/log'
 import { emptyImage, UncleanElections } from '@samsa/metadata'
 import { partitionChangeRecord, partitionChangeRecordSchema } from '@samsa/protocol'
 import { testUuid } from '@samsa/testkit/by-hand'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { type FollowedPartition, Truncator } from '../src/index.ts'
 
 const TOPIC_ID = testUuid(1)
@@ -15,7 +16,10 @@ class Follower {
     name: 't-0',
     localLogStartOffset: 0,
     logEndOffset: 20,
-    truncateTo: (at: number) => Promise.resolve(void (this.log.logEndOffset = at)),
+    latestLeaderEpoch: 1,
+    truncateTo: vi.fn<(at: number) => Promise<void>>((at) =>
+      Promise.resolve(void (this.log.logEndOffset = at)),
+    ),
   }
   /** The log end offset at each call that saves records to a file before they are truncated. */
   readonly copies: number[] = []
@@ -90,3 +94,34 @@ test('a snapshot in which the replica is outside the ISR may hide an unclean ele
 test('the log is unchanged if the leader changes while the records are being copied', async () => {
   expect(await new Follower().truncate(5, true)).toMatchObject({ levels: [], end: 20, count: 0 })
 })
+
+test.for([true, false])(
+  'records above the high watermark may be committed if the election was unclean: %s',
+  async (isUnclean) => {
+    const follower = new Follower()
+    follower.replay([2], isUnclean ? 1 : -1)
+    await follower.truncate(15)
+    expect(follower.log.truncateTo).toHaveBeenCalledWith(15, { mayBeCommitted: isUnclean })
+  },
+)
+
+test.for([
+  { epoch: 1, copies: [20] },
+  { epoch: 2, copies: [20, 20] },
+])(
+  'a postponed truncation saves its records again only if the log has changed: %o',
+  async ({ epoch, copies }) => {
+    const follower = new Follower()
+    for (let attempt = 0; attempt < 2; attempt++) {
+      follower.log.truncateTo.mockRejectedValueOnce(new LogTooManyFilesError('the truncation'))
+      await expect(follower.truncate(5)).rejects.toThrow(LogTooManyFilesError)
+    }
+    follower.log.latestLeaderEpoch = epoch
+    expect(await follower.truncate(5)).toEqual({
+      copies,
+      levels: ['warn', 'error'],
+      end: 5,
+      count: 1,
+    })
+  },
+)

@@ -27,20 +27,31 @@ interface CheckpointedLog {
 
 /**
  * Runs a log truncation, given the lowest log end offset that a crash in the middle of it could leave. A failure
- * takes the log directory offline.
+ * takes the log directory offline, unless it is a `LogPostponedError`. If `prepare` rejects with one, nothing changes.
  */
-export async function runTruncation<Log extends CheckpointedLog>(
+export async function runTruncation<Log extends CheckpointedLog, Prepared>(
   log: Log,
   owner: LogCheckpoints<Log>,
   lowestEnd: number,
-  work: () => Promise<void>,
+  work: (prepared: Prepared | undefined) => Promise<void>,
+  prepare?: () => Promise<Prepared | undefined>,
 ): Promise<void> {
   const { core } = log
   core.ensureOnline()
   const { recoveryPoint, logStartOffset, firstDirtyOffset } = core
+  // Truncating to an offset below the first segment empties the log, so in that case lower the checkpointed
+  // offsets to 0.
+  core.truncatingTo = lowestEnd < core.segments.first.baseOffset ? 0 : lowestEnd
+  let prepared: Prepared | undefined
+  try {
+    if (prepare !== undefined) prepared = await core.withRetries(prepare)
+  } catch (error) {
+    core.truncatingTo = Infinity
+    throw core.fail('truncation', error)
+  }
   try {
     await lowerCheckpoints(log, owner, lowestEnd)
-    await core.withRetries(work)
+    await core.withRetries(() => work(prepared))
     // Increment the truncation count again, because a read that started during the truncation may have seen
     // records that are now gone.
     core.truncations += 1
@@ -73,9 +84,6 @@ async function lowerCheckpoints<Log extends CheckpointedLog>(
   lowestEnd: number,
 ): Promise<void> {
   const { core } = log
-  // Truncating to an offset below the first segment empties the log, so in that case lower the checkpointed
-  // offsets to 0.
-  core.truncatingTo = lowestEnd < core.segments.first.baseOffset ? 0 : lowestEnd
   core.loadedHighWatermark = offset(Math.min(core.loadedHighWatermark, lowestEnd))
   if (core.checkpointedEndMax <= core.truncatingTo) return
   try {

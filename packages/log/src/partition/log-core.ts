@@ -218,6 +218,7 @@ export class LogCore implements AppendState {
     this.undecided =
       loaded.damage.undecided?.filter(({ from }) => from <= loaded.logEndOffset) ?? []
     this.gaps = loaded.manifest?.gaps?.map(untrackedGapOf) ?? []
+    for (const segment of loaded.segments.all) segment.inheritedTo = segment.sizeBytes
     const { active } = loaded.segments
     active.writtenFrom = Math.min(active.writtenFrom, active.sizeBytes)
     this.noteFirstSegment()

@@ -10,6 +10,7 @@ import {
 } from '@samsa/base'
 import { keepTiering, type LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
+import { TruncationDiskFullError } from '../errors.ts'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import { LogRepair } from '../repair/log-repair.ts'
 import { writePartitionMetadata } from '../meta/partition-metadata.ts'
@@ -26,6 +27,7 @@ import type {
   ReadOptions,
   ReplicaBatchSource,
   TimestampOffset,
+  TruncateOptions,
 } from '../types.ts'
 import { abortedTransactions } from './aborted-transactions.ts'
 import { adoptFiles } from './adopt-files.ts'
@@ -46,7 +48,7 @@ import { verifyTimeIndex } from './segment-readiness.ts'
 import type { Segment } from '../segment/segment.ts'
 import { deleteDueTieredSegments } from '../tier/tiered-retention.ts'
 import { TieredLog } from '../tier/tiered-log.ts'
-import { restartLog, truncateLog } from './truncate.ts'
+import { copyIfConsumed, type PrefixCopy, restartLog, truncateLog } from './truncate.ts'
 import { listStartOffset } from './update-manifest.ts'
 
 /** A `flush.ms` of at least this value means never, because a timer cannot be set that far ahead. */
@@ -188,17 +190,35 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
     })
   }
 
-  truncateTo(at: Offset): Promise<void> {
-    return this.#truncate(at, () => truncateLog(this.core, at))
+  async truncateTo(at: Offset, { mayBeCommitted = false }: TruncateOptions = {}): Promise<void> {
+    const { core } = this
+    try {
+      await this.#truncate(
+        at,
+        (copy) => truncateLog(core, at, copy),
+        () => copyIfConsumed(core, at, mayBeCommitted),
+      )
+    } catch (error) {
+      if (!(error instanceof TruncationDiskFullError)) throw error
+      // Removing whole segments needs no copy, and may be the only way to free space for one.
+      if (at <= core.logStartOffset) return this.truncateFullyAndStartAt(at)
+      const next = core.segments.all.find(({ baseOffset }) => baseOffset > at)?.baseOffset
+      if (next !== undefined && next < core.logEndOffset) await this.truncateTo(next)
+      throw error
+    }
   }
 
   truncateFullyAndStartAt(at: Offset): Promise<void> {
     return this.#truncate(0, () => restartLog(this.core, at))
   }
 
-  #truncate(lowestEnd: number, work: () => Promise<void>): Promise<void> {
+  #truncate(
+    lowestEnd: number,
+    work: (copy: PrefixCopy | undefined) => Promise<void>,
+    prepare?: () => Promise<PrefixCopy | undefined>,
+  ): Promise<void> {
     return this.#cleaning.pausedFor(() =>
-      this.#withBothLocks(() => runTruncation(this, this.#owner, lowestEnd, work)),
+      this.#withBothLocks(() => runTruncation(this, this.#owner, lowestEnd, work, prepare)),
     )
   }
 

@@ -8,7 +8,7 @@ import type { ProducerEntry } from '../producer/producer-entry.ts'
 import { rebuildIndexes } from '../recovery/recover-segment.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
 import { cursorFrom, positionOf } from '../segment/locate.ts'
-import { replaceWithPrefix } from '../segment/replace-with-prefix.ts'
+import { copyPrefix } from '../segment/prefix-copy.ts'
 import { NO_FIRST_TIMESTAMP, Segment } from '../segment/segment.ts'
 import { findUncommittedAt } from './aborted-transactions.ts'
 import { deleteSegments } from './delete-segments.ts'
@@ -19,12 +19,51 @@ import { syncIndexes, syncLogFile } from './sync-files.ts'
 import { truncateGaps } from './tracked-gap.ts'
 import { discardManifest, unlistFrom, writeManifest } from './update-manifest.ts'
 
+/** A synced copy of the bytes that a truncation keeps of its last segment. */
+export interface PrefixCopy {
+  readonly path: string
+  readonly sizeBytes: number
+}
+
+/**
+ * Creates the copy for `truncateLog` if consumers' sockets may refer to the bytes that it removes. Locking is as for
+ * `truncateLog`. The log is unchanged, even if this rejects with `TruncationDiskFullError`.
+ */
+export async function copyIfConsumed(
+  core: LogCore,
+  to: Offset,
+  mayBeCommitted: boolean,
+): Promise<PrefixCopy | undefined> {
+  const { config, environment, identity, segments } = core
+  const index = segments.floorIndex(to)
+  if (to >= core.logEndOffset || index < 0) return undefined
+  // On Windows, a crash in the rename could lose the segment. Without sendfile, no copy is needed there.
+  if (environment.disk.unlinksOpenRenameTarget?.() === true) return undefined
+  const segment = segments.at(index)!
+  const consumedTo = Math.max(segment.consumedTo, mayBeCommitted ? segment.inheritedTo : 0)
+  if (consumedTo === 0) return undefined
+  return environment.files.pin(segment.files, async () => {
+    await makeSearchable(environment, segment, config)
+    const sizeBytes = await findPosition(core, segment, to)
+    // ftruncate zeroes the rest of the last page that it keeps. At position 0, it keeps none.
+    if (sizeBytes === 0 || sizeBytes >= consumedTo) return undefined
+    const path = await identity.directory.truncationCopies.run(() =>
+      copyPrefix(environment, identity.path, segment.log, sizeBytes),
+    )
+    return { path, sizeBytes }
+  })
+}
+
 /**
  * Truncates the log at the given offset and syncs the truncated segment. The sync cannot be left to a later flush,
  * which would skip this segment if a new one has started by then. The caller must block appends and other exclusive
  * work on the log. After a `DiskError` the truncation is half done, and the caller takes the log directory offline.
  */
-export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
+export async function truncateLog(
+  core: LogCore,
+  to: Offset,
+  copy: PrefixCopy | undefined,
+): Promise<void> {
   // There are no records to truncate, but an empty leader epoch may start at the log end. Remove it, because no
   // other replica has it.
   if (to >= core.logEndOffset) return core.epochs.truncateFromEnd(to)
@@ -43,7 +82,7 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   await environment.files.pin(active.files, async () => {
     await makeSearchable(environment, active, config)
     await makeAppendable(environment, active, config)
-    await truncateSegment(core, active, to)
+    await truncateSegment(core, active, to, copy)
   })
   // Reads during the truncation may have cached the positions of removed batches.
   core.forgetPositions()
@@ -66,18 +105,25 @@ async function dropGapsFrom(core: LogCore, at: number): Promise<void> {
   await writeLostMarkers(core.environment.disk, core.identity.path, core.undecided)
 }
 
-async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Promise<void> {
+async function findPosition(core: LogCore, segment: Segment, to: Offset): Promise<number> {
   const { environment, config } = core
   let found = positionOf(environment, segment, to, config.indexIntervalBytes)
   if (found < 0) {
     await rebuildIndexes(environment, segment, config)
     found = positionOf(environment, segment, to, config.indexIntervalBytes)
   }
-  const position = found < 0 ? segment.sizeBytes : found
-  // ftruncate zeroes the rest of the last page that it keeps. At position 0, it keeps none.
-  const needsCopy = position > 0 && position < segment.consumedTo
-  const shorten = (): Promise<void> => shortenFiles(core, segment, to, position, needsCopy)
-  await (needsCopy ? core.identity.directory.truncationCopies.run(shorten) : shorten())
+  return found < 0 ? segment.sizeBytes : found
+}
+
+async function truncateSegment(
+  core: LogCore,
+  segment: Segment,
+  to: Offset,
+  copy: PrefixCopy | undefined,
+): Promise<void> {
+  const { environment, config } = core
+  const position = copy?.sizeBytes ?? (await findPosition(core, segment, to))
+  await shortenFiles(core, segment, to, position, copy)
   await syncLogFile(environment, segment.log, 'flush')
   await syncIndexes(environment, segment)
   const { count } = segment.offsetIndex.entries
@@ -99,21 +145,24 @@ async function shortenFiles(
   segment: Segment,
   to: Offset,
   position: number,
-  needsCopy: boolean,
+  copy: PrefixCopy | undefined,
 ): Promise<void> {
   const { environment } = core
   const descriptor = await environment.files.open(segment.log, 'write')
-  const isReplaced =
-    needsCopy && (await replaceWithPrefix(environment, core.identity.path, segment.log, position))
-  if (!isReplaced) await environment.disk.truncate(descriptor, position)
+  if (copy === undefined) await environment.disk.truncate(descriptor, position)
+  else {
+    await environment.disk.rename(copy.path, segment.log.path)
+    await environment.disk.syncDirectory(core.identity.path)
+  }
   segment.sizeBytes = position
+  segment.inheritedTo = Math.min(segment.inheritedTo, position)
   // Clear the corruption flag. Any corrupt batch that survived the truncation will be detected again.
   segment.isDamaged = false
   core.corruptBatches.forget(segment.log.path)
   await segment.offsetIndex.truncateTo(to)
   await segment.timeIndex.truncateTo(to)
   await segment.transactionIndex.truncateTo(to)
-  if (isReplaced) {
+  if (copy !== undefined) {
     await environment.files.reopen(segment.log)
     segment.forgetSpans()
   }

@@ -35,6 +35,8 @@ export class Segment {
   sentTo: number
   /** Like `sentTo`, but only for the spans of consumers, which may not check CRCs. */
   consumedTo: number
+  /** End of the bytes that the file had at load. An earlier process's sockets may still refer to the committed ones. */
+  inheritedTo: number
   /** File position up to which the kernel has been asked to write dirty pages to disk. */
   writtenBackTo: number
   /** Whether the `.log` file has preallocated space after its batches. */
@@ -99,6 +101,7 @@ export class Segment {
     this.sizeBytes = sizeBytes
     this.sentTo = 0
     this.consumedTo = 0
+    this.inheritedTo = 0
     this.writtenBackTo = sizeBytes
     this.isPreallocated = false
     this.isIndexLoaded = false
@@ -153,6 +156,7 @@ export class Segment {
   forgetSpans(): void {
     this.sentTo = 0
     this.consumedTo = 0
+    this.inheritedTo = 0
   }
 
   get offsetIndexRoom(): number {

@@ -393,6 +393,7 @@ export class PartitionFetcher implements SessionMember {
       partition,
       topicId,
       highWatermark: isAhead ? logEndOffset : logStartOffset,
+      isRecopy: true,
     }
     const truncate = (): Promise<void> =>
       this.#tools.truncator.truncate(replica, logStartOffset, this.leader, () => this.isOver)
@@ -420,8 +421,12 @@ export class PartitionFetcher implements SessionMember {
   }
 
   async #truncateLog(at: Offset): Promise<void> {
-    await this.#tools.truncator.truncate(this.partition, at, this.leader, () => this.isOver)
-    this.#onTruncated()
+    try {
+      await this.#tools.truncator.truncate(this.partition, at, this.leader, () => this.isOver)
+    } finally {
+      // A postponed truncation may have removed the later segments.
+      if (!this.#log.isOffline) this.#onTruncated()
+    }
   }
 
   /**

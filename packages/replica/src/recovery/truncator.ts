@@ -1,5 +1,5 @@
-import type { Logger, NodeId, Offset, Uuid } from '@samsa/base'
-import type { PartitionLog } from '@samsa/log'
+import type { LeaderEpoch, Logger, NodeId, Offset, Uuid } from '@samsa/base'
+import { LogPostponedError, type PartitionLog } from '@samsa/log'
 import type { FollowedPartition } from '../follower/followers.ts'
 import type { KeptRecords, TruncatedRecords } from './truncated-records.ts'
 
@@ -8,6 +8,25 @@ export interface TruncatorOptions {
   readonly kept: Pick<TruncatedRecords, 'keep'>
   /** The partitions that had an unclean leader election since this broker was last in their ISR. */
   readonly uncleanElections: { has(topicId: Uuid, partition: number): boolean }
+}
+
+export interface TruncatedReplica extends Pick<
+  FollowedPartition,
+  'highWatermark' | 'log' | 'partition' | 'topicId'
+> {
+  /** Whether the log will be copied again, so that committed records are removed without being lost. */
+  readonly isRecopy?: boolean
+}
+
+/** A truncation that the log has postponed, with the end and epoch that the log was left with. */
+interface PostponedTruncation {
+  readonly at: Offset
+  /** The log end offset before the first attempt. */
+  readonly from: Offset
+  readonly copy: KeptRecords | undefined
+  readonly mayBeLossy: boolean
+  readonly logEndOffset: Offset
+  readonly epoch: LeaderEpoch
 }
 
 /**
@@ -21,6 +40,7 @@ export class Truncator {
   lossyCount = 0
   readonly #options: TruncatorOptions
   readonly #truncating = new Set<PartitionLog>()
+  readonly #postponed = new WeakMap<PartitionLog, PostponedTruncation>()
 
   constructor(options: TruncatorOptions) {
     this.#options = options
@@ -28,45 +48,63 @@ export class Truncator {
 
   /** Whether a log may still have records that are saved to a file, and about to be removed. */
   isTruncating(log: PartitionLog): boolean {
-    return this.#truncating.has(log)
+    return this.#truncating.has(log) || this.#postponedOf(log) !== undefined
   }
 
   /**
    * Truncates a follower's log to the given offset. If the records to be removed may have been acknowledged, they
    * are first saved to a file. If the operation is cancelled while they are being saved, the log stays unchanged.
-   * Rejects with the same errors as `truncateTo`.
+   * Rejects with the same errors as `truncateTo`. The retry of a postponed truncation does not save the records again.
    */
   async truncate(
-    {
-      log,
-      topicId,
-      partition,
-      highWatermark,
-    }: Pick<FollowedPartition, 'highWatermark' | 'log' | 'partition' | 'topicId'>,
+    { log, topicId, partition, highWatermark, isRecopy = false }: TruncatedReplica,
     at: Offset,
     leader: NodeId,
     isCancelled: () => boolean,
   ): Promise<void> {
     const { kept, logger, uncleanElections } = this.#options
-    const { localLogStartOffset, logEndOffset: from } = log
-    const removesRecords = Math.max(at, localLogStartOffset) < from
+    const { localLogStartOffset, logEndOffset } = log
+    const removesRecords = Math.max(at, localLogStartOffset) < logEndOffset
     const mayBeLossy =
       removesRecords && (at < highWatermark || uncleanElections.has(topicId, partition))
-    let copy: KeptRecords | undefined
+    const earlier = this.#postponedOf(log)
+    const isRetry = earlier?.at === at && earlier.mayBeLossy === mayBeLossy
+    const from = isRetry ? earlier.from : logEndOffset
+    let copy = isRetry ? earlier.copy : undefined
+    const report = (): void => {
+      const fields = { partition: log.name, leader, from, to: log.logEndOffset, highWatermark }
+      if (mayBeLossy) {
+        if (from === logEndOffset) this.lossyCount++
+        const message = `truncated log to match leader, which may have removed acknowledged records. ${describeCopy(copy, from)}`
+        logger.log('error', message, fields)
+      } else if (fields.to !== from) logger.log('info', 'truncated log to match leader', fields)
+    }
     this.#truncating.add(log)
     try {
-      copy = mayBeLossy ? await kept.keep(log, at, isCancelled) : undefined
+      if (mayBeLossy && !isRetry) copy = await kept.keep(log, at, isCancelled)
       if (mayBeLossy && copy === undefined && isCancelled()) return
-      await log.truncateTo(at)
+      await log.truncateTo(at, { mayBeCommitted: mayBeLossy || isRecopy })
+    } catch (error) {
+      if (!(error instanceof LogPostponedError)) throw error
+      const left = { logEndOffset: log.logEndOffset, epoch: log.latestLeaderEpoch }
+      this.#postponed.set(log, { at, from, copy, mayBeLossy, ...left })
+      // Report the segments that are already removed, because no retry follows if this replica becomes the leader.
+      if (log.logEndOffset < logEndOffset) report()
+      if (!isRetry) logger.log('warn', error.message, { partition: log.name, leader, to: at })
+      throw error
     } finally {
       this.#truncating.delete(log)
     }
-    const fields = { partition: log.name, leader, from, to: log.logEndOffset, highWatermark }
-    if (mayBeLossy) {
-      this.lossyCount++
-      const message = `truncated log to match leader, which may have removed acknowledged records. ${describeCopy(copy, from)}`
-      logger.log('error', message, fields)
-    } else if (fields.to !== from) logger.log('info', 'truncated log to match leader', fields)
+    this.#postponed.delete(log)
+    report()
+  }
+
+  /** A postponed truncation is obsolete once the log has grown or this replica has led. */
+  #postponedOf(log: PartitionLog): PostponedTruncation | undefined {
+    const found = this.#postponed.get(log)
+    const isCurrent =
+      found?.logEndOffset === log.logEndOffset && found.epoch === log.latestLeaderEpoch
+    return isCurrent ? found : undefined
   }
 }
 

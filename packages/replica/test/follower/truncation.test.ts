@@ -1,3 +1,4 @@
+import { offset } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { inCluster } from './support/cluster.ts'
 
@@ -102,4 +103,29 @@ test.each(cases)('a follower that $what ends with the log of its leader', async 
       expect(logger.fields.map(({ to }) => to)).toEqual(one.cuts)
     })
   }
+})
+
+test('a restarted follower with no room to copy a committed segment removes the later ones, and resumes', async () => {
+  await inCluster(2, async ({ brokers, logger, pass, until }) => {
+    const [leader, follower] = [brokers[0]!, brokers[1]!]
+    await leader.fill(1, 5)
+    await follower.fill(1, 8)
+    await follower.log.roll()
+    await follower.fill(1, 3)
+    follower.host.kill()
+    follower.host.restart()
+    await follower.start()
+    follower.partition.highWatermark = offset(11)
+    let usableBytes = 1
+    follower.host.doors.disk.volume = async () => ({ totalBytes: 9000, usableBytes })
+    leader.lead(9)
+    await leader.write(2)
+    follower.follow(leader, 9)
+    await pass(10_000)
+    expect([follower.log.logEndOffset, follower.partition.highWatermark]).toEqual([8, 8])
+    expect(logger.lines.filter((line) => line.includes('no room to copy'))).toHaveLength(1)
+    usableBytes = 9000
+    await until(() => follower.partition.highWatermark === 7)
+    expect(await follower.content()).toEqual(await leader.content())
+  })
 })

@@ -1,5 +1,6 @@
 import { DiskError, transferred, writeNewFile } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
+import { TruncationDiskFullError } from '../errors.ts'
 import type { LogFile } from '../files/file-table.ts'
 import { CLEANED_SUFFIX } from '../files/names.ts'
 import { unlinkIfThere } from '../files/small-files.ts'
@@ -7,50 +8,30 @@ import { unlinkIfThere } from '../files/small-files.ts'
 const CHUNK_BYTES = 1_048_576
 
 /**
- * Shortens an open, pinned `.log` file by renaming a copy of its first bytes over it. Unlike ftruncate, this does not
- * zero cached pages that sockets still refer to (docs/adr/0004-sendfile.md). The descriptor stays on the old file until
- * the caller reopens it. A crash leaves either file, and the next load removes an unfinished copy.
- *
- * Returns false if the caller must truncate in place instead. Rejects with `DiskError`.
+ * Copies the first bytes of an open, pinned `.log` file, and returns the copy's path. Unlike ftruncate, renaming the copy
+ * over the file does not zero cached pages that sockets still refer to (docs/adr/0004-sendfile.md). After a crash
+ * before that rename, the next load removes the copy. Rejects with `TruncationDiskFullError` or `DiskError`.
  */
-export async function replaceWithPrefix(
+export async function copyPrefix(
   environment: LogEnvironment,
   directory: string,
   file: LogFile,
   sizeBytes: number,
-): Promise<boolean> {
-  const { disk, logger } = environment
-  // On Windows, a crash in the rename could lose the segment. Without sendfile, no copy is needed there.
-  if (disk.unlinksOpenRenameTarget?.() === true) return false
+): Promise<string> {
+  const { disk } = environment
   // A copy that fills the disk would fail the writes of other logs.
   const volume = await disk.volume(directory).catch(() => undefined)
-  const hasRoom = volume === undefined || volume.usableBytes > sizeBytes
-  if (hasRoom && (await replaceUnlessFull(environment, file, sizeBytes))) {
-    await disk.syncDirectory(directory)
-    return true
-  }
-  const message =
-    'no disk space to copy a segment before truncating it: slow consumers may receive corrupt records'
-  logger.log('warn', message, { path: file.path, sizeBytes })
-  return false
-}
-
-async function replaceUnlessFull(
-  environment: LogEnvironment,
-  file: LogFile,
-  sizeBytes: number,
-): Promise<boolean> {
-  const { disk } = environment
+  if (volume !== undefined && volume.usableBytes <= sizeBytes)
+    throw new TruncationDiskFullError(file.path, sizeBytes)
   const copy = file.path + CLEANED_SUFFIX
   try {
     await writeNewFile(disk, copy, readPrefix(environment, file, sizeBytes))
-    await disk.rename(copy, file.path)
-    return true
+    return copy
   } catch (error) {
     // Even a failed fsync is harmless here, because the copy is discarded.
     if (!(error instanceof DiskError) || error.code !== 'DISK_FULL') throw error
     await unlinkIfThere(disk, copy)
-    return false
+    throw new TruncationDiskFullError(file.path, sizeBytes, { cause: error })
   }
 }
 
