@@ -383,7 +383,7 @@ test('a retry cannot be restored after its original', thorough, async () => {
   const backup = readFileSync(path)
   rmSync(path)
   restore()
-  expect(await run(directories)).toEqual([0, 1, 2, 3, 5])
+  expect(await run(directories, [large(), large()])).toEqual([0, 1, 2, 3, 5, 6, 7])
   writeFileSync(path, backup)
   await expect(run(directories)).rejects.toThrow(/04\.log .* offsets 1 and 4/)
   rmSync(path)

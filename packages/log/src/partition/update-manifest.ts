@@ -51,8 +51,10 @@ function listGaps({ config, gaps, logStartOffset, segments }: LogCore): ListedGa
   return gaps
     .filter(({ to }) => to > logStartOffset)
     .filter(
-      ({ checkedAt, isUncopied, missing, to }) =>
+      ({ checkedAt, foundAt = Infinity, isUncopied, missing, to }) =>
         missing.length > 0 ||
+        // A later gap may hold a retry, which `checkRestored` must compare with this gap if it is restored.
+        (!config.isCompacted && gaps.some((it) => it.to > foundAt && it.missing.length > 0)) ||
         (isUncopied !== true && to > segments.first.baseOffset) ||
         checkedAt >= segments.active.baseOffset,
     )
