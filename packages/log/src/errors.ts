@@ -203,7 +203,10 @@ export class LogCopyError extends BrokerError {
 }
 
 /** An operation must be retried later, for a reason that is not a disk fault. No data was lost. */
-export abstract class LogPostponedError extends BrokerError {}
+export abstract class LogPostponedError extends BrokerError {
+  /** Checks whether the disk has room for the operation by now. Absent if its size is unknown. */
+  declare hasRoom?: () => Promise<boolean>
+}
 
 /** A write failed because the disk is full. */
 export class LogDiskFullError extends LogPostponedError {
@@ -221,11 +224,18 @@ export class LogDiskFullError extends LogPostponedError {
 
 /** There is no room for the segment copy that a truncation needs. */
 export class TruncationDiskFullError extends LogDiskFullError {
-  constructor(path: string, sizeBytes: number, options?: ErrorOptions) {
+  constructor(
+    path: string,
+    sizeBytes: number,
+    hasRoom: () => Promise<boolean>,
+    options?: ErrorOptions,
+  ) {
     super(`the truncation of ${path}`, options)
+    this.hasRoom = hasRoom
     this.message =
       `the truncation of ${path} is delayed because the disk has no room to copy ${sizeBytes} bytes of it. ` +
-      'Without the copy, consumers could receive corrupt records. Free that much space and it will resume automatically.'
+      'Without the copy, consumers could receive corrupt records. Free that much space and it will resume automatically. ' +
+      'Move .truncated files instead of deleting them: they may have the only copy of their records.'
   }
 }
 

@@ -1,7 +1,7 @@
 /** Tests what happens around the copy that replaces a segment if a truncation removes bytes that a consumer fetched. */
 import { existsSync, statSync } from 'node:fs'
 import { offset } from '@samsa/base'
-import type { LogManager, PartitionLog } from '@samsa/log'
+import type { LogManager, LogPostponedError, PartitionLog } from '@samsa/log'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { Directories } from './support/directories.ts'
 import { read } from './support/log-calls.ts'
@@ -76,6 +76,17 @@ describe('a truncation that copies its segment', () => {
     }
     await Promise.all(logs.map((log) => log.truncateTo(offset(1))))
     expect(copiesAtCheck).toEqual([0, 1])
+  })
+
+  test('can tell when the disk has room again', async () => {
+    await using directories = await Directories.make({ limits })
+    const log = await createFetchedLog(directories, await directories.open())
+    let usableBytes = 1
+    directories.fixture.disk.volume = async () => ({ totalBytes: 1e9, usableBytes })
+    const error = await log.truncateTo(offset(1)).catch((it: unknown) => it as LogPostponedError)
+    expect(await error?.hasRoom?.()).toBe(false)
+    usableBytes = 1e9
+    expect(await error?.hasRoom?.()).toBe(true)
   })
 
   test('restarts the log if there is no room and it would keep only deleted records', async () => {

@@ -23,13 +23,16 @@ class Follower {
   }
   /** The log end offset at each call that saves records to a file before they are truncated. */
   readonly copies: number[] = []
+  savedTo = 20
   readonly truncator = new Truncator({
     logger: { log: (level: string) => void this.levels.push(level) } as unknown as Logger,
     uncleanElections: this.elections,
     kept: {
       keep: (log, _from, isCancelled) => {
         this.copies.push(log.logEndOffset)
-        return Promise.resolve(isCancelled() ? undefined : { path: 'p', endOffset: offset(20) })
+        return Promise.resolve(
+          isCancelled() ? undefined : { path: 'p', endOffset: offset(this.savedTo) },
+        )
       },
     },
   })
@@ -125,3 +128,19 @@ test.for([
     })
   },
 )
+
+test.for([
+  { savedTo: 7, saves: [1, 1, 2, 2] },
+  { savedTo: 20, saves: [1, 1, 1, 1] },
+])('a file that was cut short is saved once more when the disk has room: %o', async (row) => {
+  const follower = Object.assign(new Follower(), { savedTo: row.savedTo })
+  const saves: number[] = []
+  const error = new LogTooManyFilesError('the truncation')
+  error.hasRoom = async () => saves.length >= 2
+  follower.log.truncateTo.mockRejectedValue(error)
+  while (saves.length < 4) {
+    await expect(follower.truncate(5)).rejects.toBe(error)
+    saves.push(follower.copies.length)
+  }
+  expect(saves).toEqual(row.saves)
+})

@@ -20,9 +20,11 @@ export async function copyPrefix(
 ): Promise<string> {
   const { disk } = environment
   // A copy that fills the disk would fail the writes of other logs.
-  const volume = await disk.volume(directory).catch(() => undefined)
-  if (volume !== undefined && volume.usableBytes <= sizeBytes)
-    throw new TruncationDiskFullError(file.path, sizeBytes)
+  const hasRoom = async (): Promise<boolean> => {
+    const volume = await disk.volume(directory).catch(() => undefined)
+    return volume === undefined || volume.usableBytes > sizeBytes
+  }
+  if (!(await hasRoom())) throw new TruncationDiskFullError(file.path, sizeBytes, hasRoom)
   const copy = file.path + CLEANED_SUFFIX
   try {
     await writeNewFile(disk, copy, readPrefix(environment, file, sizeBytes))
@@ -31,7 +33,7 @@ export async function copyPrefix(
     // Even a failed fsync is harmless here, because the copy is discarded.
     if (!(error instanceof DiskError) || error.code !== 'DISK_FULL') throw error
     await unlinkIfThere(disk, copy)
-    throw new TruncationDiskFullError(file.path, sizeBytes, { cause: error })
+    throw new TruncationDiskFullError(file.path, sizeBytes, hasRoom, { cause: error })
   }
 }
 

@@ -25,6 +25,8 @@ interface PostponedTruncation {
   readonly from: Offset
   readonly copy: KeptRecords | undefined
   readonly mayBeLossy: boolean
+  /** Undefined after the second save, so that a disk quota cannot cause a new file on every retry. */
+  readonly hasRoom: LogPostponedError['hasRoom']
   readonly logEndOffset: Offset
   readonly epoch: LeaderEpoch
 }
@@ -54,7 +56,7 @@ export class Truncator {
   /**
    * Truncates a follower's log to the given offset. If the records to be removed may have been acknowledged, they
    * are first saved to a file. If the operation is cancelled while they are being saved, the log stays unchanged.
-   * Rejects with the same errors as `truncateTo`. The retry of a postponed truncation does not save the records again.
+   * Rejects with the same errors as `truncateTo`. A retry saves the records again only if the first file lacks some.
    */
   async truncate(
     { log, topicId, partition, highWatermark, isRecopy = false }: TruncatedReplica,
@@ -71,6 +73,7 @@ export class Truncator {
     const isRetry = earlier?.at === at && earlier.mayBeLossy === mayBeLossy
     const from = isRetry ? earlier.from : logEndOffset
     let copy = isRetry ? earlier.copy : undefined
+    let hasRoom = isRetry ? earlier.hasRoom : undefined
     const report = (): void => {
       const fields = { partition: log.name, leader, from, to: log.logEndOffset, highWatermark }
       if (mayBeLossy) {
@@ -81,13 +84,19 @@ export class Truncator {
     }
     this.#truncating.add(log)
     try {
-      if (mayBeLossy && !isRetry) copy = await kept.keep(log, at, isCancelled)
-      if (mayBeLossy && copy === undefined && isCancelled()) return
+      const savedTo = copy?.endOffset ?? -1
+      if (mayBeLossy && savedTo < logEndOffset && (!isRetry || (await hasRoom?.()) === true)) {
+        const saved = await kept.keep(log, at, isCancelled)
+        if (saved !== undefined && saved.endOffset > savedTo) copy = saved
+        if (saved === undefined && isCancelled()) return
+        hasRoom = undefined
+      } else if (mayBeLossy && isCancelled()) return
       await log.truncateTo(at, { mayBeCommitted: mayBeLossy || isRecopy })
     } catch (error) {
       if (!(error instanceof LogPostponedError)) throw error
       const left = { logEndOffset: log.logEndOffset, epoch: log.latestLeaderEpoch }
-      this.#postponed.set(log, { at, from, copy, mayBeLossy, ...left })
+      if (!isRetry) hasRoom = error.hasRoom
+      this.#postponed.set(log, { at, from, copy, mayBeLossy, hasRoom, ...left })
       // Report the segments that are already removed, because no retry follows if this replica becomes the leader.
       if (log.logEndOffset < logEndOffset) report()
       if (!isRetry) logger.log('warn', error.message, { partition: log.name, leader, to: at })

@@ -1,5 +1,5 @@
 import { offset } from '@samsa/base'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { inCluster } from './support/cluster.ts'
 
 /** Describes a log as its leader epochs in order, each with its number of records. */
@@ -127,5 +127,18 @@ test('a restarted follower with no room to copy a committed segment removes the 
     usableBytes = 9000
     await until(() => follower.partition.highWatermark === 7)
     expect(await follower.content()).toEqual(await leader.content())
+  })
+})
+
+test('a log that is copied again counts as committed, although no record is lost', async () => {
+  await inCluster(2, async ({ brokers, until }) => {
+    const [leader, follower] = [brokers[0]!, brokers[1]!]
+    for (const broker of brokers) await broker.fill(1, 5)
+    const truncateTo = vi.spyOn(follower.log, 'truncateTo')
+    follower.needsRecopy = true
+    leader.lead(2)
+    follower.follow(leader, 2)
+    await until(() => !follower.needsRecopy)
+    expect(truncateTo).toHaveBeenCalledWith(0, { mayBeCommitted: true })
   })
 })
