@@ -8,7 +8,7 @@ import { formatManifest, parseManifest } from '../src/manifest/manifest-file.ts'
 import { batchOf, sequenced, type TestBatch } from './support/batches.ts'
 import { assignmentsOf, config, Directories } from './support/directories.ts'
 import { append, readAll } from './support/log-calls.ts'
-import { LogFixture } from './support/log-fixture.ts'
+import { LogFixture, tools } from './support/log-fixture.ts'
 import {
   appendAsCoordinator,
   markerOf,
@@ -405,3 +405,79 @@ test.each(['close', 'abandon'] as const)(
     expect(await run(directories)).toEqual([0, 2, 3])
   },
 )
+
+test('a restore is rejected if the retry follows many split batches', thorough, async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open()
+  const log = await directories.make(manager)
+  for (const batch of [sequenced(0, 40), sequenced(40, 1, { seed: 40 }), batchOf()]) {
+    await log.roll()
+    await append(log, batch)
+  }
+  await manager.close()
+  const path = join(log.path, '00000000000000000040.log')
+  const backup = readFileSync(path)
+  rmSync(path)
+  const split = Array.from({ length: 41 }, (_, seed) => sequenced(seed, 1, { seed, producerId: 8 }))
+  await run(directories, split)
+  writeFileSync(path, backup)
+  await expect(run(directories)).rejects.toThrow('offsets 40 and 82')
+})
+
+test.each([
+  ['original', { codec: CODEC_GZIP }, {}],
+  ['retry', {}, { codec: CODEC_GZIP }],
+])(
+  'sequences decide if the %s exceeds the decompression limit',
+  thorough,
+  async (_, lost, retry) => {
+    await using directories = await Directories.make()
+    const { restore } = await loseSegment(directories, 'a repair', batchOf(), sequenced(1, 2, lost))
+    await run(directories, [sequenced(1, 3, retry)])
+    restore()
+    const decompress = tools.compression.decompress.bind(tools.compression)
+    using limited = vi.spyOn(tools.compression, 'decompress')
+    limited.mockImplementation((codec, bytes, max) =>
+      decompress(codec, bytes, codec === CODEC_GZIP ? 1 : max),
+    )
+    await expect(directories.open({}, {}, assignmentsOf()).then(() => 'started')).rejects.toThrow(
+      'offsets 1 and 4',
+    )
+  },
+)
+
+test("another producer's equal record without a timestamp is no retry", thorough, async () => {
+  await using directories = await Directories.make()
+  const lost = sequenced(1, 1, { timestamp: -1 })
+  const { restore } = await loseSegment(directories, 'a repair', batchOf(), lost)
+  await run(directories, [withNewId(1, { timestamp: -1 })])
+  restore()
+  expect(await run(directories)).toEqual([0, 1, 2, 3])
+})
+
+test('a follower that has fetched its gap again starts without a manifest', thorough, async () => {
+  await using directories = await Directories.make()
+  await loseSegment(directories, 'a deletion')
+  const assignments = assignmentsOf({ isOnlyReplica: false })
+  const manager = await directories.open({}, {}, assignments)
+  const log = manager.get('t', 0)!
+  await log.truncateTo(offset(1))
+  for (const batch of [lostBatch(), batchOf(), inNextEpoch(1)]) await append(log, batch)
+  await manager.close()
+  rmSync(join(log.path, 'segment-manifest'))
+  expect((await directories.open({}, {}, assignments)).get('t', 0)!.logEndOffset).toBe(4)
+})
+
+test('deleting the manifest and a stale lost-records keeps both copies', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a deletion')
+  await run(directories)
+  restore()
+  await run(directories, [inNextEpoch(1)])
+  const manifestPath = join(directories.paths[0]!, 't-0', 'segment-manifest')
+  rmSync(manifestPath)
+  await expect(run(directories)).rejects.toThrow('offsets 1 and 3')
+  rmSync(manifestPath, { force: true })
+  rmSync(join(directories.paths[0]!, 'lost-records'))
+  expect(await run(directories)).toEqual([0, 1, 2, 3])
+})

@@ -2,9 +2,9 @@ import { offset } from '@samsa/base'
 import { LogRestoreConflictError } from '../errors.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { type TrackedGap, untrackedGapOf } from '../partition/tracked-gap.ts'
-import { readRecordIdentities } from './record-identities.ts'
+import { readRecordIdentities, UNDECODABLE } from './record-identities.ts'
 import { replayProducers } from './replay-producers.ts'
-import { mayRepeat, RetryScan, type ScannedBatch } from './retry-scan.ts'
+import { mayRepeat, RetryScan, type ScannedBatch, sharesSequence } from './retry-scan.ts'
 
 /**
  * Rejects with `LogRestoreConflictError` if batches that were missing at the previous start are back, and the log now
@@ -40,7 +40,8 @@ export async function checkRestored(core: LogCore): Promise<void> {
 /** Without a manifest, `lost-records` still has the gaps, but not when they were found. Assumes the earliest offset. */
 function findUnlistedGaps(core: LogCore): TrackedGap[] {
   if (core.manifest !== undefined) return []
-  const lost = core.lostRanges().filter(({ isGap }) => isGap)
+  // Replication fills a pending gap, and that is not a restore.
+  const lost = core.lostRanges().filter(({ isGap, state }) => isGap && state === 'lost')
   return lost.map(({ from, to }) => untrackedGapOf({ from, to, foundAt: to }))
 }
 
@@ -54,26 +55,40 @@ async function hasRestoredBatch(core: LogCore, gaps: readonly TrackedGap[]): Pro
   return false
 }
 
+type Pair = readonly [original: ScannedBatch, retry: ScannedBatch]
+
+function findPair(batch: ScannedBatch, matches: readonly ScannedBatch[]): Pair | undefined {
+  for (const match of matches) {
+    if (mayRepeat(batch, match)) return [batch, match]
+    if (mayRepeat(match, batch)) return [match, batch]
+  }
+  return undefined
+}
+
 /** Searches `others` for the first record of any of `batches`. Only one batch's records are in memory at a time. */
 async function findFirstRecord(
   core: LogCore,
   batches: readonly ScannedBatch[],
   others: readonly ScannedBatch[],
-): Promise<readonly [original: ScannedBatch, retry: ScannedBatch] | undefined> {
+): Promise<Pair | undefined> {
   if (batches.length === 0 || others.length === 0) return undefined
   const byIdentity = new Map<string, ScannedBatch[]>()
   for (const batch of batches) {
     for (const identity of await readRecordIdentities(core, batch, 1)) {
+      if (identity === UNDECODABLE) {
+        const overlapping = others.filter((it) => sharesSequence(batch, it))
+        const pair = findPair(batch, overlapping)
+        if (pair !== undefined) return pair
+        continue
+      }
       if (!byIdentity.has(identity)) byIdentity.set(identity, [])
       byIdentity.get(identity)!.push(batch)
     }
   }
   for (const other of others) {
     for (const identity of await readRecordIdentities(core, other, Infinity)) {
-      for (const batch of byIdentity.get(identity) ?? []) {
-        if (mayRepeat(batch, other)) return [batch, other]
-        if (mayRepeat(other, batch)) return [other, batch]
-      }
+      const pair = findPair(other, byIdentity.get(identity) ?? [])
+      if (pair !== undefined) return pair
     }
   }
   return undefined

@@ -6,6 +6,9 @@ import { makeReadable } from '../partition/segment-readiness.ts'
 import { positionOf } from '../segment/locate.ts'
 import type { ScannedBatch } from './retry-scan.ts'
 
+/** Is among the identities of a batch whose records cannot be decoded. */
+export const UNDECODABLE = 'undecodable'
+
 /**
  * Returns strings of which a record shares at least one with its retry: its key, value and headers, together with
  * either its sequence or its timestamp. A corrupt batch has none. Rejects with `DiskError`.
@@ -38,7 +41,12 @@ function* identifyRecords(
   function* identify(content: string, sequence: number, delta: bigint): Generator<string, void> {
     yield `${content} sequence ${producerId} ${producerEpoch} ${sequence}`
     // This sum is the producer's timestamp even with LogAppendTime. A retry in a transaction keeps its sequence.
-    if (!isTransactional) yield `${content} timestamp ${baseTimestampWide + delta}`
+    const timestamp = baseTimestampWide + delta
+    if (isTransactional) return
+    // Without a timestamp, nothing links the equal records of two producers.
+    yield timestamp === -1n
+      ? `${content} producer ${producerId}`
+      : `${content} timestamp ${timestamp}`
   }
   try {
     const record = openRecords(batch, compression)
@@ -50,6 +58,7 @@ function* identifyRecords(
     }
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error
+    yield UNDECODABLE
     // Consumers may be able to read a batch that exceeds the decompression limit, so it counts as one record.
     yield* identify(hashBytes(checksum, batch.payload), batch.baseSequence, 0n)
   }

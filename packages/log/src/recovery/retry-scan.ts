@@ -15,12 +15,18 @@ import { ProducerState } from '../producer/producer-state.ts'
  * before new records, so they directly follow a reset.
  */
 
-/** Batches compared from a reset on. More than can be in flight, because a producer may split them for the retry. */
-const RETRY_BATCHES_MAX = 32
+/** Batches always compared from a reset on. Later ones are compared up to the number of records that were in flight. */
+const RETRY_BATCHES_MIN = 32
+/** Records assumed to be in flight in a producer's batches before the first gap, which the scan does not read. */
+const UNSCANNED_RECORDS_MAX = 1000
 
 export interface ScannedBatch {
   readonly baseOffset: Offset
   readonly sizeBytes: number
+  readonly producerId: ProducerId
+  readonly producerEpoch: number
+  readonly baseSequence: number
+  readonly recordCount: number
   /** Whether the batch was missing at the previous start. */
   readonly isRestored: boolean
   readonly gap: TrackedGap | undefined
@@ -35,7 +41,8 @@ interface ScannedProducer {
   readonly lastSequence: number
   readonly recent: ScannedBatch[]
   readonly resetAt: number
-  readonly retriesLeft: number
+  readonly batchesLeft: number
+  readonly recordsLeft: number
 }
 
 /** Whether an equal record in both batches is a retry since the loss, which this restore turns into a duplicate. */
@@ -46,13 +53,23 @@ export function mayRepeat(original: ScannedBatch, retry: ScannedBatch): boolean 
   return retry.resetAt > baseOffset && retry.resetAt >= (gap?.foundAt ?? Infinity)
 }
 
+export function sharesSequence(one: ScannedBatch, other: ScannedBatch): boolean {
+  if (one.producerId !== other.producerId || one.producerEpoch !== other.producerEpoch) return false
+  return (
+    decrementSequence(one.baseSequence, other.baseSequence) < other.recordCount ||
+    decrementSequence(other.baseSequence, one.baseSequence) < one.recordCount
+  )
+}
+
 /** Collects the originals and their possible retries from batch headers. Every gap must have `foundAt`. */
 export class RetryScan extends ProducerState {
-  readonly originals = new Set<ScannedBatch>()
+  readonly originals: Set<ScannedBatch> = new Set()
   readonly retries: ScannedBatch[] = []
   readonly #scanned = new Map<ProducerId, ScannedProducer>()
   readonly #gaps: readonly TrackedGap[]
   readonly #firstFoundAt: number
+  /** The most records that any producer can have had in flight, up to and including an original. */
+  #inFlightRecordsMax = 0
 
   constructor(gaps: readonly TrackedGap[]) {
     super()
@@ -73,22 +90,49 @@ export class RetryScan extends ProducerState {
   }
 
   #addBatch(batch: BatchView): void {
-    const { baseOffset, lastSequence, producerEpoch, producerId, sizeBytes } = batch
+    const { baseOffset, baseSequence, lastSequence, producerEpoch, producerId, sizeBytes } = batch
     const last = this.#scanned.get(producerId)
     const isReset = baseOffset >= this.#firstFoundAt && this.#isReset(batch, last)
     const resetAt = isReset ? baseOffset : (last?.resetAt ?? -1)
-    const retriesLeft = isReset ? RETRY_BATCHES_MAX : (last?.retriesLeft ?? 0) - 1
+    const recordCount = batch.lastOffsetDelta + 1
+    const batchesLeft = isReset ? RETRY_BATCHES_MIN : (last?.batchesLeft ?? 0)
+    const recordsLeft = isReset ? this.#inFlightRecordsMax : (last?.recordsLeft ?? 0)
     const gap = this.#gaps.find(({ from, to }) => from <= baseOffset && baseOffset < to)
     const isRestored = gap !== undefined && isIn(gap.missing, baseOffset)
-    const scanned = { baseOffset, sizeBytes, isRestored, gap, resetAt }
+    const scanned = {
+      baseOffset,
+      sizeBytes,
+      producerId,
+      producerEpoch,
+      baseSequence,
+      recordCount,
+      isRestored,
+      gap,
+      resetAt,
+    }
     if (gap !== undefined) this.originals.add(scanned)
-    if (retriesLeft > 0) this.retries.push(scanned)
+    if (batchesLeft > 0 || recordsLeft > 0) this.retries.push(scanned)
     const recent = last?.recent ?? []
     if (recent.push(scanned) > PRODUCER_BATCHES_MAX) {
       const oldest = recent.shift()!
       if (baseOffset < lossOffsetOf(oldest)) this.originals.delete(oldest)
     }
-    this.#scanned.set(producerId, { producerEpoch, lastSequence, recent, resetAt, retriesLeft })
+    if (gap !== undefined) {
+      const unscanned =
+        recent.length < PRODUCER_BATCHES_MAX
+          ? Math.min(recent[0]!.baseSequence, UNSCANNED_RECORDS_MAX)
+          : 0
+      const inFlight = recent.reduce((sum, it) => sum + it.recordCount, unscanned)
+      this.#inFlightRecordsMax = Math.max(this.#inFlightRecordsMax, inFlight)
+    }
+    this.#scanned.set(producerId, {
+      producerEpoch,
+      lastSequence,
+      recent,
+      resetAt,
+      batchesLeft: batchesLeft - 1,
+      recordsLeft: recordsLeft - recordCount,
+    })
   }
 
   #isReset(batch: BatchView, last: ScannedProducer | undefined): boolean {
