@@ -384,7 +384,8 @@ export class LogRestoreConflictError extends BrokerError {
     super(
       `${path} cannot be restored, because a producer has retried one of its batches: consumers would read it at ` +
         `offsets ${originalOffset} and ${retryOffset}. Move the file out of the log directory, put back the file ` +
-        'that it replaced, if any, and start the node again. "samsa dump --records" prints the records of the moved file.',
+        'that it replaced, if any, and start the node again. "samsa dump --records" prints the records of the moved file. ' +
+        'If you restored nothing, keep the file and follow docs/damaged-files.md instead.',
     )
   }
 }
