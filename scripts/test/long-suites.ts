@@ -107,13 +107,13 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'sim-operator', kind: 'simulated', script: ['sim:operator', '--seeds', '100'] },
   { name: 'sim-balancer', kind: 'simulated', script: ['sim:balancer', '--seeds', '10000'] },
 
-  { name: 'mutants', kind: 'exclusive', script: ['mutants'] },
   {
     name: 'thorough',
     kind: 'exclusive',
     script: ['test', 'unit', 'sim', 'e2e', 'compat'],
     environment: thorough,
   },
+  { name: 'mutants', kind: 'exclusive', script: ['mutants'] },
   { name: 'apache-comparisons', kind: 'real', script: ['compat:apache'], requires: [apacheKafka] },
   { name: 'apache-tools', kind: 'real', script: ['compat:tools'], requires: [apacheKafka] },
   {
