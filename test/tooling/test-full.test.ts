@@ -53,8 +53,8 @@ test('the table has a row for each suite, and a failure does not stop the later 
 })
 
 test('an exclusive suite finishes before any other starts', () => {
-  const scripts = { 'chaos:load': 'echo', 'docker:test': 'echo', mutants: 'echo' }
-  const { lines } = runFull(scripts, 'chaos-clients', 'docker', 'mutants')
+  const scripts = { 'chaos:load': 'echo', 'docker:test': 'echo', 'fuzz:codecs': 'echo' }
+  const { lines } = runFull(scripts, 'chaos-clients', 'docker', 'fuzz')
   expect(lines.slice(1, 3).map((line) => line.split(',')[0])).toEqual([
     'chaos-clients started',
     '[1/3] chaos-clients passed',
