@@ -23,6 +23,8 @@ import {
   type Subscription,
 } from './member.ts'
 
+/** A broker replaces a silent connection to the controller only when a forwarded request times out. */
+const CREATE_MS_MAX = 90_000
 const GROUP_VERSION = 'group.version'
 const COMMITTERS = ['committer1', 'committer2', 'committer3']
 const CONVERGED_MS_MAX = 60_000
@@ -116,13 +118,19 @@ export class GroupLoad {
    */
   async settle(): Promise<void> {
     this.run.isSettling = true
+    const { admin, simulation } = this.#world
     const topic = { name: LATE_TOPIC, partitions: PARTITIONS }
-    try {
-      await this.#world.admin.createTopic({ ...topic, replicationFactor: this.#replicationFactor })
-    } catch (error) {
-      // Ignore TOPIC_ALREADY_EXISTS: the client retries after a timeout, and its first attempt may have created the
-      // topic.
-      if ((error as ClientError).errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw error
+    const untilMs = simulation.nowMs + CREATE_MS_MAX
+    for (;;) {
+      try {
+        await admin.createTopic({ ...topic, replicationFactor: this.#replicationFactor })
+        return
+      } catch (error) {
+        const { code, errorCode } = error as ClientError
+        // An attempt that timed out may have created the topic.
+        if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return
+        if (code !== 'CLIENT_TIMED_OUT' || simulation.nowMs >= untilMs) throw error
+      }
     }
   }
 
