@@ -118,20 +118,19 @@ export class GroupLoad {
    */
   async settle(): Promise<void> {
     this.run.isSettling = true
-    const { admin, simulation } = this.#world
+    const { admin } = this.#world
     const topic = { name: LATE_TOPIC, partitions: PARTITIONS }
-    const untilMs = simulation.nowMs + CREATE_MS_MAX
-    for (;;) {
+    await this.#world.eventually(`${LATE_TOPIC} is created`, CREATE_MS_MAX, async () => {
       try {
         await admin.createTopic({ ...topic, replicationFactor: this.#replicationFactor })
-        return
       } catch (error) {
-        const { code, errorCode } = error as ClientError
+        const { code, errorCode, message } = error as ClientError
+        if (code === 'CLIENT_TIMED_OUT') return message
         // An attempt that timed out may have created the topic.
-        if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return
-        if (code !== 'CLIENT_TIMED_OUT' || simulation.nowMs >= untilMs) throw error
+        if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw error
       }
-    }
+      return undefined
+    })
   }
 
   /**
