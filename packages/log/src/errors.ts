@@ -382,7 +382,7 @@ export class LogRestoreConflictError extends BrokerError {
 
   constructor(path: string, originalOffset: number, retryOffset: number) {
     super(
-      `${path} cannot be restored, because a producer has retried one of its batches: consumers would read it at ` +
+      `${path} cannot be restored, because a producer may have retried one of its batches: consumers would read it at ` +
         `offsets ${originalOffset} and ${retryOffset}. Move the file out of the log directory, put back the file ` +
         'that it replaced, if any, and start the node again. "samsa dump --records" prints the records of the moved file. ' +
         'If you restored nothing, keep the file and follow docs/damaged-files.md instead.',

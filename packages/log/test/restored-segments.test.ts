@@ -425,15 +425,17 @@ test('a restore is rejected if the retry follows many split batches', thorough, 
 })
 
 test.each([
-  ['original', { codec: CODEC_GZIP }, {}],
-  ['retry', {}, { codec: CODEC_GZIP }],
+  ['original', { codec: CODEC_GZIP }, sequenced(1, 3)],
+  ['retry', {}, sequenced(1, 3, { codec: CODEC_GZIP })],
+  ['original of a retry with a new ID', { codec: CODEC_GZIP }, withNewId(3, {})],
+  ['retry with a new ID', {}, withNewId(3, { codec: CODEC_GZIP })],
 ])(
-  'sequences decide if the %s exceeds the decompression limit',
+  'a restore is rejected if the %s exceeds the decompression limit',
   thorough,
   async (_, lost, retry) => {
     await using directories = await Directories.make()
     const { restore } = await loseSegment(directories, 'a repair', batchOf(), sequenced(1, 2, lost))
-    await run(directories, [sequenced(1, 3, retry)])
+    await run(directories, [retry])
     restore()
     const decompress = tools.compression.decompress.bind(tools.compression)
     using limited = vi.spyOn(tools.compression, 'decompress')

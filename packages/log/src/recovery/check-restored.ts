@@ -4,7 +4,7 @@ import type { LogCore } from '../partition/log-core.ts'
 import { type TrackedGap, untrackedGapOf } from '../partition/tracked-gap.ts'
 import { readRecordIdentities, UNDECODABLE } from './record-identities.ts'
 import { replayProducers } from './replay-producers.ts'
-import { mayRepeat, RetryScan, type ScannedBatch, sharesSequence } from './retry-scan.ts'
+import { mayOverlap, mayRepeat, RetryScan, type ScannedBatch } from './retry-scan.ts'
 
 /**
  * Rejects with `LogRestoreConflictError` if batches that were missing at the previous start are back, and the log now
@@ -76,7 +76,8 @@ async function findFirstRecord(
   for (const batch of batches) {
     for (const identity of await readRecordIdentities(core, batch, 1)) {
       if (identity === UNDECODABLE) {
-        const overlapping = others.filter((it) => sharesSequence(batch, it))
+        // Consumers may be able to read a batch that exceeds the decompression limit, so assume that it is a duplicate.
+        const overlapping = others.filter((it) => mayOverlap(batch, it))
         const pair = findPair(batch, overlapping)
         if (pair !== undefined) return pair
         continue

@@ -38,29 +38,25 @@ function* identifyRecords(
   recordsMax: number,
 ): Generator<string, void> {
   const { baseTimestampWide, isTransactional, producerEpoch, producerId } = batch
-  function* identify(content: string, sequence: number, delta: bigint): Generator<string, void> {
-    yield `${content} sequence ${producerId} ${producerEpoch} ${sequence}`
-    // This sum is the producer's timestamp even with LogAppendTime. A retry in a transaction keeps its sequence.
-    const timestamp = baseTimestampWide + delta
-    if (isTransactional) return
-    // Without a timestamp, nothing links the equal records of two producers.
-    yield timestamp === -1n
-      ? `${content} producer ${producerId}`
-      : `${content} timestamp ${timestamp}`
-  }
   try {
     const record = openRecords(batch, compression)
     while (record.recordsRead < recordsMax && record.next()) {
       const fields = [record, ...record.headers].flatMap(({ key, value }) => [key, value])
       const hashes = fields.map((field) => hashBytes(checksum, field))
       const content = hashBytes(checksum, Buffer.from(hashes.join()))
-      yield* identify(content, record.sequence, record.timestampDelta)
+      yield `${content} sequence ${producerId} ${producerEpoch} ${record.sequence}`
+      // A retry in a transaction keeps its sequence.
+      if (isTransactional) continue
+      // This sum is the producer's timestamp even with LogAppendTime.
+      const timestamp = baseTimestampWide + record.timestampDelta
+      // Without a timestamp, nothing links the equal records of two producers.
+      yield timestamp === -1n
+        ? `${content} producer ${producerId}`
+        : `${content} timestamp ${timestamp}`
     }
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error
     yield UNDECODABLE
-    // Consumers may be able to read a batch that exceeds the decompression limit, so it counts as one record.
-    yield* identify(hashBytes(checksum, batch.payload), batch.baseSequence, 0n)
   }
 }
 

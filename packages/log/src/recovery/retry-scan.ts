@@ -27,6 +27,7 @@ export interface ScannedBatch {
   readonly producerEpoch: number
   readonly baseSequence: number
   readonly recordCount: number
+  readonly isTransactional: boolean
   /** Whether the batch was missing at the previous start. */
   readonly isRestored: boolean
   readonly gap: TrackedGap | undefined
@@ -53,7 +54,9 @@ export function mayRepeat(original: ScannedBatch, retry: ScannedBatch): boolean 
   return retry.resetAt > baseOffset && retry.resetAt >= (gap?.foundAt ?? Infinity)
 }
 
-export function sharesSequence(one: ScannedBatch, other: ScannedBatch): boolean {
+/** Whether the headers allow a common record. Only a retry in a transaction is sure to keep its sequence. */
+export function mayOverlap(one: ScannedBatch, other: ScannedBatch): boolean {
+  if (!one.isTransactional && !other.isTransactional) return true
   if (one.producerId !== other.producerId || one.producerEpoch !== other.producerEpoch) return false
   return (
     decrementSequence(one.baseSequence, other.baseSequence) < other.recordCount ||
@@ -106,6 +109,7 @@ export class RetryScan extends ProducerState {
       producerEpoch,
       baseSequence,
       recordCount,
+      isTransactional: batch.isTransactional,
       isRestored,
       gap,
       resetAt,
