@@ -75,20 +75,18 @@ async function findFirstRecord(
   const byIdentity = new Map<string, ScannedBatch[]>()
   for (const batch of batches) {
     for (const identity of await readRecordIdentities(core, batch, 1)) {
-      if (identity === UNDECODABLE) {
-        // Consumers may be able to read a batch that exceeds the decompression limit, so assume that it is a duplicate.
-        const overlapping = others.filter((it) => mayOverlap(batch, it))
-        const pair = findPair(batch, overlapping)
-        if (pair !== undefined) return pair
-        continue
-      }
       if (!byIdentity.has(identity)) byIdentity.set(identity, [])
       byIdentity.get(identity)!.push(batch)
     }
   }
   for (const other of others) {
     for (const identity of await readRecordIdentities(core, other, Infinity)) {
-      const pair = findPair(other, byIdentity.get(identity) ?? [])
+      // Consumers may be able to read a batch that exceeds the decompression limit, so assume that it is a duplicate.
+      const matches =
+        identity === UNDECODABLE
+          ? batches.filter((it) => mayOverlap(other, it))
+          : (byIdentity.get(identity) ?? [])
+      const pair = findPair(other, matches)
       if (pair !== undefined) return pair
     }
   }
