@@ -243,10 +243,10 @@ export interface PartitionLog {
    * Removes everything at and above `offset`. Used by followers and the Raft log. If `offset` is only in remote
    * storage, the log restarts empty at its log start offset, because the producer state at `offset` is unknown.
    *
-   * Removing records that consumers fetched needs disk space for a copy of one segment. Without that space, only the
+   * Removing records that consumers may have fetched needs disk space for a copy of one segment. Without it, only the
    * later segments are removed, and this rejects with `LogPostponedError`. The log stays usable.
    */
-  truncateTo(offset: Offset, options?: TruncateOptions): Promise<void>
+  truncateTo(offset: Offset): Promise<void>
   /** Removes all records and restarts the log at `offset`, for example after a snapshot was fetched. */
   truncateFullyAndStartAt(offset: Offset): Promise<void>
   /**
@@ -533,9 +533,4 @@ export interface LogManager {
   close(): Promise<void>
   /** Releases file descriptors and locks without writing the clean shutdown marker, as a crash would. */
   abandon(): Promise<void>
-}
-
-export interface TruncateOptions {
-  /** Whether the removed records may have been committed, so that consumers could fetch them before a broker restart. */
-  readonly mayBeCommitted?: boolean
 }

@@ -238,21 +238,17 @@ test.for(['a full disk', 'a disk that fills up'])(
 )
 
 test.for([
-  { to: 6, mayBeCommitted: true, isCopied: true },
-  { to: 6, mayBeCommitted: false, isCopied: false },
-  { to: 18, mayBeCommitted: true, isCopied: false },
-])(
-  'after a restart, only committed records from before it need a copy: %o',
-  async (row, context) => {
-    context.skip(process.platform === 'win32', 'Windows truncates in place')
-    await using fixture = new LogFixture({ limits: LIMITS })
-    await (await filledLog(fixture, 9)).abandon()
-    const log = await filledLog(fixture, 1)
-    const { ino } = statSync(fixture.path(SEGMENT))
-    await log.truncateTo(offset(row.to), row)
-    expect(statSync(fixture.path(SEGMENT)).ino !== ino).toBe(row.isCopied)
-  },
-)
+  { to: 6, isCopied: true },
+  { to: 18, isCopied: false },
+])('after a restart, only the records from before it need a copy: %o', async (row, context) => {
+  context.skip(process.platform === 'win32', 'Windows truncates in place')
+  await using fixture = new LogFixture({ limits: LIMITS })
+  await (await filledLog(fixture, 9)).abandon()
+  const log = await filledLog(fixture, 1)
+  const { ino } = statSync(fixture.path(SEGMENT))
+  await log.truncateTo(offset(row.to))
+  expect(statSync(fixture.path(SEGMENT)).ino !== ino).toBe(row.isCopied)
+})
 
 test('a read during a truncation gets no span, and its position is forgotten', async () => {
   await using fixture = new LogFixture({ limits: LIMITS })

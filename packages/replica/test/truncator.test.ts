@@ -98,16 +98,6 @@ test('the log is unchanged if the leader changes while the records are being cop
   expect(await new Follower().truncate(5, true)).toMatchObject({ levels: [], end: 20, count: 0 })
 })
 
-test.for([true, false])(
-  'records above the high watermark may be committed if the election was unclean: %s',
-  async (isUnclean) => {
-    const follower = new Follower()
-    follower.replay([2], isUnclean ? 1 : -1)
-    await follower.truncate(15)
-    expect(follower.log.truncateTo).toHaveBeenCalledWith(15, { mayBeCommitted: isUnclean })
-  },
-)
-
 test.for([
   { epoch: 1, copies: [20] },
   { epoch: 2, copies: [20, 20] },

@@ -1,6 +1,7 @@
 import {
   type BrokerError,
   type LeaderEpoch,
+  METADATA_TOPIC_ID,
   NO_OFFSET,
   offset,
   type Offset,
@@ -16,6 +17,7 @@ import type { LogEnvironment } from '../environment.ts'
 import type { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import { LogCorruptBatchError, LogOfflineError, LogPostponedError } from '../errors.ts'
 import { offlineError, toPostponedError } from '../files/disk-faults.ts'
+import { FUTURE_DIRECTORY_SUFFIX } from '../files/names.ts'
 import type { SegmentManifest } from '../manifest/manifest-file.ts'
 import { hidesTransactions, type OffsetRange, type UndecidedGap } from '../manifest/offset-range.ts'
 import type { ProducerBatch, ProducerEntry } from '../producer/producer-entry.ts'
@@ -218,7 +220,9 @@ export class LogCore implements AppendState {
     this.undecided =
       loaded.damage.undecided?.filter(({ from }) => from <= loaded.logEndOffset) ?? []
     this.gaps = loaded.manifest?.gaps?.map(untrackedGapOf) ?? []
-    for (const segment of loaded.segments.all) segment.inheritedTo = segment.sizeBytes
+    // Sockets outlive their process, and no checkpoint is recent enough to show what consumers had fetched.
+    if (identity.topicId !== METADATA_TOPIC_ID && !identity.path.endsWith(FUTURE_DIRECTORY_SUFFIX))
+      for (const segment of loaded.segments.all) segment.consumedTo = segment.sizeBytes
     const { active } = loaded.segments
     active.writtenFrom = Math.min(active.writtenFrom, active.sizeBytes)
     this.noteFirstSegment()

@@ -27,7 +27,6 @@ import type {
   ReadOptions,
   ReplicaBatchSource,
   TimestampOffset,
-  TruncateOptions,
 } from '../types.ts'
 import { abortedTransactions } from './aborted-transactions.ts'
 import { adoptFiles } from './adopt-files.ts'
@@ -190,13 +189,13 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
     })
   }
 
-  async truncateTo(at: Offset, { mayBeCommitted = false }: TruncateOptions = {}): Promise<void> {
+  async truncateTo(at: Offset): Promise<void> {
     const { core } = this
     try {
       await this.#truncate(
         at,
         (copy) => truncateLog(core, at, copy),
-        () => copyIfConsumed(core, at, mayBeCommitted),
+        () => copyIfConsumed(core, at),
       )
     } catch (error) {
       if (!(error instanceof TruncationDiskFullError)) throw error

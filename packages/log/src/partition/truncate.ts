@@ -29,18 +29,14 @@ export interface PrefixCopy {
  * Creates the copy for `truncateLog` if consumers' sockets may refer to the bytes that it removes. Locking is as for
  * `truncateLog`. The log is unchanged, even if this rejects with `TruncationDiskFullError`.
  */
-export async function copyIfConsumed(
-  core: LogCore,
-  to: Offset,
-  mayBeCommitted: boolean,
-): Promise<PrefixCopy | undefined> {
+export async function copyIfConsumed(core: LogCore, to: Offset): Promise<PrefixCopy | undefined> {
   const { config, environment, identity, segments } = core
   const index = segments.floorIndex(to)
   if (to >= core.logEndOffset || index < 0) return undefined
   // On Windows, a crash in the rename could lose the segment. Without sendfile, no copy is needed there.
   if (environment.disk.unlinksOpenRenameTarget?.() === true) return undefined
   const segment = segments.at(index)!
-  const consumedTo = Math.max(segment.consumedTo, mayBeCommitted ? segment.inheritedTo : 0)
+  const { consumedTo } = segment
   if (consumedTo === 0) return undefined
   return environment.files.pin(segment.files, async () => {
     await makeSearchable(environment, segment, config)
@@ -155,7 +151,7 @@ async function shortenFiles(
     await environment.disk.syncDirectory(core.identity.path)
   }
   segment.sizeBytes = position
-  segment.inheritedTo = Math.min(segment.inheritedTo, position)
+  segment.consumedTo = Math.min(segment.consumedTo, position)
   // Clear the corruption flag. Any corrupt batch that survived the truncation will be detected again.
   segment.isDamaged = false
   core.corruptBatches.forget(segment.log.path)

@@ -33,10 +33,8 @@ export class Segment {
   sizeBytes: number
   /** The highest file position at which a span has ended. It outlasts the span, as sendfile's use of the file does. */
   sentTo: number
-  /** Like `sentTo`, but only for the spans of consumers, which may not check CRCs. */
+  /** Like `sentTo`, but only for consumers, which may not check CRCs. Covers all bytes from before a restart. */
   consumedTo: number
-  /** End of the bytes that the file had at load. An earlier process's sockets may still refer to the committed ones. */
-  inheritedTo: number
   /** File position up to which the kernel has been asked to write dirty pages to disk. */
   writtenBackTo: number
   /** Whether the `.log` file has preallocated space after its batches. */
@@ -101,7 +99,6 @@ export class Segment {
     this.sizeBytes = sizeBytes
     this.sentTo = 0
     this.consumedTo = 0
-    this.inheritedTo = 0
     this.writtenBackTo = sizeBytes
     this.isPreallocated = false
     this.isIndexLoaded = false
@@ -156,7 +153,6 @@ export class Segment {
   forgetSpans(): void {
     this.sentTo = 0
     this.consumedTo = 0
-    this.inheritedTo = 0
   }
 
   get offsetIndexRoom(): number {

@@ -393,7 +393,6 @@ export class PartitionFetcher implements SessionMember {
       partition,
       topicId,
       highWatermark: isAhead ? logEndOffset : logStartOffset,
-      isRecopy: true,
     }
     const truncate = (): Promise<void> =>
       this.#tools.truncator.truncate(replica, logStartOffset, this.leader, () => this.isOver)

@@ -10,13 +10,10 @@ export interface TruncatorOptions {
   readonly uncleanElections: { has(topicId: Uuid, partition: number): boolean }
 }
 
-export interface TruncatedReplica extends Pick<
+export type TruncatedReplica = Pick<
   FollowedPartition,
   'highWatermark' | 'log' | 'partition' | 'topicId'
-> {
-  /** Whether the log will be copied again, so that committed records are removed without being lost. */
-  readonly isRecopy?: boolean
-}
+>
 
 /** A truncation that the log has postponed, with the end and epoch that the log was left with. */
 interface PostponedTruncation {
@@ -59,7 +56,7 @@ export class Truncator {
    * Rejects with the same errors as `truncateTo`. A retry saves the records again only if the first file lacks some.
    */
   async truncate(
-    { log, topicId, partition, highWatermark, isRecopy = false }: TruncatedReplica,
+    { log, topicId, partition, highWatermark }: TruncatedReplica,
     at: Offset,
     leader: NodeId,
     isCancelled: () => boolean,
@@ -91,7 +88,7 @@ export class Truncator {
         if (saved === undefined && isCancelled()) return
         hasRoom = undefined
       } else if (mayBeLossy && isCancelled()) return
-      await log.truncateTo(at, { mayBeCommitted: mayBeLossy || isRecopy })
+      await log.truncateTo(at)
     } catch (error) {
       if (!(error instanceof LogPostponedError)) throw error
       const left = { logEndOffset: log.logEndOffset, epoch: log.latestLeaderEpoch }

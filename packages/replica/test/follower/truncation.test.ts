@@ -129,16 +129,3 @@ test('a restarted follower with no room to copy a committed segment removes the 
     expect(await follower.content()).toEqual(await leader.content())
   })
 })
-
-test('a log that is copied again counts as committed, although no record is lost', async () => {
-  await inCluster(2, async ({ brokers, until }) => {
-    const [leader, follower] = [brokers[0]!, brokers[1]!]
-    for (const broker of brokers) await broker.fill(1, 5)
-    const truncateTo = vi.spyOn(follower.log, 'truncateTo')
-    follower.needsRecopy = true
-    leader.lead(2)
-    follower.follow(leader, 2)
-    await until(() => !follower.needsRecopy)
-    expect(truncateTo).toHaveBeenCalledWith(0, { mayBeCommitted: true })
-  })
-})
