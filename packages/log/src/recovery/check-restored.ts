@@ -6,6 +6,9 @@ import { readRecordIdentities, UNDECODABLE } from './record-identities.ts'
 import { replayProducers } from './replay-producers.ts'
 import { mayOverlap, mayRepeat, RetryScan, type ScannedBatch } from './retry-scan.ts'
 
+/** Limits the possible retries that are in memory at a time. */
+const SCAN_STEP_OFFSETS = 100_000
+
 /**
  * Rejects with `LogRestoreConflictError` if batches that were missing at the previous start are back, and the log now
  * has both a lost record and its retry. That happens if the loss was accepted, no snapshot had the lost sequences, or
@@ -13,20 +16,13 @@ import { mayOverlap, mayRepeat, RetryScan, type ScannedBatch } from './retry-sca
  * Call before `trackGaps` replaces the manifest's gaps. Also rejects with `DiskError`.
  */
 export async function checkRestored(core: LogCore): Promise<void> {
-  const { config, environment, logEndOffset, logStartOffset, segments } = core
+  const { config, environment, segments } = core
   // Single segments of a compacted log cannot be restored, and its manifest does not list the missing parts of a gap.
   if (config.isCompacted) return
   const known = core.gaps.length > 0 ? core.gaps : findUnlistedGaps(core)
   const gaps = known.filter((gap) => gap.foundAt !== undefined)
   if (!(await hasRestoredBatch(core, gaps))) return
-  const scan = new RetryScan(gaps)
-  scan.endOffset = offset(Math.max(Math.min(...gaps.map(({ from }) => from)), logStartOffset))
-  await replayProducers(environment, segments, config, scan, logEndOffset)
-  const [originals, { retries }] = [[...scan.originals], scan]
-  // A retry keeps the order of the records, so if two batches overlap, one contains the first record of the other.
-  const pair =
-    (await findFirstRecord(core, originals, retries)) ??
-    (await findFirstRecord(core, retries, originals))
+  const pair = await findRepeatedBatch(core, gaps)
   if (pair === undefined) return
   // A manifest that is written during the shutdown must make the next start fail too.
   core.gaps = known
@@ -56,6 +52,27 @@ async function hasRestoredBatch(core: LogCore, gaps: readonly TrackedGap[]): Pro
 }
 
 type Pair = readonly [original: ScannedBatch, retry: ScannedBatch]
+
+async function findRepeatedBatch(
+  core: LogCore,
+  gaps: readonly TrackedGap[],
+): Promise<Pair | undefined> {
+  const { config, environment, logEndOffset, logStartOffset, segments } = core
+  const scan = new RetryScan(gaps)
+  scan.endOffset = offset(Math.max(Math.min(...gaps.map(({ from }) => from)), logStartOffset))
+  while (scan.endOffset < logEndOffset) {
+    const upTo = offset(Math.min(scan.endOffset + SCAN_STEP_OFFSETS, logEndOffset))
+    await replayProducers(environment, segments, config, scan, upTo)
+    if (scan.retries.length === 0) continue
+    const [originals, retries] = [[...scan.originals], scan.retries.splice(0)]
+    // A retry keeps the order of the records, so if two batches overlap, one contains the first record of the other.
+    const pair =
+      (await findFirstRecord(core, originals, retries)) ??
+      (await findFirstRecord(core, retries, originals))
+    if (pair !== undefined) return pair
+  }
+  return undefined
+}
 
 function findPair(batch: ScannedBatch, matches: readonly ScannedBatch[]): Pair | undefined {
   for (const match of matches) {

@@ -11,7 +11,7 @@ export const UNDECODABLE = 'undecodable'
 
 /**
  * Returns strings of which a record shares at least one with its retry: its key, value and headers, together with
- * either its sequence or its timestamp. A corrupt batch has none. Rejects with `DiskError`.
+ * its sequence, producer ID or timestamp. A corrupt batch has none. Rejects with `DiskError`.
  */
 export function readRecordIdentities(
   { config, environment, segments }: LogCore,
@@ -44,15 +44,16 @@ function* identifyRecords(
       const fields = [record, ...record.headers].flatMap(({ key, value }) => [key, value])
       const hashes = fields.map((field) => hashBytes(checksum, field))
       const content = hashBytes(checksum, Buffer.from(hashes.join()))
-      yield `${content} sequence ${producerId} ${producerEpoch} ${record.sequence}`
       // A retry in a transaction keeps its sequence.
-      if (isTransactional) continue
+      if (isTransactional) {
+        yield `${content} sequence ${producerId} ${producerEpoch} ${record.sequence}`
+        continue
+      }
+      yield `${content} producer ${producerId}`
       // This sum is the producer's timestamp even with LogAppendTime.
       const timestamp = baseTimestampWide + record.timestampDelta
       // Without a timestamp, nothing links the equal records of two producers.
-      yield timestamp === -1n
-        ? `${content} producer ${producerId}`
-        : `${content} timestamp ${timestamp}`
+      if (timestamp !== -1n) yield `${content} timestamp ${timestamp}`
     }
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error

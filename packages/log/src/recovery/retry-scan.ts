@@ -17,8 +17,6 @@ import { ProducerState } from '../producer/producer-state.ts'
 
 /** Batches always compared from a reset on. Later ones are compared up to the number of records that were in flight. */
 const RETRY_BATCHES_MIN = 32
-/** Records assumed to be in flight in a producer's batches before the first gap, which the scan does not read. */
-const UNSCANNED_RECORDS_MAX = 1000
 
 export interface ScannedBatch {
   readonly baseOffset: Offset
@@ -27,6 +25,8 @@ export interface ScannedBatch {
   readonly producerEpoch: number
   readonly baseSequence: number
   readonly recordCount: number
+  /** The most records that its producer can have had in flight, up to and including this batch. */
+  readonly inFlightRecordsMax: number
   readonly isTransactional: boolean
   /** Whether the batch was missing at the previous start. */
   readonly isRestored: boolean
@@ -71,8 +71,8 @@ export class RetryScan extends ProducerState {
   readonly #scanned = new Map<ProducerId, ScannedProducer>()
   readonly #gaps: readonly TrackedGap[]
   readonly #firstFoundAt: number
-  /** The most records that any producer can have had in flight, up to and including an original. */
-  #inFlightRecordsMax = 0
+  /** The maximum over the originals. It is first computed at a reset, when most of a gap's batches are ruled out. */
+  #inFlightRecordsMax: number | undefined
 
   constructor(gaps: readonly TrackedGap[]) {
     super()
@@ -99,9 +99,16 @@ export class RetryScan extends ProducerState {
     const resetAt = isReset ? baseOffset : (last?.resetAt ?? -1)
     const recordCount = batch.lastOffsetDelta + 1
     const batchesLeft = isReset ? RETRY_BATCHES_MIN : (last?.batchesLeft ?? 0)
-    const recordsLeft = isReset ? this.#inFlightRecordsMax : (last?.recordsLeft ?? 0)
+    const recordsLeft = isReset ? this.#findInFlightRecordsMax() : (last?.recordsLeft ?? 0)
     const gap = this.#gaps.find(({ from, to }) => from <= baseOffset && baseOffset < to)
     const isRestored = gap !== undefined && isIn(gap.missing, baseOffset)
+    const recent = last?.recent ?? []
+    const completed = recent.at(-PRODUCER_BATCHES_MAX)
+    // Sequences also count the records that precede the scan or are still missing.
+    const inFlightRecordsMax =
+      completed?.producerEpoch === producerEpoch
+        ? decrementSequence(lastSequence, completed.baseSequence)
+        : baseSequence + recordCount
     const scanned = {
       baseOffset,
       sizeBytes,
@@ -109,6 +116,7 @@ export class RetryScan extends ProducerState {
       producerEpoch,
       baseSequence,
       recordCount,
+      inFlightRecordsMax,
       isTransactional: batch.isTransactional,
       isRestored,
       gap,
@@ -116,19 +124,12 @@ export class RetryScan extends ProducerState {
     }
     if (gap !== undefined) this.originals.add(scanned)
     if (batchesLeft > 0 || recordsLeft > 0) this.retries.push(scanned)
-    const recent = last?.recent ?? []
     if (recent.push(scanned) > PRODUCER_BATCHES_MAX) {
       const oldest = recent.shift()!
       if (baseOffset < lossOffsetOf(oldest)) this.originals.delete(oldest)
     }
-    if (gap !== undefined) {
-      const unscanned =
-        recent.length < PRODUCER_BATCHES_MAX
-          ? Math.min(recent[0]!.baseSequence, UNSCANNED_RECORDS_MAX)
-          : 0
-      const inFlight = recent.reduce((sum, it) => sum + it.recordCount, unscanned)
-      this.#inFlightRecordsMax = Math.max(this.#inFlightRecordsMax, inFlight)
-    }
+    if (gap !== undefined && this.#inFlightRecordsMax !== undefined)
+      this.#inFlightRecordsMax = Math.max(this.#inFlightRecordsMax, inFlightRecordsMax)
     this.#scanned.set(producerId, {
       producerEpoch,
       lastSequence,
@@ -137,6 +138,12 @@ export class RetryScan extends ProducerState {
       batchesLeft: batchesLeft - 1,
       recordsLeft: recordsLeft - recordCount,
     })
+  }
+
+  #findInFlightRecordsMax(): number {
+    return (this.#inFlightRecordsMax ??= this.originals
+      .values()
+      .reduce((max, it) => Math.max(max, it.inFlightRecordsMax), 0))
   }
 
   #isReset(batch: BatchView, last: ScannedProducer | undefined): boolean {

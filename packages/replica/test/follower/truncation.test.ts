@@ -1,5 +1,5 @@
 import { offset } from '@samsa/base'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { inCluster } from './support/cluster.ts'
 
 /** Describes a log as its leader epochs in order, each with its number of records. */
