@@ -209,6 +209,11 @@ export interface PartitionLog {
    * not recognize a retry of that batch, so replication waits. A move keeps the producer state.
    */
   readonly gapsWithSequences: readonly OffsetRange[]
+  /**
+   * Lost offsets that followers may have kept, and whose retries this log cannot recognize. It rejects idempotent
+   * producers that have no later batch, until the loss is accepted.
+   */
+  readonly gapsWithUnknownProducers: readonly OffsetRange[]
 
   /** Bytes passed to `append` that have not completed yet. */
   readonly appendQueueBytes: number

@@ -147,26 +147,23 @@ test(
   },
 )
 
-test.each([true, false])(
-  'a retry after a power failure waits until the loss is accepted (only replica: %s)',
-  async (isOnlyReplica) => {
-    await using directories = await Directories.make()
-    await loseSegment(directories, 'a power failure')
-    const send = async (batch: Uint8Array): Promise<number> => {
-      const manager = await directories.open({}, {}, assignmentsOf({ isOnlyReplica }))
-      const { errorCode } = await append(manager.get('t', 0)!, batch)
-      await manager.abandon()
-      return errorCode
-    }
-    expect(await send(lostBatch())).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    // The producer must still learn of the loss, or it would commit an incomplete transaction.
-    expect(await send(sequenced(2))).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
-    expect(await send(sequenced(0, 1, { producerId: 8 }))).toBe(ErrorCode.NONE)
-    expect(await send(lostBatch())).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    rmSync(join(directories.paths[0]!, 'lost-records'))
-    expect(await send(lostBatch())).toBe(ErrorCode.NONE)
-  },
-)
+test('a retry after a power failure waits until the loss is accepted', async () => {
+  await using directories = await Directories.make()
+  await loseSegment(directories, 'a power failure')
+  const send = async (batch: Uint8Array): Promise<number> => {
+    const manager = await directories.open({}, {}, assignmentsOf())
+    const { errorCode } = await append(manager.get('t', 0)!, batch)
+    await manager.abandon()
+    return errorCode
+  }
+  expect(await send(lostBatch())).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+  // The producer must still learn of the loss, or it would commit an incomplete transaction.
+  expect(await send(sequenced(2))).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  expect(await send(sequenced(0, 1, { producerId: 8 }))).toBe(ErrorCode.NONE)
+  expect(await send(lostBatch())).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+  rmSync(join(directories.paths[0]!, 'lost-records'))
+  expect(await send(lostBatch())).toBe(ErrorCode.NONE)
+})
 
 test.each([
   ['with regrouped records', 'a deletion', batchOf(), sequenced(1, 2)],
@@ -196,6 +193,45 @@ test.each([
   expect(logged.mock.calls.filter(([level]) => level === 'warn').map((it) => it[2])).toEqual(
     Array(count).fill({ partition: 't-0', producerId: 7, originalOffset: 1, retryOffset: 3 }),
   )
+})
+
+/** Starts as one of several replicas, appends the batches, crashes, and returns their error codes. */
+async function sendToReplicated(
+  directories: Directories,
+  ...batches: Uint8Array[]
+): Promise<number[]> {
+  const manager = await directories.open({}, {}, assignmentsOf({ isOnlyReplica: false }))
+  const codes: number[] = []
+  for (const batch of batches) codes.push((await append(manager.get('t', 0)!, batch)).errorCode)
+  await manager.abandon()
+  return codes
+}
+
+test.each(['the loss of the snapshots', 'a power failure'])(
+  'after %s, a leader rejects every batch that its followers may have kept',
+  async (cause) => {
+    await using directories = await Directories.make()
+    await loseSegment(directories, cause, sequenced(0, 1, { producerId: 9 }))
+    const possible = [lostBatch(), inNextEpoch(1), sequenced(0, 1, { producerId: 8 })]
+    const rejections = possible.map(() => ErrorCode.KAFKA_STORAGE_ERROR)
+    expect(await sendToReplicated(directories, ...possible)).toEqual(rejections)
+    const safe = [batchOf(), sequenced(1, 1, { producerId: 9 })]
+    expect(await sendToReplicated(directories, ...safe)).toEqual([0, 0])
+    expect(await sendToReplicated(directories, ...possible)).toEqual(rejections)
+    rmSync(join(directories.paths[0]!, 't-0', 'segment-manifest'))
+    expect(await sendToReplicated(directories, ...possible)).toEqual(rejections)
+    rmSync(join(directories.paths[0]!, 'lost-records'))
+    expect(await sendToReplicated(directories, lostBatch())).toEqual([0])
+  },
+)
+
+test('a leader whose snapshot has the lost sequences rejects only their retries', async () => {
+  await using directories = await Directories.make()
+  await loseSegment(directories, 'a deletion')
+  for (const producerId of [8, 9]) {
+    const codes = await sendToReplicated(directories, lostBatch(), sequenced(0, 1, { producerId }))
+    expect(codes).toEqual([ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NONE])
+  }
 })
 
 test('a restore is accepted if the duplicate is older than the loss', thorough, async () => {
@@ -315,6 +351,10 @@ test.each([
   ['a new epoch and more records', sequenced(0, 3, { seed: 1, producerEpoch: 1 })],
   ['only the second record', withNewId(1, { seed: 2, timestamp: 1001 })],
   ['an earlier record first', withNewId(2, { seed: 0, timestamp: 999 })],
+  [
+    'a new epoch and new timestamps',
+    sequenced(0, 2, { seed: 1, producerEpoch: 1, timestamp: 1500 }),
+  ],
   ['another codec', sequenced(1, 2, { seed: 1, codec: CODEC_GZIP })],
   ['more records and new timestamps', sequenced(1, 3, { seed: 1, timestamp: 1500 })],
 ])('a restore is rejected after a retry with %s', async (_, retry) => {
@@ -407,21 +447,27 @@ test.each(['close', 'abandon'] as const)(
 )
 
 test('a restore is rejected if the retry follows many split batches', thorough, async () => {
+  const count = 1100
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
-  for (const batch of [sequenced(0, 40), sequenced(40, 1, { seed: 40 }), batchOf()]) {
+  manager.updateConfig('t', { ...config, segmentBytes: 1 << 20 })
+  for (const batch of [
+    sequenced(0, count, { valueBytes: 1 }),
+    sequenced(count, 1, { timestamp: 1 }),
+    batchOf(),
+  ]) {
     await log.roll()
     await append(log, batch)
   }
   await manager.close()
-  const path = join(log.path, '00000000000000000040.log')
+  const path = join(log.path, '00000000000000001100.log')
   const backup = readFileSync(path)
   rmSync(path)
-  const split = Array.from({ length: 41 }, (_, seed) => sequenced(seed, 1, { seed, producerId: 8 }))
-  await run(directories, split)
+  const split = Array.from({ length: count }, (_, at) => sequenced(at, 1, { producerId: 8 }))
+  await run(directories, [...split, sequenced(count, 1, { timestamp: 1, producerId: 8 })])
   writeFileSync(path, backup)
-  await expect(run(directories)).rejects.toThrow('offsets 40 and 82')
+  await expect(run(directories)).rejects.toThrow('offsets 1100 and 2202')
 })
 
 test.each([

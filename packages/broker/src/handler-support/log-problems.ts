@@ -26,7 +26,8 @@ export async function describeLogProblems(
     if (lost.length > named.length) named.push(`and ${lost.length - named.length} more ranges`)
     problems.push(
       `records are lost: ${named.join(', ')}. Restore them as docs/damaged-files.md describes, or accept the loss; ` +
-        `then delete ${absolutePath}/${LOST_RECORDS_FILE} to clear this problem`,
+        `then delete ${absolutePath}/${LOST_RECORDS_FILE} to clear this problem. Once a loss is accepted, producers ` +
+        'can retry lost records, and a follower that kept them has them twice',
     )
   }
   const shareFailures = shareCoordinator.loadFailures()
@@ -51,6 +52,15 @@ export async function describeLogProblems(
       )
     }
     problems.push(...describeDamage(log, absolutePath))
+    const [gap] = log.gapsWithUnknownProducers
+    // A loss is listed once the replica has led. Until then, it gets no Produce requests.
+    if (gap !== undefined && lost.some(({ partition }) => partition === log.name)) {
+      problems.push(
+        `${log.name} rejects idempotent producers while this broker leads it, because it cannot recognize retries of the ` +
+          `lost ${formatOffsetRange(gap)}. If a follower has those records, wait until it is in the ISR and replace ` +
+          'this replica as docs/repairing-log-files.md describes. Otherwise accept the loss',
+      )
+    }
   }
   if (problems.length <= PROBLEMS_MAX) return problems
   return [

@@ -82,13 +82,13 @@ export async function settleLosses(settlement: LossSettlement): Promise<readonly
 async function examineGaps({ assignments, lostRecords }: LossSettlement, log: Log): Promise<void> {
   const { core, name, partition, topic } = log
   const lost: OffsetRange[] = lostRecords.gapsOf(name)
+  const isOnlyReplica = assignments?.byName(topic, partition)?.isOnlyReplica !== false
   if (core.config.isTiered) {
-    const isOnlyReplica = assignments?.byName(topic, partition)?.isOnlyReplica !== false
     const { gaps, hiding } = await findHidingGaps(core, lostRecords.unrepaired(name), isOnlyReplica)
     core.undecided = [...core.undecided, ...hiding]
     lost.push(...gaps, ...core.undecided.filter(hidesTransactions))
   }
-  await trackGaps(core, lost)
+  await trackGaps(core, lost, isOnlyReplica)
 }
 
 /** Returns the gaps that earlier starts found in a log that has since lost its manifest and `lost-markers`. */

@@ -33,6 +33,8 @@ export interface ListedGap extends OffsetRange {
    * which would accept the next sequence and so hide the loss from the producer.
    */
   readonly sequences?: readonly LastSequence[] | undefined
+  /** Set if other replicas may have kept the batches, and no snapshot has their sequences. */
+  readonly lacksSequences?: true | undefined
   /** Set if remote storage had none of them after the loss. */
   readonly isUncopied?: true
   /** Set if it had only those below this offset. A later copy covers the others, but lacks their batches. */

@@ -53,6 +53,8 @@ export interface LogDamage {
   readonly gaps: readonly OffsetRange[]
   /** The producers whose last batches were in those gaps, according to the snapshots from before recovery. */
   readonly producers: readonly ProducerEntry[]
+  /** The gaps for which `producers` is complete. */
+  readonly snapshottedGaps: readonly OffsetRange[]
   /** An offset that the log is known to have reached. */
   readonly endOffset: number
   /** Whether the log may have gone on to any later offset. */
@@ -279,15 +281,24 @@ export class LogCore implements AppendState {
     })
   }
 
+  /** See `PartitionLog`. */
+  get gapsWithUnknownProducers(): readonly OffsetRange[] {
+    return this.gaps.filter(
+      (it) => it.lacksSequences && it.missing.length > 0 && this.#isUnaccepted(it),
+    )
+  }
+
+  #isUnaccepted(gap: OffsetRange): boolean {
+    return gap.to > this.logStartOffset && this.lostRanges().some((lost) => overlaps(lost, gap))
+  }
+
   /** See `AppendState`. */
   checkRetry(batch: BatchView, original: ProducerBatch | undefined): number {
     if (this.gaps.length === 0) return ErrorCode.NONE
     const current = this.producers.get(batch.producerId)
     // OUT_OF_ORDER_SEQUENCE_NUMBER would make the producer send the records again under a new epoch or ID.
     const mayRepeat = (gap: TrackedGap): boolean =>
-      gap.to > this.logStartOffset &&
-      mayRepeatLostBatch(gap, batch, current) &&
-      this.lostRanges().some((lost) => overlaps(lost, gap))
+      mayRepeatLostBatch(gap, batch, current) && this.#isUnaccepted(gap)
     if (original === undefined && this.gaps.some(mayRepeat)) return ErrorCode.KAFKA_STORAGE_ERROR
     const at = (original ?? current)?.lastOffset ?? NO_OFFSET
     for (const { checkedAt, missing, to } of this.gaps) {

@@ -85,6 +85,10 @@ export class LogProperties {
     return this.core.gapsWithSequences
   }
 
+  get gapsWithUnknownProducers(): PartitionLog['gapsWithUnknownProducers'] {
+    return this.core.gapsWithUnknownProducers
+  }
+
   get undecidedGaps(): PartitionLog['undecidedGaps'] {
     return this.core.undecidedGaps
   }

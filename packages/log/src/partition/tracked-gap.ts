@@ -31,13 +31,14 @@ export const isIn = (ranges: readonly OffsetRange[], at: number): boolean =>
 export const overlaps = (one: OffsetRange, other: OffsetRange): boolean =>
   one.from < other.to && other.from < one.to
 
-/** Whether a batch starts at a sequence that its producer has used already, possibly in a missing part of the gap. */
+/** Whether a batch starts at a sequence that its producer may have used in a missing part of the gap. */
 export function mayRepeatLostBatch(
-  { missing, sequences = [] }: TrackedGap,
+  { lacksSequences, missing, sequences = [] }: TrackedGap,
   { baseSequence, producerEpoch, producerId }: BatchView,
   current: LastSequence | undefined,
 ): boolean {
   if (current !== undefined && current.producerEpoch > producerEpoch) return false
+  if (lacksSequences && (current?.lastOffset ?? -1) < (missing.at(-1)?.to ?? -1)) return true
   const isUsed = (last: LastSequence | undefined): boolean =>
     last?.producerId === producerId &&
     last.producerEpoch === producerEpoch &&

@@ -58,11 +58,12 @@ function listGaps({ config, gaps, logStartOffset, segments }: LogCore): ListedGa
         (isUncopied !== true && to > segments.first.baseOffset) ||
         checkedAt >= segments.active.baseOffset,
     )
-    .map(({ copiedTo, foundAt, from, isUncopied, missing, sequences, to }) => ({
+    .map(({ copiedTo, foundAt, from, isUncopied, lacksSequences, missing, sequences, to }) => ({
       from,
       to,
       copiedTo,
       sequences,
+      lacksSequences,
       // Compaction can leave a missing part after every batch.
       ...(!config.isCompacted && { missing, foundAt }),
       ...(isUncopied && { isUncopied }),

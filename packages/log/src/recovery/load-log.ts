@@ -29,6 +29,7 @@ import {
   type LoadHints,
   type LoadingLog,
   loadProducers,
+  type LostProducers,
   readLostProducers,
   removeSegments,
 } from './loading-log.ts'
@@ -131,7 +132,7 @@ async function loadSegments(log: LoadingLog, found: readonly string[]): Promise<
     segments: log.segments,
     manifest: log.manifest,
     isManifestStale: isRebuilt || isRecovered || damage.hasChanged,
-    damage: { ...damage, producers: lostProducers },
+    damage: { ...damage, ...lostProducers },
     epochs,
     producers,
     snapshots,
@@ -195,7 +196,7 @@ async function describeDamage(
   comparison: SegmentComparison,
   names: readonly string[],
   logEndOffset: number,
-): Promise<Omit<LogDamage, 'producers'>> {
+): Promise<Omit<LogDamage, keyof LostProducers>> {
   const { hasChanged, isBehind, isEndUnknown } = comparison
   const gaps = comparison.gaps
     .map(({ from, to }) => ({ from, to: Math.min(to, logEndOffset) }))

@@ -5,7 +5,7 @@ import { unlinkIfThere } from '../files/small-files.ts'
 import type { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
 import type { SegmentManifest } from '../manifest/manifest-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
-import type { PendingSnapshot } from '../partition/log-core.ts'
+import type { LogDamage, PendingSnapshot } from '../partition/log-core.ts'
 import type { ProducerEntry } from '../producer/producer-entry.ts'
 import type { ProducerState } from '../producer/producer-state.ts'
 import type { ProducerSnapshots } from '../producer/snapshots.ts'
@@ -79,19 +79,25 @@ export async function removeSegments(log: LoadingLog, segments: readonly Segment
   }
 }
 
-/** See `LogDamage.producers`. Call before recovery, which rebuilds the snapshots without the lost batches. */
+export type LostProducers = Pick<LogDamage, 'producers' | 'snapshottedGaps'>
+
+/** Call before recovery, which rebuilds the snapshots without the lost batches. */
 export async function readLostProducers(
-  { gaps }: LoadingLog,
+  { gaps, hints, manifest }: LoadingLog,
   snapshots: ProducerSnapshots,
-): Promise<ProducerEntry[]> {
-  const lost: ProducerEntry[] = []
+): Promise<LostProducers> {
+  const producers: ProducerEntry[] = []
+  const snapshottedGaps: OffsetRange[] = []
   for (const { from, to } of gaps) {
     const next = snapshots.offsets.find((at) => at >= to) ?? offset(to)
     const after = await snapshots.loadNewest(next)
     for (const entry of after?.producers ?? [])
-      if (from <= entry.lastOffset && entry.lastOffset < to) lost.push(entry)
+      if (from <= entry.lastOffset && entry.lastOffset < to) producers.push(entry)
+    // An unlisted snapshot may be from an interrupted recovery.
+    const isTrusted = hints.isCleanStop || manifest?.snapshots.some(([at]) => at === next)
+    if (after?.at === next && isTrusted) snapshottedGaps.push({ from, to })
   }
-  return lost
+  return { producers, snapshottedGaps }
 }
 
 export async function loadProducers(

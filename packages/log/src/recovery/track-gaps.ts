@@ -14,7 +14,11 @@ import { replayProducers } from './replay-producers.ts'
  * Adds these losses to the gaps of a loaded log, and finds what is still missing of each. The producers get the
  * sequences of restored batches, which a snapshot from the time of the loss may lack. Rejects like `checkRestored`.
  */
-export async function trackGaps(core: LogCore, lost: readonly OffsetRange[]): Promise<void> {
+export async function trackGaps(
+  core: LogCore,
+  lost: readonly OffsetRange[],
+  isOnlyReplica: boolean,
+): Promise<void> {
   const { config, environment, logEndOffset, logStartOffset, segments } = core
   await checkRestored(core)
   const tracked: TrackedGap[] = []
@@ -38,6 +42,7 @@ export async function trackGaps(core: LogCore, lost: readonly OffsetRange[]): Pr
       missing,
       foundAt: Math.min(logEndOffset, ...earlier.map((it) => it.foundAt ?? Infinity)),
       sequences: findLostSequences(core, gap),
+      ...(!isOnlyReplica && !hasSequences(core, gap) && { lacksSequences: true }),
       restoredOffsets: [...scan.producers.values()]
         .filter((it) => it.lastSequence >= 0)
         .map((it) => it.lastOffset),
@@ -58,6 +63,18 @@ function findLostSequences(core: LogCore, gap: OffsetRange): LastSequence[] {
       byOffset.set(lastOffset, { producerId, producerEpoch, lastSequence, lastOffset })
   }
   return [...byOffset.values()]
+}
+
+/** Whether this start or an earlier one has read the sequences of every part of the gap whose loss is not accepted. */
+function hasSequences(core: LogCore, gap: OffsetRange): boolean {
+  const earlier = core.gaps.filter((it) => !it.lacksSequences)
+  const known = mergeRanges([...earlier, ...core.damage.snapshottedGaps], 0)
+  const unknown = core.gaps.filter((it) => it.lacksSequences)
+  return clipRanges(core.lostRanges(), gap.from, gap.to).every(
+    (lost) =>
+      known.some((it) => it.from <= lost.from && lost.to <= it.to) &&
+      !unknown.some((it) => overlaps(it, lost)),
+  )
 }
 
 /** Records the offsets between the batches that it replays. */
