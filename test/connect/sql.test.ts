@@ -383,7 +383,8 @@ describe.for(['postgres', 'mysql', 'mariadb'] as const)('%s', (name) => {
         'primary.key.mode': 'none',
         'delete.enabled': 'false',
       })
-      const countSavepoints = async () => (await sql("SHOW GLOBAL STATUS LIKE 'Com_savepoint'"))[0]
+      const countSavepoints = async () =>
+        (await sql("SHOW GLOBAL STATUS LIKE 'Com_release_savepoint'"))[0]
       const before = await countSavepoints()
       await sink.write(['a', 'b', null, 'd'].map((title, id) => row(table, { id, title })))
       expect(await sql(`SELECT id FROM ${table} ORDER BY id`)).toEqual(['0', '1', '3'])
@@ -436,7 +437,7 @@ describe.for(['postgres', 'mysql', 'mariadb'] as const)('%s', (name) => {
     const id = await findWriter()
     await sql(isPostgres ? `SELECT pg_terminate_backend(${id})` : `KILL ${id}`)
     expect(await failure).toBeInstanceOf(RetriableError)
-    expect(sink.logs.join()).toContain(isPostgres ? 'duplicate rows' : 'MyISAM')
+    expect(sink.logs.join()).toMatch(isPostgres ? /duplicate rows/ : /^$/)
   })
 
   test('reads a row that gets the same whole second as the one before it', async () => {

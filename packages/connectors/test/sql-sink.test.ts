@@ -8,6 +8,7 @@ import {
 } from '@samsa/connect/api'
 import { describe, expect, test } from 'vitest'
 import type { Dialect } from '../src/sql/database/jdbc-url.ts'
+import type { TriggerPresence } from '../src/sql/database/session.ts'
 import { converterNames, createConverter, passThrough, startRegistry } from './sinks/converters.ts'
 import { FakeSession } from './sinks/fake-session.ts'
 import { of, struct } from './sinks/schemas.ts'
@@ -318,8 +319,8 @@ describe('a write that is retried', () => {
   const records = place([row(1, 'a')], 7)
 
   test.for([
-    ['mysql', 'INSERT', 'insert', true, /t-0 from offset 7.*MyISAM/],
-    ['mysql', 'INSERT', 'upsert', true, /MyISAM/],
+    ['mysql', 'INSERT', 'insert', true, /^$/],
+    ['mysql', 'INSERT', 'upsert', true, /^$/],
     ['mysql', 'INSERT', 'insert', false, /^$/],
     ['mysql', 'BEGIN', 'insert', true, /^$/],
     ['postgres', 'INSERT', 'insert', true, /^$/],
@@ -351,6 +352,100 @@ describe('a write that is retried', () => {
       const upserting = await start(session, UPSERT)
       for (const batch of [records, records, records])
         await expect(upserting.write(batch)).rejects.toThrow(RetriableError)
+    },
+  )
+})
+
+describe('a lost MySQL connection', () => {
+  /** Starts a sink on a table whose trigger copies the values that start with `log` to a MyISAM table. */
+  async function startAudited(triggers: TriggerPresence, isTransactional = true) {
+    const session = new FakeSession('mysql')
+    const run = session.run.bind(session)
+    const audit: string[] = []
+    const loss = { step: '', count: 0 }
+    const interrupt = (step: string) => {
+      if (step === 'ROLLBACK' || (step === loss.step && loss.count-- > 0))
+        throw new RetriableError('lost')
+    }
+    session.triggers = triggers
+    session.isTransactional = () => Promise.resolve(isTransactional)
+    session.close = () => run('ROLLBACK')
+    session.run = async (sql) => {
+      interrupt(sql)
+      await run(sql)
+    }
+    session.onExecute = (cells) => {
+      const logged = cells.map(String).filter((cell) => cell.startsWith('log'))
+      audit.push(...logged)
+      session.isIrreversible ||= logged.length > 0 || (!isTransactional && triggers !== 'view')
+      interrupt('INSERT')
+    }
+    const sink = await start(session, UPSERT)
+    /** Retries as the worker does, while the connection is lost `count` times at `step`. */
+    const deliver = async (values: string[], step = '', count = 1) => {
+      Object.assign(loss, { step, count })
+      const records = place(
+        values.map((value, id) => row(id, value)),
+        7,
+      )
+      for (;;)
+        try {
+          return await sink.write(records)
+        } catch (error) {
+          if (!(error instanceof RetriableError)) throw error
+        }
+    }
+    return { ...sink, audit, deliver }
+  }
+
+  test.for([
+    ['hidden', true, 'INSERT', ['a', 'log1', 'b'], ['log1', 'log2']],
+    ['hidden', true, 'COMMIT', [], ['log2']],
+    ['view', false, 'INSERT', ['log1'], ['log1', 'log2']],
+    ['some', false, 'INSERT', [], ['log2']],
+  ] as const)(
+    'repeats no trigger row: triggers %s, transactional %s, lost at %s',
+    async ([triggers, isTransactional, step, earlier, audit]) => {
+      const sink = await startAudited(triggers, isTransactional)
+      for (const value of earlier) await sink.deliver([value])
+      await expect(sink.deliver(['log2'], step)).rejects.toThrow(/t-0 from offset 7.*ENGINE=InnoDB/)
+      expect([sink.audit, sink.isAtomic()]).toEqual([audit, false])
+    },
+  )
+
+  test.for([
+    ['hidden', ['log1', 'log2'], ['log1', 'log2', 'log1']],
+    ['hidden', ['a', 'log2'], ['log2', 'log2']],
+    ['view', ['log1', 'log2'], ['log1', 'log1']],
+  ] as const)(
+    'fails in the retry that finds a trigger: %s, %j',
+    async ([triggers, values, audit]) => {
+      const sink = await startAudited(triggers, triggers !== 'view')
+      await expect(sink.deliver([...values], 'INSERT')).rejects.toThrow('may have repeated')
+      expect([sink.audit, sink.isAtomic()]).toEqual([audit, false])
+    },
+  )
+
+  test.for([true, false])(
+    'fails after five unchecked writes, transactional: %s',
+    async (isTransactional) => {
+      const sink = await startAudited('hidden', isTransactional)
+      await expect(sink.deliver(['log'], 'INSERT', 20)).rejects.toThrow(/offset 7.*5 times/)
+      expect([sink.audit.length, sink.logs.length, sink.isAtomic()]).toEqual([5, 1, false])
+    },
+  )
+
+  test.for([
+    ['none', true, 'INSERT', 20],
+    ['none', false, 'INSERT', 20],
+    ['hidden', true, 'COMMIT', 20],
+    ['hidden', true, 'INSERT', 1],
+  ] as const)(
+    'is retried without a warning: triggers %s, transactional %s, lost at %s %i times',
+    async ([triggers, isTransactional, step, count]) => {
+      const sink = await startAudited(triggers, isTransactional)
+      await sink.deliver(['a', 'b'], step, count)
+      expect(sink.logs).toEqual([])
     },
   )
 })

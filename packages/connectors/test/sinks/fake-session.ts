@@ -12,6 +12,7 @@ import {
   type Session,
   type TableColumn,
   type TableName,
+  type TriggerPresence,
 } from '../../src/sql/database/session.ts'
 
 type Cells = (string | null)[]
@@ -31,6 +32,9 @@ export class FakeSession implements Session {
   /** The first word and the parameters of each committed statement. */
   readonly committed: Cells[] = []
   resultColumns: readonly ResultColumn[] = []
+  triggers: TriggerPresence = 'none'
+  /** Whether the open transaction has written to a table without transactions. Set it in `onExecute`. */
+  isIrreversible: boolean = false
   clock: string = '2030-01-01 00:00:00'
   /** Throws to fail a statement. A `RangeError` stands for a value that the database rejects. */
   onExecute: (cells: Cells) => void = () => {}
@@ -56,6 +60,7 @@ export class FakeSession implements Session {
     const [, table, columns] =
       /^CREATE TABLE (\S+) \((.*?)(?:, PRIMARY KEY .*)?\)$/s.exec(sql) ?? []
     if (table !== undefined) this.tables.set(table, columns!)
+    if (sql === 'BEGIN') this.isIrreversible = false
     if (sql === 'COMMIT') this.committed.push(...this.#pending)
     if (sql === 'COMMIT' || sql === 'ROLLBACK') this.#pending = []
     return Promise.resolve()
@@ -84,6 +89,14 @@ export class FakeSession implements Session {
 
   isTransactional(): Promise<boolean> {
     return Promise.resolve(true)
+  }
+
+  hasIrreversibleWrites(): Promise<boolean> {
+    return Promise.resolve(this.isIrreversible)
+  }
+
+  findTriggers(): Promise<TriggerPresence> {
+    return Promise.resolve(this.triggers)
   }
 
   readComment(table: TableName): Promise<string> {

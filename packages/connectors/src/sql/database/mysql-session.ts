@@ -17,10 +17,12 @@ import {
   type Session,
   type TableColumn,
   type TableName,
+  type TriggerPresence,
 } from './session.ts'
 
 const PREPARED_COUNT_MAX = 32
 const NO_SUCH_TABLE = 1146
+const UNSUPPORTED_BY_ENGINE = 1178
 const INCOMPLETE_ROLLBACK = 1196
 /** The MySQL error codes that a bad record causes, such as a duplicate key, a value too long or a failed constraint. */
 const DATA_ERRORS = new Set([
@@ -145,6 +147,33 @@ export class MySqlSession implements Session {
     return warnings.some(([, code]) => Number(code) === INCOMPLETE_ROLLBACK)
   }
 
+  async hasIrreversibleWrites(): Promise<boolean> {
+    try {
+      await this.run('SAVEPOINT samsa_check')
+    } catch (error) {
+      // MariaDB rejects savepoints once a transaction has opened an Aria table, even if it wrote nothing there.
+      if (error instanceof ServerError && error.errno === UNSUPPORTED_BY_ENGINE) return true
+      throw error
+    }
+    // The rollback's warning covers the whole transaction, including the writes before the savepoint.
+    await this.run('ROLLBACK TO SAVEPOINT samsa_check')
+    return this.wasRollbackPartial()
+  }
+
+  async findTriggers(table: TableName): Promise<TriggerPresence> {
+    // A privilege that comes from a role or a database name pattern is not found, which gives `hidden`.
+    const granted = `privilege_type = 'TRIGGER' AND REPLACE(grantee, '''', '') = CURRENT_USER()`
+    const [row] = await this.#connection.query(`SELECT CASE
+      WHEN EXISTS (SELECT 1 FROM information_schema.tables WHERE ${matchTable(table)} AND table_type = 'VIEW') THEN 'view'
+      WHEN EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_object_schema = ${quoteSchema(table)}
+        AND event_object_table = ${quoteMySqlText(table.at(-1)!)}) THEN 'some'
+      WHEN EXISTS (SELECT 1 FROM information_schema.user_privileges WHERE ${granted})
+        OR EXISTS (SELECT 1 FROM information_schema.schema_privileges WHERE ${granted} AND table_schema = ${quoteSchema(table)})
+        OR EXISTS (SELECT 1 FROM information_schema.table_privileges WHERE ${granted} AND ${matchTable(table)}) THEN 'none'
+      ELSE 'hidden' END`)
+    return row![0] as TriggerPresence
+  }
+
   async readComment(table: TableName): Promise<string> {
     const rows = await this.#connection.query(`SELECT table_comment FROM information_schema.tables
       WHERE ${matchTable(table)}`)
@@ -223,9 +252,12 @@ export function quoteMySqlText(text: string): string {
   return `'${text.replaceAll(/['\\]/g, '$&$&').replaceAll('\0', '\\0')}'`
 }
 
+function quoteSchema(table: TableName): string {
+  return table.length > 1 ? quoteMySqlText(table[0]!) : 'DATABASE()'
+}
+
 function matchTable(table: TableName): string {
-  const schema = table.length > 1 ? quoteMySqlText(table[0]!) : 'DATABASE()'
-  return `table_schema = ${schema} AND table_name = ${quoteMySqlText(table.at(-1)!)}`
+  return `table_schema = ${quoteSchema(table)} AND table_name = ${quoteMySqlText(table.at(-1)!)}`
 }
 
 function readRow(payload: Buffer, isBinary: readonly boolean[]): ResultRow {

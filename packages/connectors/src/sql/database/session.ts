@@ -82,6 +82,9 @@ export type ResultRow = readonly (string | null)[]
 /** Why an SQL statement failed: `data` if a record's values or names are at fault, `table` if a table is missing. */
 export type FailureKind = 'data' | 'table' | 'other'
 
+/** Whether a MySQL table has triggers. `hidden` if the user may not list them. A view's tables may have any. */
+export type TriggerPresence = 'none' | 'some' | 'hidden' | 'view'
+
 /** A JDBC connector's database connection. A transient failure throws `RetriableError`, and it must then be closed. */
 export interface Session {
   readonly dialect: Dialect
@@ -98,6 +101,9 @@ export interface Session {
   isTransactional(table: TableName): Promise<boolean>
   /** Whether the last statement rolled back but could not undo everything, as with MySQL's MyISAM tables. */
   wasRollbackPartial?(): Promise<boolean>
+  /** MySQL only: whether the open transaction has written to a table without transactions. Undoes nothing. */
+  hasIrreversibleWrites?(): Promise<boolean>
+  findTriggers?(table: TableName): Promise<TriggerPresence>
   readComment(table: TableName): Promise<string>
   /** Replaces a table's comment, under a lock against concurrent updates. Call it outside a transaction. */
   updateComment(table: TableName, update: (comment: string) => string): Promise<void>

@@ -1,5 +1,4 @@
 import type { SinkRecord } from '@samsa/connect/api'
-import type { Dialect } from '../database/jdbc-url.ts'
 import type { Row } from './row-mapper.ts'
 
 /** How often the same rows may be inserted without a response before the task fails. It limits the duplicates. */
@@ -11,6 +10,8 @@ export interface PendingWrite {
   readonly rows: readonly Row[]
   /** True once COMMIT is sent, and from the start in a table without transactions. */
   readonly mayBeStored: boolean
+  /** True if MySQL has confirmed that the transaction wrote only to tables with transactions. */
+  readonly isReversible?: boolean
 }
 
 /** Reports what a retry may repeat if the connection was lost in a transaction, whose outcome is then unknown. */
@@ -23,19 +24,12 @@ export class LostWrites {
   }
 
   /** Returns the error to throw, which is `cause` if the write may be retried. */
-  report(dialect: Dialect, { rows, mayBeStored }: PendingWrite, cause: Error): Error {
+  report({ rows, mayBeStored }: PendingWrite, cause: Error): Error {
     const lost = `The connection was lost while writing ${listOffsets(rows)}.`
     const insert = mayBeStored
       ? rows.find(({ statement }) => statement.kind === 'insert')
       : undefined
-    if (insert === undefined) {
-      // The sink cannot rule such triggers out, because MySQL hides them from a user without the TRIGGER privilege.
-      if (dialect === 'mysql')
-        this.#warn(
-          `${lost} If a trigger writes to a table without transactions, such as a MyISAM table, the retry may repeat its rows there.`,
-        )
-      return cause
-    }
+    if (insert === undefined) return cause
     const message = `${lost} The rows may have been stored, so writing them again may add duplicate rows. To avoid that, use a primary key and insert.mode=upsert.`
     const count = (this.#insertCounts.get(insert.record) ?? 0) + 1
     this.#insertCounts.set(insert.record, count)
@@ -46,7 +40,7 @@ export class LostWrites {
   }
 }
 
-function listOffsets(rows: readonly Row[]): string {
+export function listOffsets(rows: readonly Row[]): string {
   const origins = rows.map(({ record }) => record.origin)
   const partitions = Map.groupBy(origins, ({ topic, partition }) => `${topic}-${partition}`)
   const starts = [...partitions].map(([name, [first]]) => `${name} from offset ${first!.offset}`)

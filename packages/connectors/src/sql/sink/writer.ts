@@ -17,6 +17,7 @@ import type { SinkSettings } from './settings.ts'
 import { applyRows, needsDistinctKeys } from './statements.ts'
 import { TableConflictError, TableNames } from './table-names.ts'
 import { explain, Tables } from './tables.ts'
+import { LostTriggerWriteError, type TargetTable, TriggerGuard } from './trigger-guard.ts'
 
 /** Limits the parameters of one SQL statement, because PostgreSQL's and MySQL's protocols count them in 16 bits. */
 const PARAMETER_COUNT_MAX = 30_000
@@ -47,8 +48,9 @@ export class SqlWriter implements SinkTask {
   readonly #schemaIds = new WeakMap<Schema, number>()
   /** The records that are already stored or rejected, which a retry of their batch skips. */
   readonly #finished = new WeakSet<SinkRecord>()
-  /** The quoted names of tables in which a rollback may undo nothing, such as MyISAM tables. */
-  readonly #nonTransactional = new Set<string>()
+  /** The tables that the task writes to, by their quoted names. */
+  readonly #targets = new Map<string, TargetTable>()
+  readonly #triggers = new TriggerGuard(this.#targets, (message) => this.#warnOnce(message))
   readonly #lostWrites = new LostWrites((message) => this.#warnOnce(message))
   #pending: PendingWrite | undefined
   #schemaCount = 0
@@ -111,7 +113,7 @@ export class SqlWriter implements SinkTask {
       const error = await this.#abandon(cause as Error)
       // Prevents an automatic task restart, which could recreate a dropped table empty or mix two topics in a table.
       if (error instanceof TableConflictError) this.isAtomic = false
-      if (error instanceof PartialRollbackError) this.isAtomic = false
+      if (forbidsRetry(error)) this.isAtomic = false
       await this.stop()
       throw error
     }
@@ -121,12 +123,14 @@ export class SqlWriter implements SinkTask {
   async #abandon(cause: Error): Promise<Error> {
     const [session, pending] = [this.#session, this.#pending]
     this.#pending = undefined
-    if (session === undefined || cause instanceof PartialRollbackError) return cause
-    if (session.dialect !== 'mysql' && !pending?.mayBeStored) return cause
+    if (session === undefined || pending === undefined || forbidsRetry(cause)) return cause
+    if (session.dialect !== 'mysql' && !pending.mayBeStored) return cause
     const failure = await rollBack(session, cause).catch((error: unknown) => error)
     if (failure instanceof PartialRollbackError) return failure
-    if (failure === undefined || pending === undefined) return cause
-    return this.#lostWrites.report(session.dialect, pending, cause)
+    if (failure === undefined) return cause
+    const error =
+      session.dialect === 'mysql' ? this.#triggers.recordLoss(pending, cause) : undefined
+    return error ?? this.#lostWrites.report(pending, cause)
   }
 
   async stop(): Promise<void> {
@@ -143,23 +147,33 @@ export class SqlWriter implements SinkTask {
     // Tables are created and altered before the transaction begins, because MySQL commits at every DDL statement.
     const mapped = await this.#map(session, records, attempt)
     if (mapped === undefined) return false
-    if (mapped.some(({ statement }) => this.#nonTransactional.has(statement.table)))
+    const isRetry = this.#triggers.isRetry(mapped)
+    if (isRetry) await this.#triggers.validateRetry(session, mapped)
+    if (mapped.some(({ statement }) => !this.#targets.get(statement.table)!.isTransactional))
       return this.#writeEach(session, mapped, attempt)
     const groups = groupRows(session, mapped, this.#settings.rowsMax)
     if (groups.length === 0) return true
+    // A retry starts with a single row, so that a trigger that fires for every row repeats only one before the check.
+    if (isRetry && groups[0]!.length > 1) groups.unshift(groups[0]!.splice(0, 1))
     await session.run('BEGIN')
     this.#pending = { rows: mapped, mayBeStored: false }
     if (attempt === 'immediate' && session.dialect === 'postgres')
       await session.run('SET CONSTRAINTS ALL IMMEDIATE')
     if (attempt !== 'fast') for (const rows of groups) await this.#applyValid(session, rows)
     try {
-      if (attempt === 'fast') for (const rows of groups) await apply(session, rows)
+      if (attempt === 'fast')
+        for (const rows of groups) {
+          await apply(session, rows)
+          if (isRetry && rows !== groups.at(-1)) await this.#triggers.check(session, mapped)
+        }
+      const isReversible = await this.#triggers.check(session, mapped)
       this.isAtomic = false
-      this.#pending = { rows: mapped, mayBeStored: true }
+      this.#pending = { rows: mapped, mayBeStored: true, isReversible }
       await session.run('COMMIT')
       return true
     } catch (error) {
-      if (error instanceof RetriableError || attempt === 'immediate') throw error
+      if (error instanceof RetriableError || forbidsRetry(error) || attempt === 'immediate')
+        throw error
       await rollBack(session, error as Error)
       return false
     }
@@ -168,6 +182,7 @@ export class SqlWriter implements SinkTask {
   /** Writes row by row, since a failed multi-row statement leaves an unknown part in a non-transactional table. */
   async #writeEach(session: Session, rows: readonly Row[], attempt: Attempt): Promise<boolean> {
     this.isAtomic = false
+    const checkedTables = new Set<string>()
     for (const row of rows) {
       // Each row gets an explicit transaction, because only then does MySQL report what a rollback could not undo.
       await session.run('BEGIN')
@@ -176,6 +191,12 @@ export class SqlWriter implements SinkTask {
         explainRow(session, row, error),
       )
       if (failure instanceof RetriableError) throw failure
+      // Checking every row for triggers would double the round trips.
+      if (!failure && (!checkedTables.has(row.statement.table) || this.#triggers.isRetry([row]))) {
+        checkedTables.add(row.statement.table)
+        const isReversible = await this.#triggers.check(session, [row])
+        this.#pending = { rows: [row], mayBeStored: true, isReversible }
+      }
       await (failure ? rollBack(session, failure) : session.run('COMMIT'))
       this.#pending = undefined
       if (!failure) this.#finished.add(row.record)
@@ -276,8 +297,8 @@ export class SqlWriter implements SinkTask {
     const columns = await this.#tables.resolve(session, name, fields, action === 'write')
     if (columns === undefined) return undefined
     const table = session.quote(...name.stored)
-    if (await session.isTransactional(name.stored)) this.#nonTransactional.delete(table)
-    else this.#nonTransactional.add(table)
+    const isTransactional = await session.isTransactional(name.stored)
+    this.#targets.set(table, { name: name.stored, isTransactional })
     for (const [index, column] of columns.entries())
       if (fields[index]!.isKey && column.collation?.endsWith('_ci'))
         this.#warnOnce(
@@ -289,6 +310,10 @@ export class SqlWriter implements SinkTask {
     this.#mappers.set(shape, mapper)
     return mapper
   }
+}
+
+function forbidsRetry(error: unknown): boolean {
+  return error instanceof PartialRollbackError || error instanceof LostTriggerWriteError
 }
 
 /** Adds the table and column to a write error. For an unparseable value, PostgreSQL names only a parameter number. */
