@@ -257,7 +257,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
       'Move the conflicting file or directory elsewhere, or use a topic name that differs by more than letter case.',
   },
   LOG_RESTORE_CONFLICT: {
-    meaning: 'A restored segment may duplicate a retried batch.',
+    meaning: 'A restored segment may repeat or undelete records.',
     remedy: 'Undo the restore of that segment.',
   },
   LOG_RIVALS: {

@@ -64,7 +64,7 @@ test('a partition of __share_group_state that cannot be loaded is a problem of i
     undecidedGaps: [],
     gapsWithAborts: [],
     gapsWithSequences: [],
-    gapsWithUnknownProducers: [],
+    gapsWithRetries: [],
   }
   const healthy = { loadFailures: () => new Map() }
   const services = {

@@ -375,17 +375,16 @@ export class LogRepairUnfinishedError extends BrokerError {
   }
 }
 
-/** A restored segment may have a batch that its producer appended again while the segment was lost. */
+/** A restored segment may conflict with records that were appended or compacted while it was lost. */
 export class LogRestoreConflictError extends BrokerError {
   override readonly name = 'LogRestoreConflictError'
   readonly code = 'LOG_RESTORE_CONFLICT'
 
-  constructor(path: string, originalOffset: number, retryOffset: number) {
+  constructor(path: string, why: string) {
     super(
-      `${path} cannot be restored, because a producer may have retried one of its batches: consumers would read it at ` +
-        `offsets ${originalOffset} and ${retryOffset}. Move the file out of the log directory, put back the file ` +
+      `${path} cannot be restored, because ${why}. Move the file out of the log directory, put back the file ` +
         'that it replaced, if any, and start the node again. "samsa dump --records" prints the records of the moved file. ' +
-        'If you restored nothing, or that command cannot decode one of the two batches, read docs/damaged-files.md first.',
+        'If you restored nothing, or want to keep the file anyway, read docs/damaged-files.md first.',
     )
   }
 }

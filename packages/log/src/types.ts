@@ -11,7 +11,7 @@ import type {
 import type { EpochEndOffset } from '@samsa/protocol'
 import type { CorruptBatch } from './check/corrupt-batches.ts'
 import type { LostRange } from './checkpoint/lost-records-file.ts'
-import type { OffsetRange, UndecidedGap } from './manifest/offset-range.ts'
+import type { ListedGap, OffsetRange, UndecidedGap } from './manifest/offset-range.ts'
 import type { LogConfig } from './config.ts'
 import type { LogDirectoriesLostError } from './errors.ts'
 import type { AbortedTransaction } from './index/aborted-transaction.ts'
@@ -210,10 +210,10 @@ export interface PartitionLog {
    */
   readonly gapsWithSequences: readonly OffsetRange[]
   /**
-   * Lost offsets that followers may have kept, and whose retries this log cannot recognize. It rejects idempotent
-   * producers that have no later batch, until the loss is accepted.
+   * Lost offsets that followers may have kept, and that producers may retry. Until the loss is accepted, the log rejects
+   * possible retries. A replica that copied the gap would append them, so replication waits.
    */
-  readonly gapsWithUnknownProducers: readonly OffsetRange[]
+  readonly gapsWithRetries: readonly ListedGap[]
 
   /** Bytes passed to `append` that have not completed yet. */
   readonly appendQueueBytes: number
@@ -249,9 +249,10 @@ export interface PartitionLog {
    * storage, the log restarts empty at its log start offset, because the producer state at `offset` is unknown.
    *
    * Removing records that consumers may have fetched needs disk space for a copy of one segment. Without it, only the
-   * later segments are removed, and this rejects with `LogPostponedError`. The log stays usable.
+   * later segments are removed, and this rejects with `LogPostponedError`. The log stays usable. If `isCancelled`
+   * becomes true during the copy, nothing is removed. It must then stay true.
    */
-  truncateTo(offset: Offset): Promise<void>
+  truncateTo(offset: Offset, isCancelled?: () => boolean): Promise<void>
   /** Removes all records and restarts the log at `offset`, for example after a snapshot was fetched. */
   truncateFullyAndStartAt(offset: Offset): Promise<void>
   /**

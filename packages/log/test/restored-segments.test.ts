@@ -24,6 +24,10 @@ const inNextEpoch = (seed: number): Uint8Array => sequenced(0, 1, { seed, produc
 const repair = ({ fixture, paths }: Directories): Promise<unknown> =>
   repairPartition(fixture.dependencies, paths[0]!, 't-0')
 
+function deleteSnapshots(path: string): void {
+  for (const name of readdirSync(path)) if (name.endsWith('.snapshot')) rmSync(join(path, name))
+}
+
 /** Writes the offsets 0 to 2 and loses offset 1. Returns functions that restore its segment and undo that. */
 async function loseSegment(
   directories: Directories,
@@ -48,10 +52,7 @@ async function loseSegment(
   rmSync(path)
   if (cause === 'a power failure') writeFileSync(manifestPath, manifest)
   if (cause === 'a repair') await repair(directories)
-  if (cause === 'the loss of the snapshots') {
-    for (const name of readdirSync(log.path))
-      if (name.endsWith('.snapshot')) rmSync(join(log.path, name))
-  }
+  if (cause === 'the loss of the snapshots') deleteSnapshots(log.path)
   return { restore: () => writeFileSync(path, backup), undo: () => rmSync(path) }
 }
 
@@ -60,10 +61,11 @@ async function run(
   { fixture, paths }: Directories,
   batches: readonly Uint8Array[] = [],
   stop: 'close' | 'abandon' = 'close',
+  topicConfig = config,
 ): Promise<number[]> {
   const manager = await fixture.openManager({ directories: paths })
   try {
-    await manager.load(() => config, assignmentsOf())
+    await manager.load(() => topicConfig, assignmentsOf())
     const log = manager.get('t', 0)!
     for (const batch of batches) await append(log, batch)
     return await readCommitted(log, 0, log.logEndOffset)
@@ -232,6 +234,58 @@ test('a leader whose snapshot has the lost sequences rejects only their retries'
     const codes = await sendToReplicated(directories, lostBatch(), sequenced(0, 1, { producerId }))
     expect(codes).toEqual([ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NONE])
   }
+})
+
+test.each([
+  ['a deletion', false, 1],
+  ['the loss of the snapshots', false, 1],
+  ['a deletion', true, 0],
+])(
+  'a gap after %s (only replica: %s) stops replication %i times',
+  async (cause, isOnlyReplica, count) => {
+    await using directories = await Directories.make()
+    await loseSegment(directories, cause)
+    const manager = await directories.open({}, {}, assignmentsOf({ isOnlyReplica }))
+    expect(manager.get('t', 0)!.gapsWithRetries).toHaveLength(count)
+  },
+)
+
+test('a snapshot long after a gap does not count as having its sequences', thorough, async () => {
+  await using directories = await Directories.make()
+  await loseSegment(directories, 'a deletion', sequenced(2))
+  const base = join(directories.paths[0]!, 't-0', '00000000000000000002')
+  rmSync(`${base}.snapshot`)
+  writeFileSync(`${base}.log`, readFileSync(`${base}.log`).subarray(0, -5))
+  expect(await sendToReplicated(directories, lostBatch())).toEqual([ErrorCode.KAFKA_STORAGE_ERROR])
+})
+
+test('a restored gap that is lost again needs its snapshot again', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore, undo } = await loseSegment(directories, 'a deletion')
+  await run(directories)
+  restore()
+  rmSync(join(directories.paths[0]!, 'lost-records'))
+  await run(directories)
+  undo()
+  deleteSnapshots(join(directories.paths[0]!, 't-0'))
+  expect(await sendToReplicated(directories, lostBatch())).toEqual([ErrorCode.KAFKA_STORAGE_ERROR])
+})
+
+test.each([0, 1])('segment %i of a compacted log cannot be restored alone', async (base) => {
+  await using directories = await Directories.make()
+  const start = (): Promise<number[]> =>
+    run(directories, [], 'close', { ...config, isCompacted: true })
+  const { restore } = await loseSegment(directories, 'a deletion')
+  restore()
+  const path = join(directories.paths[0]!, 't-0', `0000000000000000000${base}.log`)
+  const backup = readFileSync(path)
+  rmSync(path)
+  const remaining = await start()
+  writeFileSync(path, backup)
+  await expect(start()).rejects.toThrow('topic is compacted')
+  await expect(start()).rejects.toThrow(path)
+  rmSync(path)
+  expect(await start()).toEqual(remaining)
 })
 
 test('a restore is accepted if the duplicate is older than the loss', thorough, async () => {

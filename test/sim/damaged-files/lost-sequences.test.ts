@@ -80,7 +80,7 @@ test('without snapshots, a retry returns KAFKA_STORAGE_ERROR until the replica i
   withLostFiles([MIDDLE_SEGMENT, SNAPSHOTS], async (world) => {
     expect(await sendBatch(world)).toBe('KAFKA_STORAGE_ERROR')
     expect((await fetchProblems(world)).join('\n')).toMatch(
-      /t-0 rejects idempotent producers.*replace this replica.*accept the loss/,
+      /t-0 rejects idempotent producers.*replace this one.*accept the loss/,
     )
     const leader = world.nodes[0]!
     await leader.stop()
@@ -113,5 +113,22 @@ test('with snapshots, only the retry returns KAFKA_STORAGE_ERROR', () =>
   withLostFiles([MIDDLE_SEGMENT], async (world) => {
     expect(await sendBatch(world)).toBe('KAFKA_STORAGE_ERROR')
     expect(await produce(world, 'new')).toBe(4)
-    expect(await fetchProblems(world)).toEqual([expect.stringContaining('records are lost')])
+    expect(await fetchProblems(world)).toEqual([
+      expect.stringContaining('records are lost'),
+      expect.stringContaining('rejects retries of lost batches'),
+    ])
+  }))
+
+test('an empty follower stops before the gap until the loss is accepted', () =>
+  withLostFiles([MIDDLE_SEGMENT], async (world) => {
+    const [leader, follower] = [world.nodes[0]!, world.nodes[1]!]
+    const countBatches = (): number => readBatches(follower.host.volume, DIRECTORY, tools).length
+    await follower.stop()
+    follower.host.volume.removeTree(DIRECTORY)
+    follower.start()
+    await world.operator.sleep(10_000)
+    expect(countBatches()).toBe(1)
+    leader.host.volume.removeFile('/data/lost-records')
+    await world.awaitHealthy('after the loss is accepted', WITHIN_MS)
+    expect(countBatches()).toBe(3)
   }))

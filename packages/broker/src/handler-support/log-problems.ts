@@ -26,8 +26,8 @@ export async function describeLogProblems(
     if (lost.length > named.length) named.push(`and ${lost.length - named.length} more ranges`)
     problems.push(
       `records are lost: ${named.join(', ')}. Restore them as docs/damaged-files.md describes, or accept the loss; ` +
-        `then delete ${absolutePath}/${LOST_RECORDS_FILE} to clear this problem. Once a loss is accepted, producers ` +
-        'can retry lost records, and a follower that kept them has them twice',
+        `then delete ${absolutePath}/${LOST_RECORDS_FILE} to clear this problem. That accepts all of these losses: producers ` +
+        'can then retry lost records, and a follower that kept them has them twice',
     )
   }
   const shareFailures = shareCoordinator.loadFailures()
@@ -52,15 +52,6 @@ export async function describeLogProblems(
       )
     }
     problems.push(...describeDamage(log, absolutePath))
-    const [gap] = log.gapsWithUnknownProducers
-    // A loss is listed once the replica has led. Until then, it gets no Produce requests.
-    if (gap !== undefined && lost.some(({ partition }) => partition === log.name)) {
-      problems.push(
-        `${log.name} rejects idempotent producers while this broker leads it, because it cannot recognize retries of the ` +
-          `lost ${formatOffsetRange(gap)}. If a follower has those records, wait until it is in the ISR and replace ` +
-          'this replica as docs/repairing-log-files.md describes. Otherwise accept the loss',
-      )
-    }
   }
   if (problems.length <= PROBLEMS_MAX) return problems
   return [
@@ -89,6 +80,17 @@ function* describeDamage(log: PartitionLog, directory: string): Generator<string
     yield (
       `${name} cannot be copied to a new replica, because a producer may retry a batch in the lost ` +
       `${formatOffsetRange(gap)}. Lower local.retention.bytes until those offsets are read from remote storage`
+    )
+  }
+  for (const gap of log.gapsWithRetries) {
+    const rejected = gap.lacksSequences
+      ? 'idempotent producers that have no later batch'
+      : 'retries of lost batches'
+    yield (
+      `${name} rejects ${rejected} while this broker leads it, because they could repeat the lost ` +
+      `${formatOffsetRange(gap)}. Followers that lack those offsets cannot catch up. If "samsa dump" finds them in another ` +
+      'replica, wait until it is in the ISR and replace this one as docs/repairing-log-files.md describes. ' +
+      'Otherwise accept the loss'
     )
   }
   for (const gap of log.undecidedGaps) {

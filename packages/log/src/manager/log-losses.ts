@@ -128,6 +128,6 @@ export function logLosses(logger: Logger, losses: readonly FoundLoss[]): void {
   const message =
     'partitions have lost records since this node last ran. Replicated partitions are restored from their ' +
     'other replicas. If a partition has no other replica, stop the node before clients write to it and ' +
-    'restore its directory from a backup'
+    'restore its directory from a backup. "samsa status" shows the losses that remain, and any that block producers'
   logger.log('error', message, { count: losses.length, partitions: partitions.join(', ') })
 }

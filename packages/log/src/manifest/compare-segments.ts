@@ -77,6 +77,29 @@ export async function compareSegments(
   return { gaps, isEndUnknown: isActiveGone && !isCleanStop, isBehind, hasChanged }
 }
 
+/**
+ * Returns the base offset of a segment that has been copied into a known gap of a compacted log. The cleaner's own
+ * segments never match, because it unlists the segments that it replaces.
+ */
+export async function findRestoredCompactedSegment(
+  disk: Disk,
+  manifest: SegmentManifest | undefined,
+  found: FoundSegments,
+): Promise<number | undefined> {
+  if (manifest?.isCompacted !== true || manifest.gaps === undefined) return undefined
+  for (const [base, sizeBytes] of found.sizes) {
+    const listed = manifest.segments.find(
+      (it) => it.baseOffset <= base && base < (it.endOffset ?? 0),
+    )
+    const listedBytes = listed?.baseOffset === base ? listed.sizeBytes : 0
+    if (listed === undefined || sizeBytes <= listedBytes) continue
+    const { nextOffset, validBytes } = await findEnd(disk, found, base)
+    const isInGap = manifest.gaps.some(({ from, to }) => from < nextOffset && base < to)
+    if (isInGap && validBytes > listedBytes) return base
+  }
+  return undefined
+}
+
 /** A segment's `.log` file is created before its indexes, and the broker deletes it by giving it a suffix. */
 function hasOnlyIndexes(names: readonly string[]): boolean {
   return (

@@ -27,14 +27,15 @@ interface CheckpointedLog {
 
 /**
  * Runs a log truncation, given the lowest log end offset that a crash in the middle of it could leave. A failure
- * takes the log directory offline, unless it is a `LogPostponedError`. If `prepare` rejects with one, nothing changes.
+ * takes the log directory offline, unless it is a `LogPostponedError`. If `prepare` rejects with one or is cancelled,
+ * nothing changes.
  */
 export async function runTruncation<Log extends CheckpointedLog, Prepared>(
   log: Log,
   owner: LogCheckpoints<Log>,
   lowestEnd: number,
   work: (prepared: Prepared | undefined) => Promise<void>,
-  prepare?: () => Promise<Prepared | undefined>,
+  prepare?: () => Promise<Prepared | 'cancelled' | undefined>,
 ): Promise<void> {
   const { core } = log
   core.ensureOnline()
@@ -42,7 +43,7 @@ export async function runTruncation<Log extends CheckpointedLog, Prepared>(
   // Truncating to an offset below the first segment empties the log, so in that case lower the checkpointed
   // offsets to 0.
   core.truncatingTo = lowestEnd < core.segments.first.baseOffset ? 0 : lowestEnd
-  let prepared: Prepared | undefined
+  let prepared: Prepared | 'cancelled' | undefined
   try {
     if (prepare !== undefined) prepared = await core.withRetries(prepare)
   } catch (error) {
@@ -50,6 +51,7 @@ export async function runTruncation<Log extends CheckpointedLog, Prepared>(
     throw core.fail('truncation', error)
   }
   try {
+    if (prepared === 'cancelled') return
     await lowerCheckpoints(log, owner, lowestEnd)
     await core.withRetries(() => work(prepared))
     // Increment the truncation count again, because a read that started during the truncation may have seen

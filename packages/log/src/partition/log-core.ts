@@ -30,6 +30,7 @@ import type { DirectoryState } from './directory-state.ts'
 import { ReadHints } from './read-hints.ts'
 import {
   isIn,
+  mayBeRetriedElsewhere,
   mayRepeatLostBatch,
   overlaps,
   type TrackedGap,
@@ -282,10 +283,9 @@ export class LogCore implements AppendState {
   }
 
   /** See `PartitionLog`. */
-  get gapsWithUnknownProducers(): readonly OffsetRange[] {
-    return this.gaps.filter(
-      (it) => it.lacksSequences && it.missing.length > 0 && this.#isUnaccepted(it),
-    )
+  get gapsWithRetries(): readonly TrackedGap[] {
+    if (this.gaps.length === 0) return this.gaps
+    return this.gaps.filter((it) => mayBeRetriedElsewhere(it) && this.#isUnaccepted(it))
   }
 
   #isUnaccepted(gap: OffsetRange): boolean {

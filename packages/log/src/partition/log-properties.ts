@@ -85,8 +85,8 @@ export class LogProperties {
     return this.core.gapsWithSequences
   }
 
-  get gapsWithUnknownProducers(): PartitionLog['gapsWithUnknownProducers'] {
-    return this.core.gapsWithUnknownProducers
+  get gapsWithRetries(): PartitionLog['gapsWithRetries'] {
+    return this.core.gapsWithRetries
   }
 
   get undecidedGaps(): PartitionLog['undecidedGaps'] {

@@ -189,13 +189,13 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
     })
   }
 
-  async truncateTo(at: Offset): Promise<void> {
+  async truncateTo(at: Offset, isCancelled: () => boolean = () => false): Promise<void> {
     const { core } = this
     try {
       await this.#truncate(
         at,
         (copy) => truncateLog(core, at, copy),
-        () => copyIfConsumed(core, at),
+        () => copyIfConsumed(core, at, isCancelled),
       )
     } catch (error) {
       if (!(error instanceof TruncationDiskFullError)) throw error
@@ -214,7 +214,7 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   #truncate(
     lowestEnd: number,
     work: (copy: PrefixCopy | undefined) => Promise<void>,
-    prepare?: () => Promise<PrefixCopy | undefined>,
+    prepare?: () => Promise<PrefixCopy | 'cancelled' | undefined>,
   ): Promise<void> {
     return this.#cleaning.pausedFor(() =>
       this.#withBothLocks(() => runTruncation(this, this.#owner, lowestEnd, work, prepare)),

@@ -12,6 +12,8 @@ export interface TrackedGap extends ListedGap {
   readonly beginsAbort: boolean
   /** The log end offset at which the producers got the gap's sequences; Infinity until remote storage is checked. */
   readonly checkedAt: number
+  /** Whether the partition had other replicas at startup. */
+  readonly isReplicated?: boolean
 }
 
 /** Keeps a gap in the manifest until `trackGaps` has examined it. */
@@ -47,6 +49,12 @@ export function mayRepeatLostBatch(
     decrementSequence(last.lastSequence, baseSequence) < SEQUENCE_MAX / 2
   if (isUsed(current)) return true
   return sequences.some((it) => it.lastOffset > (current?.lastOffset ?? -1) && isUsed(it))
+}
+
+/** Whether a producer may send a missing batch of the gap again, to another replica. */
+export function mayBeRetriedElsewhere(gap: TrackedGap): boolean {
+  const { isReplicated = false, lacksSequences = false, missing, sequences = [] } = gap
+  return isReplicated && missing.length > 0 && (lacksSequences || sequences.length > 0)
 }
 
 /** Returns the parts of these ranges from `from` up to `to`. */

@@ -29,7 +29,11 @@ export interface PrefixCopy {
  * Creates the copy for `truncateLog` if consumers' sockets may refer to the bytes that it removes. Locking is as for
  * `truncateLog`. The log is unchanged, even if this rejects with `TruncationDiskFullError`.
  */
-export async function copyIfConsumed(core: LogCore, to: Offset): Promise<PrefixCopy | undefined> {
+export async function copyIfConsumed(
+  core: LogCore,
+  to: Offset,
+  isCancelled: () => boolean,
+): Promise<PrefixCopy | 'cancelled' | undefined> {
   const { config, environment, identity, segments } = core
   const index = segments.floorIndex(to)
   if (to >= core.logEndOffset || index < 0) return undefined
@@ -44,9 +48,9 @@ export async function copyIfConsumed(core: LogCore, to: Offset): Promise<PrefixC
     // ftruncate zeroes the rest of the last page that it keeps. At position 0, it keeps none.
     if (sizeBytes === 0 || sizeBytes >= consumedTo) return undefined
     const path = await identity.directory.truncationCopies.run(() =>
-      copyPrefix(environment, identity.path, segment.log, sizeBytes),
+      copyPrefix(environment, identity.path, segment.log, sizeBytes, isCancelled),
     )
-    return { path, sizeBytes }
+    return path === undefined ? 'cancelled' : { path, sizeBytes }
   })
 }
 

@@ -17,7 +17,7 @@ const SCAN_STEP_OFFSETS = 100_000
  */
 export async function checkRestored(core: LogCore): Promise<void> {
   const { config, environment, segments } = core
-  // Single segments of a compacted log cannot be restored, and its manifest does not list the missing parts of a gap.
+  // `loadLog` has already rejected a compacted log's restored segments.
   if (config.isCompacted) return
   const known = core.gaps.length > 0 ? core.gaps : findUnlistedGaps(core)
   const gaps = known.filter((gap) => gap.foundAt !== undefined)
@@ -30,7 +30,11 @@ export async function checkRestored(core: LogCore): Promise<void> {
   const restored = original.isRestored ? original : retry
   const { log } = segments.at(segments.floorIndex(restored.baseOffset))!
   const path = environment.disk.absolutePath(log.path)
-  throw new LogRestoreConflictError(path, original.baseOffset, retry.baseOffset)
+  throw new LogRestoreConflictError(
+    path,
+    'a producer may have retried one of its batches: consumers would read it at ' +
+      `offsets ${original.baseOffset} and ${retry.baseOffset}`,
+  )
 }
 
 /** Without a manifest, `lost-records` still has the gaps, but not when they were found. Assumes the earliest offset. */
@@ -59,7 +63,9 @@ async function findRepeatedBatch(
 ): Promise<Pair | undefined> {
   const { config, environment, logEndOffset, logStartOffset, segments } = core
   const scan = new RetryScan(gaps)
-  scan.endOffset = offset(Math.max(Math.min(...gaps.map(({ from }) => from)), logStartOffset))
+  // A producer's batches before the gap limit how many of its records can have been in flight.
+  const start = Math.min(...gaps.map(({ from }) => from)) - SCAN_STEP_OFFSETS
+  scan.endOffset = offset(Math.max(start, logStartOffset))
   while (scan.endOffset < logEndOffset) {
     const upTo = offset(Math.min(scan.endOffset + SCAN_STEP_OFFSETS, logEndOffset))
     await replayProducers(environment, segments, config, scan, upTo)

@@ -2,6 +2,7 @@ import { offset } from '@samsa/base'
 import { keepTiering, type LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
+import { LogRestoreConflictError } from '../errors.ts'
 import {
   INDEX_SUFFIX,
   LOG_SUFFIX,
@@ -10,7 +11,12 @@ import {
   offsetOfFileName,
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
-import { compareSegments, type SegmentComparison } from '../manifest/compare-segments.ts'
+import {
+  compareSegments,
+  findRestoredCompactedSegment,
+  mergeRanges,
+  type SegmentComparison,
+} from '../manifest/compare-segments.ts'
 import { readUndecidedGaps } from '../manifest/lost-markers-file.ts'
 import {
   listedLocalStart,
@@ -43,7 +49,8 @@ import { removeOffloadedSegments, removeUnusedSegments } from './unused-segments
 /**
  * Loads a log from its partition directory. After a clean shutdown, only the tail of the last segment is read.
  * Otherwise every segment from the recovery point on is scanned, and the log is truncated at the first invalid
- * batch. Loading is idempotent. Rejects with `DiskError`, `LogOldFormatError` or `MetadataLogDamagedError`.
+ * batch. Loading is idempotent. Rejects with `DiskError`, `LogOldFormatError`, `LogRestoreConflictError` or
+ * `MetadataLogDamagedError`.
  */
 export async function loadLog(
   environment: LogEnvironment,
@@ -175,6 +182,13 @@ async function compareWithManifest(
   const comparison = await compareSegments(log.environment.disk, log.manifest, found)
   log.isManifestBehind = comparison.isBehind
   log.gaps = comparison.gaps
+  const restored = await findRestoredCompactedSegment(log.environment.disk, log.manifest, found)
+  if (restored !== undefined && !comparison.isBehind) {
+    throw new LogRestoreConflictError(
+      log.environment.disk.absolutePath(`${log.path}/${offsetFileName(restored, LOG_SUFFIX)}`),
+      'the topic is compacted, so it could bring back deleted keys or repeat records',
+    )
+  }
   return comparison
 }
 
@@ -215,7 +229,14 @@ async function describeDamage(
  * Puts an empty segment in place of lost first segments. Otherwise the log start offset would rise, and if this
  * replica became the leader, its followers would delete their copies of the lost records.
  */
-async function keepStart(log: LoadingLog, { gaps: [gap] }: SegmentComparison): Promise<void> {
+async function keepStart(log: LoadingLog, { gaps, isBehind }: SegmentComparison): Promise<void> {
+  // Deleting that empty segment later makes no new gap.
+  const start = Math.max(
+    log.manifest?.segments[0]?.baseOffset ?? Infinity,
+    log.hints.logStartOffset,
+  )
+  const earlier = isBehind ? [] : (log.manifest?.gaps ?? [])
+  const [gap] = mergeRanges([...gaps, ...earlier], start)
   if (gap === undefined || gap.from >= log.segments.first.baseOffset) return
   const listed = log.manifest!.segments.findLast(({ baseOffset }) => baseOffset <= gap.from)!
   const later = log.segments.remove(0, log.segments.length)

@@ -94,8 +94,8 @@ export async function readLostProducers(
     for (const entry of after?.producers ?? [])
       if (from <= entry.lastOffset && entry.lastOffset < to) producers.push(entry)
     // An unlisted snapshot may be from an interrupted recovery.
-    const isTrusted = hints.isCleanStop || manifest?.snapshots.some(([at]) => at === next)
-    if (after?.at === next && isTrusted) snapshottedGaps.push({ from, to })
+    const isTrusted = hints.isCleanStop || manifest?.snapshots.some(([at]) => at === to)
+    if (after?.at === to && isTrusted) snapshottedGaps.push({ from, to })
   }
   return { producers, snapshottedGaps }
 }

@@ -43,6 +43,7 @@ export async function trackGaps(
       foundAt: Math.min(logEndOffset, ...earlier.map((it) => it.foundAt ?? Infinity)),
       sequences: findLostSequences(core, gap),
       ...(!isOnlyReplica && !hasSequences(core, gap) && { lacksSequences: true }),
+      isReplicated: !isOnlyReplica,
       restoredOffsets: [...scan.producers.values()]
         .filter((it) => it.lastSequence >= 0)
         .map((it) => it.lastOffset),
@@ -67,7 +68,7 @@ function findLostSequences(core: LogCore, gap: OffsetRange): LastSequence[] {
 
 /** Whether this start or an earlier one has read the sequences of every part of the gap whose loss is not accepted. */
 function hasSequences(core: LogCore, gap: OffsetRange): boolean {
-  const earlier = core.gaps.filter((it) => !it.lacksSequences)
+  const earlier = core.gaps.filter((it) => !core.damage.gaps.some((again) => overlaps(again, it)))
   const known = mergeRanges([...earlier, ...core.damage.snapshottedGaps], 0)
   const unknown = core.gaps.filter((it) => it.lacksSequences)
   return clipRanges(core.lostRanges(), gap.from, gap.to).every(

@@ -126,6 +126,7 @@ export function readLimitOf(
 function replicationLimitOf({ log }: LocalPartition, fetchOffset: Offset): Offset {
   let limit = stopBefore(log.undecidedGaps, fetchOffset, log.logEndOffset)
   limit = stopBefore(log.gapsWithAborts, fetchOffset, limit)
+  limit = stopBefore(log.gapsWithRetries, fetchOffset, limit)
   return stopBefore(log.gapsWithSequences, fetchOffset, limit)
 }
 

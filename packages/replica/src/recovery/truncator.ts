@@ -52,7 +52,7 @@ export class Truncator {
 
   /**
    * Truncates a follower's log to the given offset. If the records to be removed may have been acknowledged, they
-   * are first saved to a file. If the operation is cancelled while they are being saved, the log stays unchanged.
+   * are first saved to a file. If the operation is cancelled during that or the log's copy, the log stays unchanged.
    * Rejects with the same errors as `truncateTo`. A retry saves the records again only if the first file lacks some.
    */
   async truncate(
@@ -88,7 +88,8 @@ export class Truncator {
         if (saved === undefined && isCancelled()) return
         hasRoom = undefined
       } else if (mayBeLossy && isCancelled()) return
-      await log.truncateTo(at)
+      await log.truncateTo(at, isCancelled)
+      if (log.logEndOffset === logEndOffset && isCancelled()) return
     } catch (error) {
       if (!(error instanceof LogPostponedError)) throw error
       const left = { logEndOffset: log.logEndOffset, epoch: log.latestLeaderEpoch }
