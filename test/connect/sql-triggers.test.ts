@@ -38,8 +38,8 @@ describe.for(['mysql', 'mariadb'] as const)('%s', (name) => {
       CREATE TRIGGER ${table} BEFORE INSERT ON ${table} FOR EACH ROW CALL ${table}(NEW.id)`)
   const readLog = (table: string) => sql(`SELECT id FROM ${table}_log ORDER BY id`)
 
-  /** Starts a sink behind a proxy that can close the connection in place of a response. */
-  async function startSink(topic: string) {
+  /** Starts a sink behind a proxy that can close the connection in place of a response, and reject queries. */
+  async function startSink(topic: string, unsupported?: RegExp) {
     let losses: Step[] = []
     const proxy = createServer((client) => {
       const server = connect(database.port, database.host)
@@ -51,6 +51,8 @@ describe.for(['mysql', 'mariadb'] as const)('%s', (name) => {
             : request.toString('utf8', 5)
         isLost = step === losses[0]
         if (isLost) losses.shift()
+        // Overwriting the query's first letter causes a syntax error.
+        if (unsupported?.test(step)) request.write('?', 5)
         server.write(request)
       })
       server.on('data', (response) => (isLost ? client.destroy() : client.write(response)))
@@ -62,6 +64,7 @@ describe.for(['mysql', 'mariadb'] as const)('%s', (name) => {
     const sink = await runSink(findSink('io.debezium.connector.jdbc.JdbcSinkConnector'), {
       'connection.url': `jdbc:mysql://${database.host}:${(proxy.address() as AddressInfo).port}/peer?user=sink&sslMode=DISABLED`,
       'connection.password': 'secret',
+      'batch.size': '10000',
       'insert.mode': 'upsert',
       'primary.key.mode': 'record_key',
     })
@@ -159,6 +162,32 @@ describe.for(['mysql', 'mariadb'] as const)('%s', (name) => {
       expect(sink.logs).toEqual([])
     },
   )
+
+  test.for([
+    ['no_savepoint', /^SAVEPOINT/],
+    ['no_rollback_to', /^ROLLBACK TO/],
+    ['no_warnings', /^SHOW WARNINGS/],
+    ['no_catalog', /information_schema.triggers/],
+  ] as const)(
+    'a server that rejects the check gets every row: %s',
+    async ([table, unsupported]) => {
+      await create(table)
+      const sink = await startSink(table, unsupported)
+      await sink.deliver([1])
+      await sink.deliver([2, 3], 'INSERT')
+      expect(await sql(`SELECT id FROM ${table} ORDER BY id`)).toBe('1 2 3')
+      expect(sink.logs.length).toBe(table === 'no_catalog' ? 0 : 1)
+    },
+  )
+
+  test('the error for a statement above max_allowed_packet names that variable', async () => {
+    await create('oversized')
+    await sql('SET GLOBAL max_allowed_packet = 16384')
+    onTestFinished(async () => void (await sql('SET GLOBAL max_allowed_packet = DEFAULT')))
+    const sink = await startSink('oversized')
+    const ids = Array.from({ length: 10_000 }, (_, id) => id)
+    await expect(sink.deliver(ids)).rejects.toThrow('max_allowed_packet')
+  })
 
   test('lost commits to InnoDB are retried without a limit or a warning', async () => {
     await create('ordinary')

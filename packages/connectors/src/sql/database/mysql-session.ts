@@ -160,18 +160,27 @@ export class MySqlSession implements Session {
     return this.wasRollbackPartial()
   }
 
+  async canCheckWrites(): Promise<boolean> {
+    // The transaction is empty, because a server that rejects a statement might also discard the earlier writes.
+    await this.run('BEGIN')
+    const result = await this.hasIrreversibleWrites().catch(ignoreServerError)
+    await this.run('ROLLBACK')
+    return result === false
+  }
+
   async findTriggers(table: TableName): Promise<TriggerPresence> {
     // A privilege that comes from a role or a database name pattern is not found, which gives `hidden`.
     const granted = `privilege_type = 'TRIGGER' AND REPLACE(grantee, '''', '') = CURRENT_USER()`
-    const [row] = await this.#connection.query(`SELECT CASE
+    const sql = `SELECT CASE
       WHEN EXISTS (SELECT 1 FROM information_schema.tables WHERE ${matchTable(table)} AND table_type = 'VIEW') THEN 'view'
       WHEN EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_object_schema = ${quoteSchema(table)}
         AND event_object_table = ${quoteMySqlText(table.at(-1)!)}) THEN 'some'
       WHEN EXISTS (SELECT 1 FROM information_schema.user_privileges WHERE ${granted})
         OR EXISTS (SELECT 1 FROM information_schema.schema_privileges WHERE ${granted} AND table_schema = ${quoteSchema(table)})
         OR EXISTS (SELECT 1 FROM information_schema.table_privileges WHERE ${granted} AND ${matchTable(table)}) THEN 'none'
-      ELSE 'hidden' END`)
-    return row![0] as TriggerPresence
+      ELSE 'hidden' END`
+    const rows = await this.#connection.query(sql).catch(ignoreServerError)
+    return (rows?.[0]?.[0] ?? 'hidden') as TriggerPresence
   }
 
   async readComment(table: TableName): Promise<string> {
@@ -250,6 +259,10 @@ export class MySqlSession implements Session {
 /** Quotes a MySQL string with backslash escapes, which relies on the session not having NO_BACKSLASH_ESCAPES. */
 export function quoteMySqlText(text: string): string {
   return `'${text.replaceAll(/['\\]/g, '$&$&').replaceAll('\0', '\\0')}'`
+}
+
+function ignoreServerError(error: unknown): undefined {
+  if (!(error instanceof ServerError)) throw error
 }
 
 function quoteSchema(table: TableName): string {

@@ -103,6 +103,8 @@ export interface Session {
   wasRollbackPartial?(): Promise<boolean>
   /** MySQL only: whether the open transaction has written to a table without transactions. Undoes nothing. */
   hasIrreversibleWrites?(): Promise<boolean>
+  /** Whether the server or proxy accepts the statements of `hasIrreversibleWrites`. Call it outside a transaction. */
+  canCheckWrites?(): Promise<boolean>
   findTriggers?(table: TableName): Promise<TriggerPresence>
   readComment(table: TableName): Promise<string>
   /** Replaces a table's comment, under a lock against concurrent updates. Call it outside a transaction. */

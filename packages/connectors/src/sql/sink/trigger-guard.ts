@@ -32,10 +32,16 @@ export class TriggerGuard {
   readonly #unsafeTables = new Set<string>()
   /** How often each record was in a transaction that was lost before it passed a check. */
   readonly #lossCounts = new WeakMap<SinkRecord, number>()
+  #isSupported = true
 
   constructor(targets: ReadonlyMap<string, TargetTable>, warn: (message: string) => void) {
     this.#targets = targets
     this.#warn = warn
+  }
+
+  /** Turns checks off for a new session whose server or proxy rejects them. */
+  async detectSupport(session: Session): Promise<void> {
+    this.#isSupported = (await session.canCheckWrites?.()) ?? true
   }
 
   isRetry(rows: readonly Row[]): boolean {
@@ -69,16 +75,16 @@ export class TriggerGuard {
       const message = `The connection was lost while writing ${listOffsets(rows)}, and the sink could not check whether triggers on ${table} left ${TRIGGER_ROWS}. Each retry would repeat such rows.`
       if (count >= UNCHECKED_LOSSES_MAX)
         throw new LostTriggerWriteError(
-          `${message} This happened ${count} times. ${ADVICE} If there are no such triggers, only restart it.${triggers === 'hidden' ? ' With the TRIGGER privilege, the sink retries a table without triggers indefinitely.' : ''}`,
+          `${message} This happened ${count} times. Check that the rows fit in max_allowed_packet. ${ADVICE} If there are no such triggers, only restart it.${triggers === 'hidden' ? ' With the TRIGGER privilege, the sink retries a table without triggers indefinitely.' : ''}`,
         )
       // The first retry needs no warning if its check will show whether rows were repeated.
-      if (count > 1 || !canCheck) this.#warn(message)
+      if (count > 1 || !canCheck || !this.#isSupported) this.#warn(message)
     }
   }
 
   /** Checks the open transaction of `rows`. Returns true if it is known to have written only to transactional tables. */
   async check(session: Session, rows: readonly Row[]): Promise<boolean> {
-    if (session.dialect !== 'mysql') return false
+    if (session.dialect !== 'mysql' || !this.#isSupported) return false
     const tables = listTables(rows)
     const isRetry = this.isRetry(rows)
     if (!isRetry && tables.every((table) => this.#unsafeTables.has(table))) return false

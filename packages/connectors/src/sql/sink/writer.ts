@@ -91,6 +91,7 @@ export class SqlWriter implements SinkTask {
       await session.run(
         "SET sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'NO_AUTO_VALUE_ON_ZERO')",
       )
+    await this.#triggers.detectSupport(session)
     return session
   }
 
