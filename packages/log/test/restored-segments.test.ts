@@ -259,17 +259,22 @@ test('a snapshot long after a gap does not count as having its sequences', thoro
   expect(await sendToReplicated(directories, lostBatch())).toEqual([ErrorCode.KAFKA_STORAGE_ERROR])
 })
 
-test('a restored gap that is lost again needs its snapshot again', thorough, async () => {
-  await using directories = await Directories.make()
-  const { restore, undo } = await loseSegment(directories, 'a deletion')
-  await run(directories)
-  restore()
-  rmSync(join(directories.paths[0]!, 'lost-records'))
-  await run(directories)
-  undo()
-  deleteSnapshots(join(directories.paths[0]!, 't-0'))
-  expect(await sendToReplicated(directories, lostBatch())).toEqual([ErrorCode.KAFKA_STORAGE_ERROR])
-})
+test(
+  'a restored gap that is lost again does not trust its rebuilt snapshot',
+  thorough,
+  async () => {
+    await using directories = await Directories.make()
+    const { restore, undo } = await loseSegment(directories, 'a power failure')
+    await run(directories)
+    restore()
+    rmSync(join(directories.paths[0]!, 'lost-records'))
+    await run(directories)
+    undo()
+    expect(await sendToReplicated(directories, lostBatch())).toEqual([
+      ErrorCode.KAFKA_STORAGE_ERROR,
+    ])
+  },
+)
 
 test.each([0, 1])('segment %i of a compacted log cannot be restored alone', async (base) => {
   await using directories = await Directories.make()
@@ -283,10 +288,36 @@ test.each([0, 1])('segment %i of a compacted log cannot be restored alone', asyn
   const remaining = await start()
   writeFileSync(path, backup)
   await expect(start()).rejects.toThrow('topic is compacted')
+  await expect(repair(directories)).rejects.toThrow(path)
   await expect(start()).rejects.toThrow(path)
   rmSync(path)
   expect(await start()).toEqual(remaining)
 })
+
+test('a restore is rejected if the topic has become compacted', thorough, async () => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a repair')
+  await run(directories, [lostBatch()])
+  restore()
+  await expect(run(directories, [], 'close', { ...config, isCompacted: true })).rejects.toThrow(
+    SEGMENT,
+  )
+})
+
+test(
+  'a repair keeps the log start offset if the first segment is deleted twice',
+  thorough,
+  async () => {
+    await using directories = await Directories.make()
+    await loseSegment(directories, 'a deletion')
+    const path = join(directories.paths[0]!, 't-0', '00000000000000000000.log')
+    rmSync(path)
+    await run(directories)
+    rmSync(path)
+    await repair(directories)
+    expect((await directories.open({}, {}, assignmentsOf())).get('t', 0)!.logStartOffset).toBe(0)
+  },
+)
 
 test('a restore is accepted if the duplicate is older than the loss', thorough, async () => {
   await using directories = await Directories.make()

@@ -78,18 +78,21 @@ describe('a truncation that copies its segment', () => {
     expect(copiesAtCheck).toEqual([0, 1])
   })
 
-  test.for([0, 1])('leaves the log as it was if it is cancelled after %i checks', async (count) => {
-    await using directories = await Directories.make({ limits })
-    const log = await createFetchedLog(directories, await directories.open())
-    let checks = 0
-    await log.truncateTo(offset(1), () => checks++ >= count)
-    expect([log.logEndOffset, existsSync(`${log.path}/00000000000000000000.log.cleaned`)]).toEqual([
-      2,
-      false,
-    ])
-    await log.truncateTo(offset(1))
-    expect(log.logEndOffset).toBe(1)
-  })
+  test.for([0, 1, 2])(
+    'leaves the log as it was if it is cancelled after %i checks',
+    async (count) => {
+      await using directories = await Directories.make({ limits })
+      const log = await createFetchedLog(directories, await directories.open())
+      let checks = 0
+      await log.truncateTo(offset(1), () => checks++ >= count)
+      expect([
+        log.logEndOffset,
+        existsSync(`${log.path}/00000000000000000000.log.cleaned`),
+      ]).toEqual([2, false])
+      await log.truncateTo(offset(1))
+      expect(log.logEndOffset).toBe(1)
+    },
+  )
 
   test('can tell when the disk has room again', async () => {
     await using directories = await Directories.make({ limits })

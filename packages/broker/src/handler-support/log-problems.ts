@@ -52,12 +52,29 @@ export async function describeLogProblems(
       )
     }
     problems.push(...describeDamage(log, absolutePath))
+    // A follower whose loss is pending copies the partition again by itself.
+    if (log.gapsWithRetries.length > 0 && logs.lostRecords.pending(log.name).length === 0)
+      problems.push(...describeRejections(log))
   }
   if (problems.length <= PROBLEMS_MAX) return problems
   return [
     ...problems.slice(0, PROBLEMS_MAX),
     `${problems.length - PROBLEMS_MAX} more problems in ${absolutePath}`,
   ]
+}
+
+function* describeRejections({ gapsWithRetries, name }: PartitionLog): Generator<string> {
+  for (const gap of gapsWithRetries) {
+    const rejected = gap.lacksSequences
+      ? 'idempotent producers that have no later batch'
+      : 'retries of lost batches'
+    yield (
+      `${name} rejects ${rejected} while this broker leads it, because they could repeat the lost ` +
+      `${formatOffsetRange(gap)}. Followers that lack those offsets cannot catch up. If "samsa dump" finds all of ` +
+      'them in another replica, wait until it is in the ISR, replace this one as docs/repairing-log-files.md ' +
+      `describes, and then delete ${LOST_RECORDS_FILE}. Otherwise accept the loss`
+    )
+  }
 }
 
 function* describeDamage(log: PartitionLog, directory: string): Generator<string> {
@@ -80,17 +97,6 @@ function* describeDamage(log: PartitionLog, directory: string): Generator<string
     yield (
       `${name} cannot be copied to a new replica, because a producer may retry a batch in the lost ` +
       `${formatOffsetRange(gap)}. Lower local.retention.bytes until those offsets are read from remote storage`
-    )
-  }
-  for (const gap of log.gapsWithRetries) {
-    const rejected = gap.lacksSequences
-      ? 'idempotent producers that have no later batch'
-      : 'retries of lost batches'
-    yield (
-      `${name} rejects ${rejected} while this broker leads it, because they could repeat the lost ` +
-      `${formatOffsetRange(gap)}. Followers that lack those offsets cannot catch up. If "samsa dump" finds them in another ` +
-      'replica, wait until it is in the ISR and replace this one as docs/repairing-log-files.md describes. ' +
-      'Otherwise accept the loss'
     )
   }
   for (const gap of log.undecidedGaps) {

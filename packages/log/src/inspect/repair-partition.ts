@@ -21,7 +21,7 @@ import {
   TIME_INDEX_SUFFIX,
 } from '../files/names.ts'
 import { openPartitionLog } from '../manager/open-partition-log.ts'
-import { mergeRanges } from '../manifest/compare-segments.ts'
+import { checkCompactedGaps, findFirstGap, mergeRanges } from '../manifest/compare-segments.ts'
 import { removeLostMarkers } from '../manifest/lost-markers-file.ts'
 import { removeManifest } from '../manifest/manifest-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
@@ -67,7 +67,7 @@ export async function previewRepair(
  * Repairs a partition and accepts what it has lost: removes unreadable bytes from its segments, writes lost
  * transaction markers again, then scans the whole log to rebuild the indexes, leader epochs, producer state and
  * manifest. No other process may use the directory. After a crash midway, the repair must be run again. Rejects with
- * `DiskError`, `LogOldFormatError` or `LogMarkersLostError`.
+ * `DiskError`, `LogOldFormatError`, `LogMarkersLostError` or `LogRestoreConflictError`.
  */
 export async function repairPartition(
   dependencies: LogDependencies,
@@ -79,6 +79,9 @@ export async function repairPartition(
   const survey = await surveyPartition(disk, found, name, ignore)
   const plan = await planRepair(disk, dependencies, survey)
   const known = found.lost.filter(({ partition }) => partition === name)
+  // An interrupted repair may have written markers into a gap.
+  if (survey.manifest?.isCompacted === true && !known.some(({ state }) => state === 'repairing'))
+    await checkCompactedGaps(disk, survey.manifest, survey)
   const lostOffsets = mergeRanges([...known, ...survey.gaps, ...plan.gaps], survey.logStartOffset)
   const others = found.lost.filter(({ partition }) => partition !== name)
   const record = (state: LostRange['state'], kept: readonly LostRange[]): Promise<void> => {
@@ -115,9 +118,11 @@ export async function repairPartition(
 
 async function rewriteSegments(
   disk: Disk,
-  { gaps: [firstGap], path, sizes }: PartitionSurvey,
+  survey: PartitionSurvey,
   { segments }: RepairPlan,
 ): Promise<void> {
+  const { logStartOffset, manifest, path, sizes } = survey
+  const firstGap = findFirstGap(manifest, survey, logStartOffset)
   const fileOf = (base: number, suffix: string): string => `${path}/${offsetFileName(base, suffix)}`
   // An empty first segment keeps the log start offset, which followers would otherwise raise too.
   if (firstGap !== undefined && firstGap.from < (segments[0]?.baseOffset ?? 0)) {

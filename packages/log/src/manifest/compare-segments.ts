@@ -1,4 +1,5 @@
 import type { Disk } from '@samsa/base'
+import { LogRestoreConflictError } from '../errors.ts'
 import { INDEX_SUFFIX, LOG_SUFFIX, offsetFileName, offsetOfFileName } from '../files/names.ts'
 import { HeaderCursor } from '../segment/header-cursor.ts'
 import type { ListedSegment, SegmentManifest } from './manifest-file.ts'
@@ -77,16 +78,27 @@ export async function compareSegments(
   return { gaps, isEndUnknown: isActiveGone && !isCleanStop, isBehind, hasChanged }
 }
 
+/** Includes the gaps of earlier starts, because deleting the empty segment in such a gap makes no new one. */
+export function findFirstGap(
+  manifest: SegmentManifest | undefined,
+  { gaps, isBehind }: SegmentComparison,
+  logStartOffset: number,
+): OffsetRange | undefined {
+  const start = Math.max(manifest?.segments[0]?.baseOffset ?? Infinity, logStartOffset)
+  const earlier = isBehind ? [] : (manifest?.gaps ?? [])
+  return mergeRanges([...gaps, ...earlier], start)[0]
+}
+
 /**
- * Returns the base offset of a segment that has been copied into a known gap of a compacted log. The cleaner's own
- * segments never match, because it unlists the segments that it replaces.
+ * Rejects with `LogRestoreConflictError` if a segment has been copied into a known gap of a compacted log. The cleaner's
+ * own segments never match, because it unlists the segments that it replaces.
  */
-export async function findRestoredCompactedSegment(
+export async function checkCompactedGaps(
   disk: Disk,
   manifest: SegmentManifest | undefined,
-  found: FoundSegments,
-): Promise<number | undefined> {
-  if (manifest?.isCompacted !== true || manifest.gaps === undefined) return undefined
+  found: FoundSegments & SegmentComparison,
+): Promise<void> {
+  if (manifest?.gaps === undefined || found.isBehind) return
   for (const [base, sizeBytes] of found.sizes) {
     const listed = manifest.segments.find(
       (it) => it.baseOffset <= base && base < (it.endOffset ?? 0),
@@ -95,9 +107,12 @@ export async function findRestoredCompactedSegment(
     if (listed === undefined || sizeBytes <= listedBytes) continue
     const { nextOffset, validBytes } = await findEnd(disk, found, base)
     const isInGap = manifest.gaps.some(({ from, to }) => from < nextOffset && base < to)
-    if (isInGap && validBytes > listedBytes) return base
+    if (!isInGap || validBytes <= listedBytes) continue
+    throw new LogRestoreConflictError(
+      disk.absolutePath(`${found.path}/${offsetFileName(base, LOG_SUFFIX)}`),
+      'the topic is compacted, so it could bring back deleted keys or repeat records',
+    )
   }
-  return undefined
 }
 
 /** A segment's `.log` file is created before its indexes, and the broker deletes it by giving it a suffix. */

@@ -47,6 +47,7 @@ export async function copyIfConsumed(
     const sizeBytes = await findPosition(core, segment, to)
     // ftruncate zeroes the rest of the last page that it keeps. At position 0, it keeps none.
     if (sizeBytes === 0 || sizeBytes >= consumedTo) return undefined
+    if (isCancelled()) return 'cancelled'
     const path = await identity.directory.truncationCopies.run(() =>
       copyPrefix(environment, identity.path, segment.log, sizeBytes, isCancelled),
     )

@@ -2,7 +2,6 @@ import { offset } from '@samsa/base'
 import { keepTiering, type LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
-import { LogRestoreConflictError } from '../errors.ts'
 import {
   INDEX_SUFFIX,
   LOG_SUFFIX,
@@ -12,9 +11,9 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
 import {
+  checkCompactedGaps,
   compareSegments,
-  findRestoredCompactedSegment,
-  mergeRanges,
+  findFirstGap,
   type SegmentComparison,
 } from '../manifest/compare-segments.ts'
 import { readUndecidedGaps } from '../manifest/lost-markers-file.ts'
@@ -182,13 +181,8 @@ async function compareWithManifest(
   const comparison = await compareSegments(log.environment.disk, log.manifest, found)
   log.isManifestBehind = comparison.isBehind
   log.gaps = comparison.gaps
-  const restored = await findRestoredCompactedSegment(log.environment.disk, log.manifest, found)
-  if (restored !== undefined && !comparison.isBehind) {
-    throw new LogRestoreConflictError(
-      log.environment.disk.absolutePath(`${log.path}/${offsetFileName(restored, LOG_SUFFIX)}`),
-      'the topic is compacted, so it could bring back deleted keys or repeat records',
-    )
-  }
+  if (log.config.isCompacted || log.manifest?.isCompacted === true)
+    await checkCompactedGaps(log.environment.disk, log.manifest, { ...found, ...comparison })
   return comparison
 }
 
@@ -229,14 +223,8 @@ async function describeDamage(
  * Puts an empty segment in place of lost first segments. Otherwise the log start offset would rise, and if this
  * replica became the leader, its followers would delete their copies of the lost records.
  */
-async function keepStart(log: LoadingLog, { gaps, isBehind }: SegmentComparison): Promise<void> {
-  // Deleting that empty segment later makes no new gap.
-  const start = Math.max(
-    log.manifest?.segments[0]?.baseOffset ?? Infinity,
-    log.hints.logStartOffset,
-  )
-  const earlier = isBehind ? [] : (log.manifest?.gaps ?? [])
-  const [gap] = mergeRanges([...gaps, ...earlier], start)
+async function keepStart(log: LoadingLog, comparison: SegmentComparison): Promise<void> {
+  const gap = findFirstGap(log.manifest, comparison, log.hints.logStartOffset)
   if (gap === undefined || gap.from >= log.segments.first.baseOffset) return
   const listed = log.manifest!.segments.findLast(({ baseOffset }) => baseOffset <= gap.from)!
   const later = log.segments.remove(0, log.segments.length)

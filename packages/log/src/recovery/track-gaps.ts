@@ -68,9 +68,12 @@ function findLostSequences(core: LogCore, gap: OffsetRange): LastSequence[] {
 
 /** Whether this start or an earlier one has read the sequences of every part of the gap whose loss is not accepted. */
 function hasSequences(core: LogCore, gap: OffsetRange): boolean {
-  const earlier = core.gaps.filter((it) => !core.damage.gaps.some((again) => overlaps(again, it)))
-  const known = mergeRanges([...earlier, ...core.damage.snapshottedGaps], 0)
-  const unknown = core.gaps.filter((it) => it.lacksSequences)
+  const { damage, gaps } = core
+  const known = mergeRanges([...gaps, ...damage.snapshottedGaps], 0)
+  // If a restored gap is lost again, its snapshot may have been rebuilt while the batches were missing.
+  const unknown = gaps.filter(
+    (it) => it.lacksSequences ?? damage.gaps.some((again) => overlaps(again, it)),
+  )
   return clipRanges(core.lostRanges(), gap.from, gap.to).every(
     (lost) =>
       known.some((it) => it.from <= lost.from && lost.to <= it.to) &&
