@@ -384,7 +384,7 @@ export class LogRestoreConflictError extends BrokerError {
     super(
       `${path} cannot be restored, because ${why}. Move the file out of the log directory, put back the file ` +
         'that it replaced, if any, and start the node again. "samsa dump --records" prints the records of the moved file. ' +
-        'If you restored nothing, or want to keep the file anyway, read docs/damaged-files.md first.',
+        'If you restored nothing, or need those records, read docs/damaged-files.md first.',
     )
   }
 }

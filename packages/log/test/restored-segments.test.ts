@@ -299,9 +299,11 @@ test('a restore is rejected if the topic has become compacted', thorough, async 
   const { restore } = await loseSegment(directories, 'a repair')
   await run(directories, [lostBatch()])
   restore()
-  await expect(run(directories, [], 'close', { ...config, isCompacted: true })).rejects.toThrow(
-    SEGMENT,
-  )
+  const compacted = { ...config, isCompacted: true }
+  for (let attempt = 0; attempt < 3; attempt++) {
+    await expect(run(directories, [], 'close', compacted)).rejects.toThrow(SEGMENT)
+    await repair(directories)
+  }
 })
 
 test(

@@ -35,7 +35,12 @@ import {
   type RepairPlan,
   type SegmentPlan,
 } from './plan-repair.ts'
-import { type PartitionSurvey, surveyDirectory, surveyPartition } from './survey.ts'
+import {
+  type DirectorySurvey,
+  type PartitionSurvey,
+  surveyDirectory,
+  surveyPartition,
+} from './survey.ts'
 
 /** The result of repairing a partition: how much data was discarded, and the new log end offset. */
 export interface RepairedPartition {
@@ -60,6 +65,7 @@ export async function previewRepair(
   const { disk } = dependencies.doors
   const found = await surveyDirectory(disk, directory, ignore)
   const survey = await surveyPartition(disk, found, name, ignore)
+  await rejectRestoredSegments(disk, found, survey)
   return (await planRepair(disk, dependencies, survey)).transactions
 }
 
@@ -77,11 +83,9 @@ export async function repairPartition(
   const { disk } = dependencies.doors
   const found = await surveyDirectory(disk, directory, ignore)
   const survey = await surveyPartition(disk, found, name, ignore)
+  await rejectRestoredSegments(disk, found, survey)
   const plan = await planRepair(disk, dependencies, survey)
   const known = found.lost.filter(({ partition }) => partition === name)
-  // An interrupted repair may have written markers into a gap.
-  if (survey.manifest?.isCompacted === true && !known.some(({ state }) => state === 'repairing'))
-    await checkCompactedGaps(disk, survey.manifest, survey)
   const lostOffsets = mergeRanges([...known, ...survey.gaps, ...plan.gaps], survey.logStartOffset)
   const others = found.lost.filter(({ partition }) => partition !== name)
   const record = (state: LostRange['state'], kept: readonly LostRange[]): Promise<void> => {
@@ -114,6 +118,18 @@ export async function repairPartition(
   await record('repaired', [])
   const { faults, transactions } = plan
   return { faults, lostBytes, lostOffsets, transactions, endOffset }
+}
+
+/** A repair lists every segment, after which a start could not tell that a compacted one was restored. */
+async function rejectRestoredSegments(
+  disk: Disk,
+  { lost }: DirectorySurvey,
+  survey: PartitionSurvey,
+): Promise<void> {
+  // An interrupted repair may have written markers into a gap.
+  if (lost.some(({ partition, state }) => partition === survey.name && state === 'repairing'))
+    return
+  if (survey.manifest?.isCompacted === true) await checkCompactedGaps(disk, survey.manifest, survey)
 }
 
 async function rewriteSegments(

@@ -12,6 +12,8 @@ export interface TrackedGap extends ListedGap {
   readonly beginsAbort: boolean
   /** The log end offset at which the producers got the gap's sequences; Infinity until remote storage is checked. */
   readonly checkedAt: number
+  /** Set until `checkRestored` has accepted the gap's batches, for which it needs `missing` and `foundAt`. */
+  readonly awaitsRestoreCheck?: boolean
   /** Whether the partition had other replicas at startup. */
   readonly isReplicated?: boolean
 }
@@ -21,6 +23,7 @@ export function untrackedGapOf(gap: ListedGap): TrackedGap {
   return {
     missing: [{ from: gap.from, to: gap.to }],
     ...gap,
+    awaitsRestoreCheck: gap.foundAt !== undefined,
     restoredOffsets: [],
     beginsAbort: false,
     checkedAt: Infinity,

@@ -58,16 +58,28 @@ function listGaps({ config, gaps, logStartOffset, segments }: LogCore): ListedGa
         (isUncopied !== true && to > segments.first.baseOffset) ||
         checkedAt >= segments.active.baseOffset,
     )
-    .map(({ copiedTo, foundAt, from, isUncopied, lacksSequences, missing, sequences, to }) => ({
-      from,
-      to,
-      copiedTo,
-      sequences,
-      lacksSequences,
-      // Compaction can leave a missing part after every batch.
-      ...(!config.isCompacted && { missing, foundAt }),
-      ...(isUncopied && { isUncopied }),
-    }))
+    .map(
+      ({
+        awaitsRestoreCheck,
+        copiedTo,
+        foundAt,
+        from,
+        isUncopied,
+        lacksSequences,
+        missing,
+        sequences,
+        to,
+      }) => ({
+        from,
+        to,
+        copiedTo,
+        sequences,
+        lacksSequences,
+        // Compaction can leave a missing part after every batch.
+        ...((!config.isCompacted || awaitsRestoreCheck) && { missing, foundAt }),
+        ...(isUncopied && { isUncopied }),
+      }),
+    )
 }
 
 /**

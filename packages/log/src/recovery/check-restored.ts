@@ -16,10 +16,9 @@ const SCAN_STEP_OFFSETS = 100_000
  * Call before `trackGaps` replaces the manifest's gaps. Also rejects with `DiskError`.
  */
 export async function checkRestored(core: LogCore): Promise<void> {
-  const { config, environment, segments } = core
-  // `loadLog` has already rejected a compacted log's restored segments.
-  if (config.isCompacted) return
+  const { environment, segments } = core
   const known = core.gaps.length > 0 ? core.gaps : findUnlistedGaps(core)
+  // The gaps of a compacted log have no `foundAt`; `checkCompactedGaps` covers them.
   const gaps = known.filter((gap) => gap.foundAt !== undefined)
   if (!(await hasRestoredBatch(core, gaps))) return
   const pair = await findRepeatedBatch(core, gaps)
@@ -39,7 +38,7 @@ export async function checkRestored(core: LogCore): Promise<void> {
 
 /** Without a manifest, `lost-records` still has the gaps, but not when they were found. Assumes the earliest offset. */
 function findUnlistedGaps(core: LogCore): TrackedGap[] {
-  if (core.manifest !== undefined) return []
+  if (core.manifest !== undefined || core.config.isCompacted) return []
   // Replication fills a pending gap, and that is not a restore.
   const lost = core.lostRanges().filter(({ isGap, state }) => isGap && state === 'lost')
   return lost.map(({ from, to }) => untrackedGapOf({ from, to, foundAt: to }))
