@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import { repairPartition } from '@samsa/log/inspect'
@@ -320,6 +320,24 @@ test(
     expect((await directories.open({}, {}, assignmentsOf())).get('t', 0)!.logStartOffset).toBe(0)
   },
 )
+
+test('a segment cannot be restored into one that spans its gap, as after a compaction', async () => {
+  await using directories = await Directories.make()
+  const { restore, undo } = await loseSegment(directories, 'a deletion')
+  const manager = await directories.open({}, {}, assignmentsOf())
+  const log = manager.get('t', 0)!
+  await log.roll()
+  await manager.close()
+  const [first, last] = [0, 2].map((base) => join(log.path, `0000000000000000000${base}.log`))
+  appendFileSync(first!, readFileSync(last!))
+  for (const path of [last!, join(log.path, 'segment-manifest')]) rmSync(path)
+  expect(await run(directories)).toEqual([0, 2])
+  restore()
+  await expect(run(directories)).rejects.toThrow('overlaps')
+  await expect(repair(directories)).rejects.toThrow('overlaps')
+  undo()
+  expect(await run(directories)).toEqual([0, 2])
+})
 
 test('a restore is accepted if the duplicate is older than the loss', thorough, async () => {
   await using directories = await Directories.make()

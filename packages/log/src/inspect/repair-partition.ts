@@ -129,7 +129,7 @@ async function rejectRestoredSegments(
   // An interrupted repair may have written markers into a gap.
   if (lost.some(({ partition, state }) => partition === survey.name && state === 'repairing'))
     return
-  if (survey.manifest?.isCompacted === true) await checkCompactedGaps(disk, survey.manifest, survey)
+  await checkCompactedGaps(disk, survey.manifest, survey)
 }
 
 async function rewriteSegments(

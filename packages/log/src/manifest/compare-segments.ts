@@ -90,13 +90,15 @@ export function findFirstGap(
 }
 
 /**
- * Rejects with `LogRestoreConflictError` if a segment has been copied into a known gap of a compacted log. The cleaner's
- * own segments never match, because it unlists the segments that it replaces.
+ * Rejects with `LogRestoreConflictError` if a segment has been copied into a known gap, and the log is compacted or an
+ * earlier compaction has merged the segments around it. The cleaner's own segments never match, because it unlists the
+ * segments that it replaces.
  */
 export async function checkCompactedGaps(
   disk: Disk,
   manifest: SegmentManifest | undefined,
   found: FoundSegments & SegmentComparison,
+  isTopicCompacted = false,
 ): Promise<void> {
   if (manifest?.gaps === undefined || found.isBehind) return
   for (const [base, sizeBytes] of found.sizes) {
@@ -108,9 +110,14 @@ export async function checkCompactedGaps(
     const { nextOffset, validBytes } = await findEnd(disk, found, base)
     const isInGap = manifest.gaps.some(({ from, to }) => from < nextOffset && base < to)
     if (!isInGap || validBytes <= listedBytes) continue
+    const overlaps =
+      listed.baseOffset < base && (await findEnd(disk, found, listed.baseOffset)).nextOffset > base
+    if (!overlaps && !isTopicCompacted && !manifest.isCompacted) continue
     throw new LogRestoreConflictError(
       disk.absolutePath(`${found.path}/${offsetFileName(base, LOG_SUFFIX)}`),
-      'the topic is compacted, so it could bring back deleted keys or repeat records',
+      overlaps
+        ? 'it overlaps the segment before it, whose records it would hide'
+        : 'the topic is compacted, so it could bring back deleted keys or repeat records',
     )
   }
 }

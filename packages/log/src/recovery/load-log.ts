@@ -181,8 +181,12 @@ async function compareWithManifest(
   const comparison = await compareSegments(log.environment.disk, log.manifest, found)
   log.isManifestBehind = comparison.isBehind
   log.gaps = comparison.gaps
-  if (log.config.isCompacted || log.manifest?.isCompacted === true)
-    await checkCompactedGaps(log.environment.disk, log.manifest, { ...found, ...comparison })
+  await checkCompactedGaps(
+    log.environment.disk,
+    log.manifest,
+    { ...found, ...comparison },
+    log.config.isCompacted,
+  )
   return comparison
 }
 
