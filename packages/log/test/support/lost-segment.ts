@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { repairPartition } from '@samsa/log/inspect'
+import type { LogConfig } from '../../src/config.ts'
 import { batchOf, sequenced } from './batches.ts'
 import { assignmentsOf, config, type Directories } from './directories.ts'
 import { append } from './log-calls.ts'
@@ -21,9 +22,9 @@ function deleteSnapshots(path: string): void {
 export async function loseSegment(
   directories: Directories,
   cause: string,
-  last = batchOf(),
-  lost = lostBatch(),
-) {
+  last: Uint8Array = batchOf(),
+  lost: Uint8Array = lostBatch(),
+): Promise<{ restore: () => void; undo: () => void }> {
   const manager = await directories.open()
   const log = await directories.make(manager)
   await append(log, sequenced(0))
@@ -50,7 +51,7 @@ export async function run(
   { fixture, paths }: Directories,
   batches: readonly Uint8Array[] = [],
   stop: 'close' | 'abandon' = 'close',
-  topicConfig = config,
+  topicConfig: LogConfig = config,
 ): Promise<number[]> {
   const manager = await fixture.openManager({ directories: paths })
   try {
