@@ -161,3 +161,61 @@ test('deleting lost-records lets a retry through while the node runs', async () 
   rmSync(join(directories.paths[0]!, 'lost-records'))
   await expect.poll(retry).toBe(ErrorCode.NONE)
 })
+
+/** Restores offset 1 and rolls at offset 4. The snapshot at offset 2 was rebuilt without the restored batch. */
+async function restoreAndRoll(directories: Directories) {
+  const { restore, undo } = await loseSegment(directories, 'a power failure')
+  await run(directories)
+  restore()
+  rmSync(join(directories.paths[0]!, 'lost-records'))
+  const manager = await directories.open({}, {}, assignmentsOf())
+  const log = manager.get('t', 0)!
+  await append(log, batchOf())
+  await log.roll()
+  await manager.close()
+  const loseLastSnapshot = (): void => rmSync(join(log.path, '00000000000000000004.snapshot'))
+  return { loseAgain: undo, loseLastSnapshot }
+}
+
+test('a retry gets KAFKA_STORAGE_ERROR if its restored segment is lost again after a roll', async () => {
+  await using directories = await Directories.make()
+  const { loseAgain, loseLastSnapshot } = await restoreAndRoll(directories)
+  loseAgain()
+  loseLastSnapshot()
+  for (let start = 0; start < 2; start++)
+    expect(await sendToReplicated(directories, lostBatch())).toEqual([
+      ErrorCode.KAFKA_STORAGE_ERROR,
+    ])
+})
+
+test('a restored segment that is lost again after a roll stops replication', thorough, async () => {
+  await using directories = await Directories.make()
+  const { loseAgain } = await restoreAndRoll(directories)
+  loseAgain()
+  const manager = await directories.open({}, {}, assignmentsOf({ isOnlyReplica: false }))
+  expect(manager.get('t', 0)!.gapsWithRetries).toMatchObject([{ from: 1, to: 2 }])
+})
+
+test(
+  'a restored batch is not appended again if the later snapshots are lost',
+  thorough,
+  async () => {
+    await using directories = await Directories.make()
+    const { loseLastSnapshot } = await restoreAndRoll(directories)
+    loseLastSnapshot()
+    expect(await run(directories, [lostBatch()])).toEqual([0, 1, 2, 3])
+  },
+)
+
+test(
+  'after a loss is accepted, a known retry is appended only in a new epoch',
+  thorough,
+  async () => {
+    await using directories = await Directories.make()
+    await loseSegment(directories, 'a deletion')
+    await sendToReplicated(directories)
+    rmSync(join(directories.paths[0]!, 'lost-records'))
+    const codes = await sendToReplicated(directories, lostBatch(), inNextEpoch(1))
+    expect(codes).toEqual([ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, ErrorCode.NONE])
+  },
+)

@@ -46,16 +46,19 @@ export function describeLog(core: LogCore): SegmentManifest {
   }
 }
 
-/** A gap is listed while batches are missing or a copy is due to replace them, and until a snapshot has its sequences. */
+/**
+ * A gap is listed while batches are missing, and until a snapshot has its sequences. A restored gap also stays listed
+ * while its offsets are in the local log, because the snapshots from the time of the loss may lack its batches.
+ */
 function listGaps({ config, gaps, logStartOffset, segments }: LogCore): ListedGap[] {
   return gaps
     .filter(({ to }) => to > logStartOffset)
     .filter(
-      ({ checkedAt, foundAt = Infinity, isUncopied, missing, to }) =>
+      ({ checkedAt, foundAt = Infinity, missing, to }) =>
         missing.length > 0 ||
         // A later gap may hold a retry, which `checkRestored` must compare with this gap if it is restored.
         (!config.isCompacted && gaps.some((it) => it.to > foundAt && it.missing.length > 0)) ||
-        (isUncopied !== true && to > segments.first.baseOffset) ||
+        to > segments.first.baseOffset ||
         checkedAt >= segments.active.baseOffset,
     )
     .map(

@@ -30,7 +30,7 @@ export async function trackGaps(
     const missing = clipRanges([...scan.missing, { from: scan.batchesEnd, to }], 0, to)
     const isUncopied =
       !config.isTiered ||
-      (core.gaps.some((it) => it.isUncopied === true && it.from <= gap.from && to <= it.to) &&
+      (core.gaps.some((it) => isStillUncopied(core, it) && it.from <= gap.from && to <= it.to) &&
         !core.undecided.some((it) => it.isUnsynced === true && overlaps(it, gap)))
     // An uncopied gap counts too, because another replica or a restored one may still copy its batches.
     const aborted = await abortedTransactions(core, to, to)
@@ -52,6 +52,12 @@ export async function trackGaps(
     })
   }
   core.gaps = tracked
+}
+
+/** A restored gap that is lost again may have been copied to remote storage in between. */
+function isStillUncopied({ damage }: LogCore, gap: TrackedGap): boolean {
+  const isLostAgain = gap.missing.length === 0 && damage.gaps.some((it) => overlaps(it, gap))
+  return gap.isUncopied === true && !isLostAgain
 }
 
 /** See `ListedGap.sequences`. */

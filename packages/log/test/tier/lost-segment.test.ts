@@ -186,3 +186,20 @@ test.each(['restored', 'lost while the node runs'])(
     expect(await append(node.log, sequenced(15, 5))).toMatchObject({ baseOffset: 30 })
   },
 )
+
+test('remote storage is checked again if a restored segment is lost again', thorough, async () => {
+  await using node = await TieredNode.start()
+  await node.manager.close()
+  const backup = readFileSync(node.path(30))
+  rmSync(node.path(30))
+  const { tier } = await node.open()
+  await tier.settleGap(tier.uncheckedGaps[0]!, undefined)
+  await node.manager.close()
+  writeFileSync(node.path(30), backup)
+  await append(await node.open(), batchOf())
+  expect(node.log.tier.uncheckedGaps).toEqual([])
+  await node.log.roll()
+  await node.manager.close()
+  rmSync(node.path(30))
+  expect((await node.open()).tier.uncheckedGaps).toMatchObject([{ from: 30, to: 40 }])
+})
