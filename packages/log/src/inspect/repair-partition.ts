@@ -21,7 +21,7 @@ import {
   TIME_INDEX_SUFFIX,
 } from '../files/names.ts'
 import { openPartitionLog } from '../manager/open-partition-log.ts'
-import { checkCompactedGaps, findFirstGap, mergeRanges } from '../manifest/compare-segments.ts'
+import { checkSegmentsInGaps, findFirstGap, mergeRanges } from '../manifest/compare-segments.ts'
 import { removeLostMarkers } from '../manifest/lost-markers-file.ts'
 import { removeManifest } from '../manifest/manifest-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
@@ -129,7 +129,7 @@ async function rejectRestoredSegments(
   // An interrupted repair may have written markers into a gap.
   if (lost.some(({ partition, state }) => partition === survey.name && state === 'repairing'))
     return
-  await checkCompactedGaps(disk, survey.manifest, survey)
+  await checkSegmentsInGaps(disk, survey.manifest, survey)
 }
 
 async function rewriteSegments(

@@ -94,24 +94,30 @@ export function findFirstGap(
  * earlier compaction has merged the segments around it. The cleaner's own segments never match, because it unlists the
  * segments that it replaces.
  */
-export async function checkCompactedGaps(
+export async function checkSegmentsInGaps(
   disk: Disk,
   manifest: SegmentManifest | undefined,
   found: FoundSegments & SegmentComparison,
   isTopicCompacted = false,
 ): Promise<void> {
   if (manifest?.gaps === undefined || found.isBehind) return
+  const closed = manifest.segments.filter(({ endOffset }) => endOffset !== null)
+  const gaps = mergeRanges(manifest.gaps, 0)
+  const ends = new Map<ListedSegment, number>()
+  // All three lists ascend, so the indexes only advance.
+  let [listedIndex, gapIndex] = [0, 0]
   for (const [base, sizeBytes] of found.sizes) {
-    const listed = manifest.segments.find(
-      (it) => it.baseOffset <= base && base < (it.endOffset ?? 0),
-    )
-    const listedBytes = listed?.baseOffset === base ? listed.sizeBytes : 0
-    if (listed === undefined || sizeBytes <= listedBytes) continue
+    while ((closed[listedIndex]?.endOffset ?? Infinity) <= base) listedIndex += 1
+    while ((gaps[gapIndex]?.to ?? Infinity) <= base) gapIndex += 1
+    const [listed, gap] = [closed[listedIndex], gaps[gapIndex]]
+    if (listed === undefined || gap === undefined) return
+    const listedBytes = listed.baseOffset === base ? listed.sizeBytes : 0
+    if (base < listed.baseOffset || sizeBytes <= listedBytes) continue
     const { nextOffset, validBytes } = await findEnd(disk, found, base)
-    const isInGap = manifest.gaps.some(({ from, to }) => from < nextOffset && base < to)
-    if (!isInGap || validBytes <= listedBytes) continue
-    const overlaps =
-      listed.baseOffset < base && (await findEnd(disk, found, listed.baseOffset)).nextOffset > base
+    if (nextOffset <= gap.from || validBytes <= listedBytes) continue
+    if (!ends.has(listed))
+      ends.set(listed, (await findEnd(disk, found, listed.baseOffset)).nextOffset)
+    const overlaps = listed.baseOffset < base && ends.get(listed)! > base
     if (!overlaps && !isTopicCompacted && !manifest.isCompacted) continue
     throw new LogRestoreConflictError(
       disk.absolutePath(`${found.path}/${offsetFileName(base, LOG_SUFFIX)}`),

@@ -7,7 +7,7 @@ import { replayProducers } from './replay-producers.ts'
 import { mayOverlap, mayRepeat, RetryScan, type ScannedBatch } from './retry-scan.ts'
 
 /** Limits the possible retries that are in memory at a time. */
-const SCAN_STEP_OFFSETS = 100_000
+export const SCAN_STEP_OFFSETS = 100_000
 
 /**
  * Rejects with `LogRestoreConflictError` if batches that were missing at the previous start are back, and the log now
@@ -18,7 +18,7 @@ const SCAN_STEP_OFFSETS = 100_000
 export async function checkRestored(core: LogCore): Promise<void> {
   const { environment, segments } = core
   const known = core.gaps.length > 0 ? core.gaps : findUnlistedGaps(core)
-  // The gaps of a compacted log have no `foundAt`; `checkCompactedGaps` covers them.
+  // The gaps of a compacted log have no `foundAt`; `checkSegmentsInGaps` covers them.
   const gaps = known.filter((gap) => gap.foundAt !== undefined)
   if (!(await hasRestoredBatch(core, gaps))) return
   const pair = await findRepeatedBatch(core, gaps)

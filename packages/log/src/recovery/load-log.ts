@@ -11,7 +11,7 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
 import {
-  checkCompactedGaps,
+  checkSegmentsInGaps,
   compareSegments,
   findFirstGap,
   type SegmentComparison,
@@ -181,7 +181,7 @@ async function compareWithManifest(
   const comparison = await compareSegments(log.environment.disk, log.manifest, found)
   log.isManifestBehind = comparison.isBehind
   log.gaps = comparison.gaps
-  await checkCompactedGaps(
+  await checkSegmentsInGaps(
     log.environment.disk,
     log.manifest,
     { ...found, ...comparison },
