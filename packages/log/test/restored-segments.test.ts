@@ -1,9 +1,10 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
-import { CODEC_GZIP } from '@samsa/protocol'
+import { CODEC_GZIP, ErrorCode } from '@samsa/protocol'
 import { expect, test, vi } from 'vitest'
 import { formatManifest, parseManifest } from '../src/manifest/manifest-file.ts'
+import { SCAN_STEP_OFFSETS } from '../src/recovery/check-restored.ts'
 import { batchOf, sequenced, type TestBatch } from './support/batches.ts'
 import { assignmentsOf, config, Directories } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
@@ -369,6 +370,25 @@ test('a restore is rejected if the retry follows many split batches', thorough, 
   await expect(run(directories)).rejects.toThrow('offsets 1100 and 2202')
 })
 
+/** Starts, appends the batches at their own offsets without sequence checks, and stops. */
+async function replicate(directories: Directories, batches: readonly Uint8Array[]): Promise<void> {
+  const manager = await directories.open({}, {}, assignmentsOf())
+  for (const batch of batches) {
+    const { errorCode } = await append(manager.get('t', 0)!, batch, { origin: 'replication' })
+    expect(errorCode).toBe(ErrorCode.NONE)
+  }
+  await manager.close()
+}
+
+/** Makes every gzip batch exceed the decompression limit. */
+function limitDecompression(): Disposable {
+  const decompress = tools.compression.decompress.bind(tools.compression)
+  const limited = vi.spyOn(tools.compression, 'decompress')
+  return limited.mockImplementation((codec, bytes, max) =>
+    decompress(codec, bytes, codec === CODEC_GZIP ? 1 : max),
+  )
+}
+
 test.each([
   ['original', { codec: CODEC_GZIP }, sequenced(1, 3)],
   ['retry', {}, sequenced(1, 3, { codec: CODEC_GZIP })],
@@ -382,16 +402,60 @@ test.each([
     const { restore } = await loseSegment(directories, 'a repair', batchOf(), sequenced(1, 2, lost))
     await run(directories, [retry])
     restore()
-    const decompress = tools.compression.decompress.bind(tools.compression)
-    using limited = vi.spyOn(tools.compression, 'decompress')
-    limited.mockImplementation((codec, bytes, max) =>
-      decompress(codec, bytes, codec === CODEC_GZIP ? 1 : max),
-    )
+    using _limit = limitDecompression()
     await expect(directories.open({}, {}, assignmentsOf()).then(() => 'started')).rejects.toThrow(
       'offsets 1 and 4',
     )
   },
 )
+
+test.each([
+  ['starts in the original', { baseSequence: 2 }, true],
+  ['ends in the original', { baseSequence: 0, count: 2 }, true],
+  ['precedes the original', { baseSequence: 0 }, false],
+  ['follows the original', { baseSequence: 3 }, false],
+  ['has another epoch', { baseSequence: 1, producerEpoch: 1 }, false],
+  ['has another producer ID', { baseSequence: 1, producerId: 8 }, false],
+])(
+  'sequences decide a restore if an undecodable transactional batch %s',
+  thorough,
+  async (_, fields, isRetry) => {
+    await using directories = await Directories.make()
+    const lost = transactional(7, { baseSequence: 1, count: 2 })
+    const { restore } = await loseSegment(directories, 'a deletion', batchOf(), lost)
+    // Only batches from a reused sequence on are compared.
+    const reset = { ...fields, baseSequence: 0, count: 1 }
+    await replicate(
+      directories,
+      [
+        { ...reset, baseOffset: 4 },
+        { ...reset, baseOffset: 5 },
+        { ...fields, baseOffset: 6, codec: CODEC_GZIP },
+      ].map((it) => transactional(7, { ...it, leaderEpoch: 0 })),
+    )
+    restore()
+    using _limit = limitDecompression()
+    const outcome = await directories.open({}, {}, assignmentsOf()).then(() => 'started', String)
+    expect(outcome).toContain(isRetry ? 'offsets 1 and 6' : 'started')
+  },
+)
+
+test.each([
+  ['ends a scan step', SCAN_STEP_OFFSETS - 2],
+  ['spans two scan steps', SCAN_STEP_OFFSETS - 1],
+  ['starts the scan step after its epoch bump', SCAN_STEP_OFFSETS],
+  ['follows a scan step without retries', SCAN_STEP_OFFSETS + 1],
+])('a restore is rejected if the retry %s', thorough, async (_, baseOffset) => {
+  await using directories = await Directories.make()
+  const { restore } = await loseSegment(directories, 'a deletion')
+  const epochs = { producerEpoch: 1, leaderEpoch: 0 }
+  await replicate(directories, [
+    sequenced(0, 1, { ...epochs, seed: 5, baseOffset: baseOffset - 1 }),
+    sequenced(1, 2, { ...epochs, seed: 1, baseOffset }),
+  ])
+  restore()
+  await expect(run(directories)).rejects.toThrow(`offsets 1 and ${baseOffset}`)
+})
 
 test("another producer's equal record without a timestamp is no retry", thorough, async () => {
   await using directories = await Directories.make()
