@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { endProcess } from './end-process.ts'
 import { eventually } from './eventually.ts'
+import { freePortPair } from './free-ports.ts'
 import { programs } from './samsa-server.ts'
 
 /** Contents of the file written by `--ready-file`. */
@@ -57,20 +58,21 @@ export class BrokerProcess {
   #ready: ReadyFile | undefined
   #stderr: string
 
-  private constructor(folder: string, options: BrokerProcessOptions) {
+  private constructor(folder: string, port: number, options: BrokerProcessOptions) {
     this.#folder = folder
     this.data = options.data ?? join(folder, 'data')
     this.#overrides = options.overrides ?? []
     this.#entry = programs[options.program ?? 'bundle']
     this.#descriptorsMax = options.descriptorsMax
     this.mounts = options.mounts
-    this.#port = 0
+    this.#port = port
     this.#stderr = ''
   }
 
   static async start(options: BrokerProcessOptions = {}): Promise<BrokerProcess> {
     const folder = await mkdtemp(join(options.parentDirectory ?? tmpdir(), 'samsa-broker-'))
-    const broker = new BrokerProcess(folder, options)
+    // With port 0, the system could give the broker's port to another server between a stop and the next start.
+    const broker = new BrokerProcess(folder, await freePortPair(), options)
     try {
       await broker.#start()
     } catch (error) {
