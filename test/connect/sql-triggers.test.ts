@@ -64,7 +64,6 @@ describe.for(['mysql', 'mariadb'] as const)('%s', (name) => {
     const sink = await runSink(findSink('io.debezium.connector.jdbc.JdbcSinkConnector'), {
       'connection.url': `jdbc:mysql://${database.host}:${(proxy.address() as AddressInfo).port}/peer?user=sink&sslMode=DISABLED`,
       'connection.password': 'secret',
-      'batch.size': '10000',
       'insert.mode': 'upsert',
       'primary.key.mode': 'record_key',
     })
@@ -179,15 +178,6 @@ describe.for(['mysql', 'mariadb'] as const)('%s', (name) => {
       expect(sink.logs.length).toBe(table === 'no_catalog' ? 0 : 1)
     },
   )
-
-  test('the error for a statement above max_allowed_packet names that variable', async () => {
-    await create('oversized')
-    await sql('SET GLOBAL max_allowed_packet = 16384')
-    onTestFinished(async () => void (await sql('SET GLOBAL max_allowed_packet = DEFAULT')))
-    const sink = await startSink('oversized')
-    const ids = Array.from({ length: 10_000 }, (_, id) => id)
-    await expect(sink.deliver(ids)).rejects.toThrow('max_allowed_packet')
-  })
 
   test('lost commits to InnoDB are retried without a limit or a warning', async () => {
     await create('ordinary')

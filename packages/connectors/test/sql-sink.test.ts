@@ -242,6 +242,22 @@ describe('names', () => {
 })
 
 describe('batches', () => {
+  test('a row above max_allowed_packet is rejected unsent, and the others are split to fit', async () => {
+    const session = new FakeSession('mysql')
+    session.onExecute = (cells) => {
+      if (Buffer.byteLength(cells.join('')) > session.mySql!.packetBytesMax)
+        throw new RetriableError('connection lost')
+    }
+    const sink = await start(session)
+    const texts = ['€'.repeat(20_000), 'a'.repeat(100_001), '€'.repeat(40_000), '€'.repeat(20_000)]
+    await sink.write(place(texts.map((text, id) => row(id, text))))
+    expect(session.committed.map(([, id]) => id)).toEqual(['0', '3'])
+    expect(sink.rejected).toEqual([
+      expect.stringMatching(/^1: Cannot write to t: .*100001 bytes.*max_allowed_packet is 100000/),
+      expect.stringMatching(/^2: .*max_allowed_packet/),
+    ])
+  })
+
   test('the changes of a key keep their order, and a placeholder is not written', async () => {
     const session = new FakeSession('postgres')
     const records = [

@@ -48,6 +48,7 @@ export class FakeSession implements Session {
         decimalScaleMax: 30,
         defaultsToUtf8: true,
         foldsTableNames: false,
+        packetBytesMax: 100_000,
       }
   }
 

@@ -34,7 +34,7 @@ const DATA_ERRORS = new Set([
 const SESSION = `SET sql_mode = CONCAT_WS(',', 'STRICT_ALL_TABLES',
   NULLIF(REPLACE(REPLACE(@@global.sql_mode, 'NO_BACKSLASH_ESCAPES', 'STRICT_ALL_TABLES'),
     'EMPTY_STRING_IS_NULL', 'STRICT_ALL_TABLES'), ''))`
-const READ_TRAITS = `SELECT VERSION(), @@character_set_database, @@lower_case_table_names,
+const READ_TRAITS = `SELECT VERSION(), @@character_set_database, @@lower_case_table_names, @@max_allowed_packet,
   (SELECT MAX(collation_name) FROM information_schema.collations
     WHERE collation_name IN ('utf8mb4_0900_bin', 'utf8mb4_nopad_bin'))`
 const COMMENT_LOCK = "'samsa.table.comment'"
@@ -84,12 +84,15 @@ export class MySqlSession implements Session {
       await connection.query(SESSION)
       if (variables) await connection.query(`SET ${variables}, time_zone = '+00:00'`)
       if (url.database !== '') await connection.query(`USE ${quoteName(url.database)}`)
-      const [version, charset, folding, collation] = (await connection.query(READ_TRAITS))[0]!
+      const [version, charset, folding, packetBytes, collation] = (
+        await connection.query(READ_TRAITS)
+      )[0]!
       return new MySqlSession(connection, {
         exactCollation: collation ?? 'utf8mb4_bin',
         decimalScaleMax: version!.includes('MariaDB') ? 38 : 30,
         defaultsToUtf8: charset === 'utf8mb4',
         foldsTableNames: folding !== '0',
+        packetBytesMax: Number(packetBytes),
       })
     } catch (error) {
       connection.close()
@@ -114,7 +117,12 @@ export class MySqlSession implements Session {
       this.#prepared.delete(oldest)
       closeStatement(this.#connection, oldestId)
     }
-    const response = await executeStatement(this.#connection, id, parameters)
+    const response = await executeStatement(
+      this.#connection,
+      id,
+      parameters,
+      this.mySql.packetBytesMax,
+    )
     return new Cursor(response.subarray(1)).packed()
   }
 

@@ -14,6 +14,8 @@ const UNSIGNED = 0x8000
  */
 const INLINE_LENGTH_MAX = 1 << 16
 const PART_BYTES_MAX = 1 << 20
+/** The fixed fields of COM_STMT_EXECUTE and COM_STMT_SEND_LONG_DATA take less than this. */
+const HEADER_BYTES = 12
 
 export interface Prepared {
   readonly id: number
@@ -42,7 +44,9 @@ export async function executeStatement(
   connection: Connection,
   id: number,
   parameters: readonly Parameter[],
+  packetBytesMax: number,
 ): Promise<Buffer> {
+  const partBytes = Math.min(PART_BYTES_MAX, packetBytesMax - HEADER_BYTES)
   const nullsAt = 10
   const typesAt = nullsAt + ((parameters.length + 7) >> 3) + 1
   let at = typesAt + 2 * parameters.length
@@ -56,7 +60,7 @@ export async function executeStatement(
     if (value === null) command[nullsAt + (index >> 3)]! |= 1 << (index & 7)
     else if (typeof value === 'number') at = command.writeDoubleLE(value, at)
     else if (typeof value === 'bigint') at = command.writeBigInt64LE(BigInt.asIntN(64, value), at)
-    else if (value.length > INLINE_LENGTH_MAX) sendAhead(connection, id, index, value)
+    else if (value.length > INLINE_LENGTH_MAX) sendAhead(connection, id, index, value, partBytes)
     else {
       // A string or blob parameter is prefixed with MySQL's marker 0xfd and its length in three bytes.
       const length = typeof value === 'string' ? command.write(value, at + 4) : value.length
@@ -66,6 +70,22 @@ export async function executeStatement(
   }
   connection.send(command.subarray(0, at))
   return (await connection.receive())[0]!
+}
+
+/** Returns the `max_allowed_packet` that parameters need. It limits COM_STMT_EXECUTE, and each value sent ahead. */
+export function measurePacket(parameters: readonly Parameter[]): number {
+  // Each parameter has a two-byte type and a bit in the null bitmap.
+  let commandBytes = HEADER_BYTES + 2 * parameters.length + ((parameters.length + 7) >> 3)
+  let longBytes = 0
+  for (const parameter of parameters) {
+    const value = typeof parameter === 'number' ? parameter : simplify(parameter)
+    if (value === null) continue
+    if (typeof value === 'number' || typeof value === 'bigint') commandBytes += 8
+    else if (value.length > INLINE_LENGTH_MAX)
+      longBytes = Math.max(longBytes, Buffer.byteLength(value))
+    else commandBytes += 4 + Buffer.byteLength(value)
+  }
+  return Math.max(commandBytes, longBytes)
 }
 
 type WireValue = null | string | number | bigint | Uint8Array
@@ -92,12 +112,18 @@ function measure(value: WireValue): number {
   return value.length > INLINE_LENGTH_MAX ? 0 : 4 + 3 * value.length
 }
 
-function sendAhead(connection: Connection, id: number, index: number, value: string | Uint8Array) {
+function sendAhead(
+  connection: Connection,
+  id: number,
+  index: number,
+  value: string | Uint8Array,
+  partBytes: number,
+) {
   const bytes = typeof value === 'string' ? Buffer.from(value) : value
   const head = startCommand(COM_STMT_SEND_LONG_DATA, id, 7)
   head.writeUInt16LE(index, 5)
-  for (let at = 0; at < bytes.length; at += PART_BYTES_MAX)
-    connection.send(Buffer.concat([head, bytes.subarray(at, at + PART_BYTES_MAX)]))
+  for (let at = 0; at < bytes.length; at += partBytes)
+    connection.send(Buffer.concat([head, bytes.subarray(at, at + partBytes)]))
 }
 
 function startCommand(code: number, id: number, size: number): Buffer {

@@ -28,7 +28,7 @@ export function parseColumnType(text: string): Omit<TableColumn, 'name'> {
   }
 }
 
-/** The differences among MySQL and MariaDB servers that matter when the JDBC sink creates a table. */
+/** The differences among MySQL and MariaDB servers that matter to the JDBC sink. */
 export interface MySqlTraits {
   /** A collation in which texts that differ in case, accents or trailing spaces are not equal. */
   readonly exactCollation: string
@@ -36,6 +36,8 @@ export interface MySqlTraits {
   readonly defaultsToUtf8: boolean
   /** Whether `lower_case_table_names` is set. */
   readonly foldsTableNames: boolean
+  /** The session's `max_allowed_packet`. The server closes the connection if it receives a larger command. */
+  readonly packetBytesMax: number
 }
 
 export interface ListedTable {
@@ -88,7 +90,7 @@ export type TriggerPresence = 'none' | 'some' | 'hidden' | 'view'
 /** A JDBC connector's database connection. A transient failure throws `RetriableError`, and it must then be closed. */
 export interface Session {
   readonly dialect: Dialect
-  /** The properties of a MySQL or MariaDB server that affect new tables. Undefined for PostgreSQL. */
+  /** The properties of a MySQL or MariaDB server that affect the sink. Undefined for PostgreSQL. */
   readonly mySql?: MySqlTraits | undefined
   quote(...name: TableName): string
   /** Runs statements that have neither parameters nor a result. */

@@ -75,7 +75,7 @@ export class TriggerGuard {
       const message = `The connection was lost while writing ${listOffsets(rows)}, and the sink could not check whether triggers on ${table} left ${TRIGGER_ROWS}. Each retry would repeat such rows.`
       if (count >= UNCHECKED_LOSSES_MAX)
         throw new LostTriggerWriteError(
-          `${message} This happened ${count} times. Check that the rows fit in max_allowed_packet. ${ADVICE} If there are no such triggers, only restart it.${triggers === 'hidden' ? ' With the TRIGGER privilege, the sink retries a table without triggers indefinitely.' : ''}`,
+          `${message} This happened ${count} times. Check that the rows fit in the max_allowed_packet of any proxy. ${ADVICE} If there are no such triggers, only restart it.${triggers === 'hidden' ? ' With the TRIGGER privilege, the sink retries a table without triggers indefinitely.' : ''}`,
         )
       // The first retry needs no warning if its check will show whether rows were repeated.
       if (count > 1 || !canCheck || !this.#isSupported) this.#warn(message)

@@ -10,6 +10,7 @@ import type { OpenSession } from '../database/open-session.ts'
 import { formatParameter } from '../database/postgres-session.ts'
 import type { Session } from '../database/session.ts'
 import { LostWrites, type PendingWrite } from './lost-writes.ts'
+import { measurePacketShare, validateRowSize } from './packet-limit.ts'
 import { type Change, listFields, readChange } from './record-shape.ts'
 import { PartialRollbackError, rollBack } from './roll-back.ts'
 import { COLUMN_ADVICE, ColumnError, type Row, RowMapper } from './row-mapper.ts'
@@ -22,6 +23,8 @@ import { LostTriggerWriteError, type TargetTable, TriggerGuard } from './trigger
 /** Limits the parameters of one SQL statement, because PostgreSQL's and MySQL's protocols count them in 16 bits. */
 const PARAMETER_COUNT_MAX = 30_000
 const STATEMENT_LENGTH_MAX = 1 << 20
+/** The fraction of max_allowed_packet that a group of rows may fill. The rest is for the statement's column lists. */
+const PACKET_SHARE_MAX = 0.5
 const MAPPER_COUNT_MAX = 10_000
 const WARNING_COUNT_MAX = 10_000
 
@@ -255,7 +258,8 @@ export class SqlWriter implements SinkTask {
         const shape = this.#shapeOf(record, change)
         const mapper =
           this.#mappers.get(shape) ?? (await this.#compile(session, record, change, shape))
-        if (mapper !== undefined) rows.push(mapper.map(record, change.row))
+        if (mapper !== undefined)
+          rows.push(validateRowSize(session, mapper.map(record, change.row)))
       } catch (error) {
         if (error instanceof DataError) this.#reject(record, error)
         else if (!(error instanceof ColumnError)) throw error
@@ -345,10 +349,13 @@ function groupRows(session: Session, rows: readonly Row[], rowsMax: number): Row
   const keys = new Set<string>()
   let group: Row[] = []
   let length = 0
+  let packetShare = 0
   for (const row of rows) {
     const { statement, values } = row
     const key = needsDistinctKeys(session, statement) ? identify(row) : undefined
+    const rowShare = measurePacketShare(session, row)
     const isFull =
+      packetShare + rowShare > PACKET_SHARE_MAX ||
       group.length >= rowsMax ||
       length > STATEMENT_LENGTH_MAX ||
       (group.length + 1) * values.length > PARAMETER_COUNT_MAX
@@ -356,8 +363,10 @@ function groupRows(session: Session, rows: readonly Row[], rowsMax: number): Row
       groups.push((group = []))
       keys.clear()
       length = 0
+      packetShare = 0
     }
     group.push(row)
+    packetShare += rowShare
     if (key !== undefined) keys.add(key)
     for (const value of values)
       if (typeof value === 'string' || value instanceof Uint8Array) length += value.length
