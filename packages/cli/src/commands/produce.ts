@@ -23,7 +23,7 @@ import { openInput } from '../records/produce-input.ts'
 import { encodeInput, listParts, schemaFileOptions, schemaOptions } from '../records/schemas.ts'
 import { StopSignal } from '../records/stop-signal.ts'
 import { createStallReporter } from '../connection/stall-reporter.ts'
-import { throwUnwritten } from '../records/unwritten.ts'
+import { adviceOf, throwUnwritten } from '../records/unwritten.ts'
 import { RecordSender } from '../records/record-sender.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
@@ -35,6 +35,8 @@ const TOPIC_MS_MAX = 3000
  */
 const BATCH_BYTES_MAX = 200_000
 const INTERRUPTED = 130
+/** How long records may still be acknowledged after Ctrl-C or SIGTERM. */
+const STOP_MS_MAX = 3000
 
 const input = 'Input format'
 const records = 'Fields for every record'
@@ -203,12 +205,16 @@ async function produce(
     import('../connection/connect.ts'),
   ])
   const client = await buildClientOptions(given)
-  const reportStall = createStallReporter((line) => terminal.printMessage(`samsa produce: ${line}`))
+  let advice = ''
+  const reportStall = createStallReporter((line) =>
+    terminal.printMessage(`samsa produce: ${line}${advice}`),
+  )
   let isTopicMissing = false
   const producer = new Producer({
     ...client,
     ...sendingSettings(given),
     onStall: (stall) => {
+      advice = adviceOf(stall.error)
       const isMissing = stall.error?.errorCode === UNKNOWN_TOPIC_OR_PARTITION
       isTopicMissing ||= isMissing && stall.forMs > TOPIC_MS_MAX
       // If the topic is still missing after the timeout, the broker is not going to auto-create it, so stop
@@ -227,11 +233,14 @@ async function produce(
     },
   })
   const admin = new Admin(client)
+  let stopTimer: NodeJS.Timeout | undefined
+  stop.onInterrupt = () => void (stopTimer ??= setTimeout(() => producer.abort(), STOP_MS_MAX))
   try {
     await writing.run(batches)
     await producer.close()
     await throwUnwritten(writing, isTopicMissing, admin)
   } finally {
+    clearTimeout(stopTimer)
     producer.abort()
     admin.close()
   }

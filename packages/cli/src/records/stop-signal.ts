@@ -3,17 +3,21 @@ import type { StopReason, Terminal } from '../frame/terminal.ts'
 /** Tracks whether the command should stop, because of Ctrl-C or a closed stdout. */
 export class StopSignal {
   reason: StopReason | undefined
+  /** Called on Ctrl-C or SIGTERM, even if stdout was closed earlier. */
+  onInterrupt: (() => void) | undefined
   #endWait: (() => void) | undefined
   readonly #undo: () => void
 
   constructor(terminal: Terminal) {
     this.reason = undefined
+    this.onInterrupt = undefined
     this.#endWait = undefined
     this.#undo = terminal.onStop((reason) => this.request(reason))
   }
 
   request(reason: StopReason): void {
     this.reason ??= reason
+    if (reason === 'interrupted') this.onInterrupt?.()
     this.endWait()
   }
 

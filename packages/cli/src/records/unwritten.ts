@@ -1,11 +1,12 @@
 import { formatCount } from '@samsa/base'
-import type { Admin } from '@samsa/client'
+import type { Admin, ClientError } from '@samsa/client'
 import { CommandError } from '../frame/command-error.ts'
 import { missingTopicText } from './find-topics.ts'
 import type { UnwrittenRecord, RecordSender } from './record-sender.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 const MESSAGE_TOO_LARGE = 10
+const KAFKA_STORAGE_ERROR = 56
 const INVALID_RECORD = 87
 
 /** Throws a `CommandError` if any record failed. It says which ones, why, and how many were written. */
@@ -43,6 +44,8 @@ export async function throwUnwritten(
 
 async function explainFailure(unwritten: UnwrittenRecord, admin: Admin): Promise<string> {
   const { topic, sizeBytes, hasKeys, error } = unwritten
+  // Unless the topic is missing, only a signal closes the producer early.
+  if (error.code === 'CLIENT_CLOSED') return 'interrupted before an acknowledgement arrived.'
   if (error.errorCode === UNKNOWN_TOPIC_OR_PARTITION && error.code === 'CLIENT_REFUSED') {
     return `${error.message} Use -p any to partition by key.`
   }
@@ -56,7 +59,13 @@ async function explainFailure(unwritten: UnwrittenRecord, admin: Admin): Promise
     if (policy?.includes('compact') !== true) return error.message
     return `topic ${topic} is compacted and requires a key: set one with --key, or read keys with --key-delimiter.`
   }
-  return error.message
+  return error.message + adviceOf(error)
+}
+
+/** Returns the sentences to append to a Produce error's message, if any. */
+export function adviceOf(error: ClientError | undefined): string {
+  if (error?.errorCode !== KAFKA_STORAGE_ERROR) return ''
+  return ' A disk may be full or failed, or the partition may have lost records: run "samsa status".'
 }
 
 async function fetchTopicConfig(
