@@ -27,7 +27,7 @@ export async function describeLogProblems(
     problems.push(
       `records are lost: ${named.join(', ')}. Restore them as docs/damaged-files.md describes, or accept the loss; ` +
         `then delete ${absolutePath}/${LOST_RECORDS_FILE} to clear this problem. That accepts all of these losses: producers ` +
-        'can then retry lost records, and a follower that kept them has them twice',
+        'can then retry lost records, and a follower that kept them has them twice. Stop retrying producers first',
     )
   }
   const shareFailures = shareCoordinator.loadFailures()

@@ -39,6 +39,8 @@ export interface ListedGap extends OffsetRange {
   readonly isUncopied?: true
   /** Set if it had only those below this offset. A later copy covers the others, but lacks their batches. */
   readonly copiedTo?: number | undefined
+  /** The missing parts that lie within an uploaded segment. Remote storage has their offsets, but not their batches. */
+  readonly skipped?: readonly OffsetRange[] | undefined
 }
 
 /** Whether aborted transactions of unknown producers may have begun in the gap, so that its remote copy must not be read. */

@@ -76,6 +76,7 @@ export function truncateGaps(gaps: readonly TrackedGap[], endOffset: number): Tr
   return clipRanges(gaps, 0, endOffset).map((gap) => ({
     ...gap,
     missing: clipRanges(gap.missing, 0, endOffset),
+    skipped: gap.skipped && clipRanges(gap.skipped, 0, endOffset),
     foundAt: Math.min(gap.foundAt ?? endOffset, endOffset),
     sequences: gap.sequences?.filter(({ lastOffset }) => lastOffset < endOffset),
     checkedAt: gap.isUncopied === true ? endOffset : Infinity,

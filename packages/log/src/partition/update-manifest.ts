@@ -71,11 +71,13 @@ function listGaps({ config, gaps, logStartOffset, segments }: LogCore): ListedGa
         lacksSequences,
         missing,
         sequences,
+        skipped,
         to,
       }) => ({
         from,
         to,
         copiedTo,
+        skipped,
         sequences,
         lacksSequences,
         // Compaction can leave a missing part after every batch.

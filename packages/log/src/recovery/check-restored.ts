@@ -1,7 +1,9 @@
-import { offset } from '@samsa/base'
+import { offset, type Offset } from '@samsa/base'
+import type { BatchView } from '@samsa/protocol'
 import { LogRestoreConflictError } from '../errors.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { type TrackedGap, untrackedGapOf } from '../partition/tracked-gap.ts'
+import { ProducerState } from '../producer/producer-state.ts'
 import { readRecordIdentities, UNDECODABLE } from './record-identities.ts'
 import { replayProducers } from './replay-producers.ts'
 import { mayOverlap, mayRepeat, RetryScan, type ScannedBatch } from './retry-scan.ts'
@@ -13,13 +15,13 @@ export const SCAN_STEP_OFFSETS = 100_000
  * Rejects with `LogRestoreConflictError` if batches that were missing at the previous start are back, and the log now
  * has both a lost record and its retry. That happens if the loss was accepted, no snapshot had the lost sequences, or
  * the producer changed its ID or epoch. `RetryScan` selects batches by their headers, and their records decide.
- * Call before `trackGaps` replaces the manifest's gaps. Also rejects with `DiskError`.
+ * Call before `trackGaps` replaces the manifest's gaps. Also rejects like `checkSkippedOffsets`, and with `DiskError`.
  */
 export async function checkRestored(core: LogCore): Promise<void> {
-  const { environment, segments } = core
   const known = core.gaps.length > 0 ? core.gaps : findUnlistedGaps(core)
   // The gaps of a compacted log have no `foundAt`; `checkSegmentsInGaps` covers them.
   const gaps = known.filter((gap) => gap.foundAt !== undefined)
+  if (core.config.isTiered) await checkSkippedOffsets(core, gaps)
   if (!(await hasRestoredBatch(core, gaps))) return
   const pair = await findRepeatedBatch(core, gaps)
   if (pair === undefined) return
@@ -27,13 +29,37 @@ export async function checkRestored(core: LogCore): Promise<void> {
   core.gaps = known
   const [original, retry] = pair
   const restored = original.isRestored ? original : retry
-  const { log } = segments.at(segments.floorIndex(restored.baseOffset))!
-  const path = environment.disk.absolutePath(log.path)
   throw new LogRestoreConflictError(
-    path,
+    segmentPathOf(core, restored.baseOffset),
     'a producer may have retried one of its batches: consumers would read it at ' +
       `offsets ${original.baseOffset} and ${retry.baseOffset}`,
   )
+}
+
+/** Rejects a restore into `ListedGap.skipped`, because those offsets count as copied and would not be uploaded again. */
+async function checkSkippedOffsets(core: LogCore, gaps: readonly TrackedGap[]): Promise<void> {
+  for (const { from, to } of gaps.flatMap((gap) => gap.skipped ?? [])) {
+    const scan = new DataBatchScan(offset(Math.max(from, core.logStartOffset)))
+    await replayProducers(core.environment, core.segments, core.config, scan, offset(to))
+    if (scan.firstOffset === undefined) continue
+    throw new LogRestoreConflictError(
+      segmentPathOf(core, scan.firstOffset),
+      'its loss was accepted and remote storage skips its offsets: local retention would delete its records again',
+    )
+  }
+}
+
+/** Finds the first batch with data. Markers do not count, because `samsa log repair` writes them into gaps. */
+class DataBatchScan extends ProducerState {
+  firstOffset: Offset | undefined = undefined
+
+  override replay(batch: BatchView): undefined {
+    if (!batch.isControl) this.firstOffset ??= batch.baseOffset
+  }
+}
+
+function segmentPathOf({ environment, segments }: LogCore, at: number): string {
+  return environment.disk.absolutePath(segments.at(segments.floorIndex(at))!.log.path)
 }
 
 /** Without a manifest, `lost-records` still has the gaps, but not when they were found. Assumes the earliest offset. */

@@ -30,15 +30,19 @@ export async function trackGaps(
     const missing = clipRanges([...scan.missing, { from: scan.batchesEnd, to }], 0, to)
     const isUncopied =
       !config.isTiered ||
-      (core.gaps.some((it) => isStillUncopied(core, it) && it.from <= gap.from && to <= it.to) &&
+      (core.gaps.some((it) => isStillUncopied(it, missing) && it.from <= gap.from && to <= it.to) &&
         !core.undecided.some((it) => it.isUnsynced === true && overlaps(it, gap)))
     // An uncopied gap counts too, because another replica or a restored one may still copy its batches.
     const aborted = await abortedTransactions(core, to, to)
     const earlier = core.gaps.filter((it) => overlaps(it, gap))
+    const skipped = earlier
+      .flatMap((it) => it.skipped ?? [])
+      .flatMap((it) => clipRanges(missing, it.from, it.to))
     tracked.push({
       ...gap,
       ...(isUncopied && { isUncopied }),
       copiedTo: earlier[0]?.copiedTo,
+      ...(skipped.length > 0 && { skipped }),
       missing,
       foundAt: Math.min(logEndOffset, ...earlier.map((it) => it.foundAt ?? Infinity)),
       sequences: findLostSequences(core, gap),
@@ -52,12 +56,14 @@ export async function trackGaps(
     })
   }
   core.gaps = tracked
+  // A restored batch would otherwise bring an expired producer back, with an outdated sequence.
+  core.producerState.removeExpired(environment.clock.wallMs(), config.producerIdExpirationMs)
 }
 
-/** A restored gap that is lost again may have been copied to remote storage in between. */
-function isStillUncopied({ damage }: LogCore, gap: TrackedGap): boolean {
-  const isLostAgain = gap.missing.length === 0 && damage.gaps.some((it) => overlaps(it, gap))
-  return gap.isUncopied === true && !isLostAgain
+/** A restored gap that is lost again or offloaded may have been copied to remote storage in between. */
+function isStillUncopied(gap: TrackedGap, missingNow: readonly OffsetRange[]): boolean {
+  const isMissingAgain = gap.missing.length === 0 && missingNow.some((it) => overlaps(it, gap))
+  return gap.isUncopied === true && !isMissingAgain
 }
 
 /** See `ListedGap.sequences`. */

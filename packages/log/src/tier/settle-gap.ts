@@ -1,3 +1,4 @@
+import { mergeRanges } from '../manifest/compare-segments.ts'
 import { writeLostMarkers } from '../manifest/lost-markers-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
 import type { LogCore } from '../partition/log-core.ts'
@@ -26,9 +27,21 @@ export async function settleGap(
   let { missing } = gap
   for (const { from, to } of clipRanges(copy?.readable ?? [], 0, gap.copiedTo ?? Infinity))
     missing = [...clipRanges(missing, 0, from), ...clipRanges(missing, to, Infinity)]
+  missing = mergeRanges([...missing, ...(gap.skipped ?? [])], 0)
   const outcome =
     copy === undefined ? ({ isUncopied: true } as const) : { missing, copiedTo: missing[0]?.from }
   const settled = { ...gap, ...outcome, checkedAt: core.logEndOffset }
   core.gaps = core.gaps.map((it) => (it === gap ? settled : it))
   core.isManifestStale = true
+}
+
+/** Records the missing offsets within a segment that is about to be uploaded. The caller must flush before the upload. */
+export function recordSkippedOffsets(core: LogCore, { from, to }: OffsetRange): void {
+  for (const gap of core.gaps) {
+    const within = clipRanges(gap.missing, from, to)
+    if (within.length === 0) continue
+    const skipped = mergeRanges([...(gap.skipped ?? []), ...within], 0)
+    core.gaps = core.gaps.map((it) => (it === gap ? { ...gap, skipped } : it))
+    core.isManifestStale = true
+  }
 }

@@ -23,7 +23,7 @@ import type {
 import { restoreProducers, rewindSnapshot } from './restore-producers.ts'
 import { flushBoundary, producerSnapshotAt } from './segment-boundary.ts'
 import { SegmentReader } from './segment-reader.ts'
-import { settleGap } from './settle-gap.ts'
+import { recordSkippedOffsets, settleGap } from './settle-gap.ts'
 
 /** What the tiered part of a log needs from the rest. */
 export interface TieredLogHost {
@@ -128,6 +128,7 @@ export class TieredLog implements LogTier {
     const { baseOffset, sizeBytes } = segment
     const maxTimestampMs = await largestTimestampOf(core, segment)
     const producerSnapshot = await this.#snapshotAt(nextOffset)
+    recordSkippedOffsets(core, { from: baseOffset, to: nextOffset })
     await flushBoundary(core, this.#host.flusher, nextOffset)
     const earlier = this.#epochsBelow(nextOffset)
     const own = new LeaderEpochCache(earlier)
