@@ -49,12 +49,12 @@ async function checkSkippedOffsets(core: LogCore, gaps: readonly TrackedGap[]): 
   }
 }
 
-/** Finds the first batch with data. Markers do not count, because `samsa log repair` writes them into gaps. */
+/** Finds the first batch with data. Markers and empty batches do not count, because `samsa log repair` writes them into gaps. */
 class DataBatchScan extends ProducerState {
   firstOffset: Offset | undefined = undefined
 
   override replay(batch: BatchView): undefined {
-    if (!batch.isControl) this.firstOffset ??= batch.baseOffset
+    if (!batch.isControl && batch.recordsCount > 0) this.firstOffset ??= batch.baseOffset
   }
 }
 

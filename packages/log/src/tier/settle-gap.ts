@@ -1,3 +1,4 @@
+import { LogSegmentChangedError } from '../errors.ts'
 import { mergeRanges } from '../manifest/compare-segments.ts'
 import { writeLostMarkers } from '../manifest/lost-markers-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
@@ -40,6 +41,11 @@ export function recordSkippedOffsets(core: LogCore, { from, to }: OffsetRange): 
   for (const gap of core.gaps) {
     const within = clipRanges(gap.missing, from, to)
     if (within.length === 0) continue
+    // Until a gap is checked, its missing offsets include those that an earlier copy has.
+    if (gap.checkedAt === Infinity) {
+      const why = 'remote storage must be checked for its lost records'
+      throw new LogSegmentChangedError(core.identity.name, why)
+    }
     const skipped = mergeRanges([...(gap.skipped ?? []), ...within], 0)
     core.gaps = core.gaps.map((it) => (it === gap ? { ...gap, skipped } : it))
     core.isManifestStale = true

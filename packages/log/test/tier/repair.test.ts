@@ -109,6 +109,7 @@ test('a repaired segment without records is copied like any other', thorough, as
   await repair(node)
   await node.open()
   expect(node.log.tier.closedSegments(offset(1))[0]).toMatchObject({ baseOffset: 1, nextOffset: 4 })
+  await node.log.tier.settleGap(node.log.tier.uncheckedGaps[0]!, undefined)
   expect(await node.log.tier.viewSegment(offset(1))).toMatchObject({ nextOffset: 4 })
 })
 

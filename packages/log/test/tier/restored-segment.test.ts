@@ -108,3 +108,30 @@ test('a remote segment that lacks a lost batch does not confirm its retry', thor
   await openWithCopies(node, producerSnapshot)
   expect((await retryOffset30(node)).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
 })
+
+test('the empty batches of a repair do not count as a restore', async () => {
+  await using node = await TieredNode.start()
+  await loseUncopied(node, 20)
+  await node.open()
+  await node.log.tier.viewSegment(offset(10))
+  await node.manager.close()
+  writeFileSync(node.path(10), '')
+  await repair(node.directories)
+  await node.open()
+  expect(node.offsets).toEqual([0, 0, 40])
+})
+
+test(
+  'a segment with a gap is uploaded only after remote storage is checked',
+  thorough,
+  async () => {
+    await using node = await TieredNode.start()
+    await node.manager.close()
+    rmSync(node.path(30))
+    await repair(node.directories)
+    const { tier } = await node.open()
+    await expect(tier.viewSegment(offset(20))).rejects.toThrow('remote storage must be checked')
+    await tier.settleGap(tier.uncheckedGaps[0]!, undefined)
+    expect(await tier.viewSegment(offset(20))).toMatchObject({ nextOffset: 40 })
+  },
+)
