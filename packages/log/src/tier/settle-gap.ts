@@ -42,7 +42,7 @@ export function recordSkippedOffsets(core: LogCore, { from, to }: OffsetRange): 
     const within = clipRanges(gap.missing, from, to)
     if (within.length === 0) continue
     // Until a gap is checked, its missing offsets include those that an earlier copy has.
-    if (gap.checkedAt === Infinity) {
+    if (gap.checkedAt === Infinity && gap.to > core.logStartOffset) {
       const why = 'remote storage must be checked for its lost records'
       throw new LogSegmentChangedError(core.identity.name, why)
     }

@@ -135,3 +135,20 @@ test(
     expect(await tier.viewSegment(offset(20))).toMatchObject({ nextOffset: 40 })
   },
 )
+
+test(
+  'an unchecked gap below the log start offset does not hold up an upload',
+  thorough,
+  async () => {
+    await using node = await TieredNode.start()
+    await node.manager.close()
+    const bytes = readFileSync(node.path(10))
+    bytes[sequenced(5, 5).length - 1]! ^= 1
+    writeFileSync(node.path(10), bytes)
+    await repair(node.directories)
+    const { tier } = await node.open()
+    expect(tier.uncheckedGaps).toMatchObject([{ from: 10, to: 15 }])
+    await node.log.deleteRecordsBefore(offset(15))
+    expect(await tier.viewSegment(offset(10))).toMatchObject({ nextOffset: 20 })
+  },
+)
