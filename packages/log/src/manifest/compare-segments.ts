@@ -115,7 +115,7 @@ export async function checkSegmentsInGaps(
     if (base < listed.baseOffset || sizeBytes <= listedBytes) continue
     const { nextOffset, validBytes } = await findEnd(disk, found, base)
     if (nextOffset <= gap.from || validBytes <= listedBytes) continue
-    if (!ends.has(listed))
+    if (listed.baseOffset < base && !ends.has(listed))
       ends.set(listed, (await findEnd(disk, found, listed.baseOffset)).nextOffset)
     const overlaps = listed.baseOffset < base && ends.get(listed)! > base
     if (!overlaps && !isTopicCompacted && !manifest.isCompacted) continue

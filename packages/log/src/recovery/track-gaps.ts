@@ -56,6 +56,7 @@ export async function trackGaps(
     })
   }
   core.gaps = tracked
+  if (tracked.length === 0) return
   // A restored batch would otherwise bring an expired producer back, with an outdated sequence.
   core.producerState.removeExpired(environment.clock.wallMs(), config.producerIdExpirationMs)
 }
