@@ -145,7 +145,8 @@ export class FutureLogs {
       for (const segment of retired) segment.moveTo(left.path)
       this.#partitionDirectories.removeLater(left.path, log.config.fileDeleteDelayMs, retired)
     } else failDirectory(from, `failed to remove ${name} from it`, left.failure)
-    await this.#writeCheckpoints(from)
+    // A disk fault has already taken the old log directory offline, and does not undo the move.
+    await this.#partitionDirectories.onPartitionRemoved(from).catch(() => undefined)
     await this.#writeCheckpoints(log.core.identity.directory)
     return true
   }

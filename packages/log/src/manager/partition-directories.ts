@@ -63,10 +63,10 @@ export class PartitionDirectories {
   }
 
   /**
-   * Updates the checkpoints after a partition was removed. A full disk must not block this, because removal is what
-   * frees space.
+   * Updates the checkpoints after a partition was removed or moved away. A full disk must not block this, because
+   * removal is what frees space.
    */
-  async #onPartitionRemoved(directory: DirectoryState): Promise<void> {
+  async onPartitionRemoved(directory: DirectoryState): Promise<void> {
     this.#removalCount += 1
     this.#stale.set(directory, this.#removalCount)
     try {
@@ -75,7 +75,7 @@ export class PartitionDirectories {
       if (!(error instanceof LogPostponedError)) throw error
       this.#environment.logger.log(
         'warn',
-        'failed to remove deleted partitions from the checkpoints; will retry later',
+        'failed to remove deleted or moved partitions from the checkpoints; will retry later',
         { error },
       )
     }
@@ -100,7 +100,7 @@ export class PartitionDirectories {
     const files = [recoveryPoints, logStartOffsets, firstDirtyOffsets, highWatermarks]
     const names = files.flatMap((at) => [...at.keys()])
     if (isStale || !names.every((name) => present.has(name)))
-      await this.#onPartitionRemoved(directory)
+      await this.onPartitionRemoved(directory)
   }
 
   /**
@@ -115,7 +115,7 @@ export class PartitionDirectories {
     const aside = `${directory.path}/${name}`
     await disk.rename(path, aside)
     await disk.syncDirectory(directory.path)
-    await this.#onPartitionRemoved(directory)
+    await this.onPartitionRemoved(directory)
     return aside
   }
 
