@@ -30,6 +30,10 @@ export function untrackedGapOf(gap: ListedGap): TrackedGap {
   }
 }
 
+/** Whether remote storage has yet to be checked for the gap's records. It never is below the log start offset. */
+export const isUnchecked = ({ checkedAt, to }: TrackedGap, logStartOffset: number): boolean =>
+  checkedAt === Infinity && to > logStartOffset
+
 export const isIn = (ranges: readonly OffsetRange[], at: number): boolean =>
   ranges.some(({ from, to }) => from <= at && at < to)
 

@@ -3,7 +3,7 @@ import { mergeRanges } from '../manifest/compare-segments.ts'
 import { writeLostMarkers } from '../manifest/lost-markers-file.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
 import type { LogCore } from '../partition/log-core.ts'
-import { clipRanges, overlaps } from '../partition/tracked-gap.ts'
+import { clipRanges, isUnchecked, overlaps } from '../partition/tracked-gap.ts'
 import type { ProducerEntry } from '../producer/producer-entry.ts'
 import type { GapCopy } from '../tier-types.ts'
 
@@ -42,7 +42,7 @@ export function recordSkippedOffsets(core: LogCore, { from, to }: OffsetRange): 
     const within = clipRanges(gap.missing, from, to)
     if (within.length === 0) continue
     // Until a gap is checked, its missing offsets include those that an earlier copy has.
-    if (gap.checkedAt === Infinity && gap.to > core.logStartOffset) {
+    if (isUnchecked(gap, core.logStartOffset)) {
       const why = 'remote storage must be checked for its lost records'
       throw new LogSegmentChangedError(core.identity.name, why)
     }

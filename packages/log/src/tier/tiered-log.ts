@@ -6,6 +6,7 @@ import { LogSegmentChangedError, LogSegmentDamagedError } from '../errors.ts'
 import { checksumOfEntries } from '../index/transaction-index.ts'
 import type { OffsetRange } from '../manifest/offset-range.ts'
 import type { Flusher } from '../partition/flusher.ts'
+import { isUnchecked } from '../partition/tracked-gap.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import { largestTimestampOf } from '../partition/retention.ts'
 import { type LogRestart, restartTieredLog } from '../partition/truncate.ts'
@@ -215,9 +216,7 @@ export class TieredLog implements LogTier {
 
   get uncheckedGaps(): readonly OffsetRange[] {
     const { config, gaps, logStartOffset } = this.#core
-    return gaps.filter(
-      (it) => config.isTiered && it.checkedAt === Infinity && it.to > logStartOffset,
-    )
+    return gaps.filter((it) => config.isTiered && isUnchecked(it, logStartOffset))
   }
 
   async settleGap(gap: OffsetRange, copy: GapCopy | undefined): Promise<void> {
