@@ -4,8 +4,9 @@ import { offset } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { sequenced } from './support/batches.ts'
-import { assignmentsOf, Directories } from './support/directories.ts'
+import { assignmentsOf, config, Directories } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
+import { TOPIC_ID } from './support/log-fixture.ts'
 
 async function fillTo(log: PartitionLog, endOffset: number): Promise<void> {
   while (log.logEndOffset < endOffset)
@@ -31,11 +32,23 @@ async function moveFromFullDisk(directories: Directories) {
   return { manager, log }
 }
 
+function createIn(manager: LogManager, index: number, topicId = TOPIC_ID): Promise<PartitionLog> {
+  const { directoryId } = manager.directories[index]!.meta
+  return manager.getOrCreate('t', topicId, 0, config, { isNew: true, directoryId })
+}
+
+/** Copies the log to the second directory. The manager's `assignMove` must keep the move from completing. */
+async function copyToSecond(manager: LogManager, log: PartitionLog): Promise<void> {
+  await manager.move('t', 0, manager.directories[1]!)
+  await expect.poll(() => [...manager.futures()][0]!.recoveryPoint).toBe(log.logEndOffset)
+  await manager.writeCheckpoints()
+}
+
 function restart(directories: Directories, assignedIndex: number): Promise<LogManager> {
   return directories.open({}, {}, assignmentsOf({ directoryId: directories.idOf(assignedIndex) }))
 }
 
-test('a truncation after a move is no loss, although the old directory has a higher checkpoint', async () => {
+test('a truncation after a move is not reported as a loss by the checkpoints of the old directory', async () => {
   await using directories = await Directories.make()
   const { log, manager } = await moveFromFullDisk(directories)
   await log.truncateTo(offset(40))
@@ -44,15 +57,18 @@ test('a truncation after a move is no loss, although the old directory has a hig
   expect([again.lossesAtLoad, again.get('t', 0)!.logEndOffset]).toEqual([[], 40])
 })
 
-test('a recreated topic does not inherit the checkpoints that a move left in the old directory', async () => {
-  await using directories = await Directories.make()
-  const { manager } = await moveFromFullDisk(directories)
-  await manager.delete('t', 0)
-  await fillTo(await directories.make(manager), 40)
-  await manager.abandon()
-  const again = await restart(directories, 0)
-  expect([again.lossesAtLoad, again.get('t', 0)!.logStartOffset]).toEqual([[], 0])
-})
+test.for([0, 1])(
+  'a topic recreated in directory %i does not inherit the checkpoints that a move left',
+  async (index) => {
+    await using directories = await Directories.make()
+    const { manager } = await moveFromFullDisk(directories)
+    await manager.delete('t', 0)
+    await fillTo(await createIn(manager, index), 40)
+    await manager.abandon()
+    const again = await restart(directories, index)
+    expect([again.lossesAtLoad, again.get('t', 0)!.logStartOffset]).toEqual([[], 0])
+  },
+)
 
 test('a backup from before a move is reported as too short by the checkpoints of the new directory', async () => {
   await using directories = await Directories.make()
@@ -69,4 +85,62 @@ test('a backup from before a move is reported as too short by the checkpoints of
   cpSync(backup, directories.paths[0]!, { recursive: true })
   const again = await restart(directories, 1)
   expect(again.lossesAtLoad).toMatchObject([{ expectedEndOffset: 60, logEndOffset: 20 }])
+})
+
+test('a promoted future log is reported as too short by the checkpoints of the old directory', async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open({}, { assignMove: () => false })
+  const log = await directories.make(manager)
+  await fillTo(log, 40)
+  await copyToSecond(manager, log)
+  const freeSpace = directories.failing.fail(['writev', 'writevNow'], /-future\//, 'DISK_FULL')
+  await fillTo(log, 60)
+  await manager.writeCheckpoints()
+  await manager.abandon()
+  freeSpace()
+  rmSync(join(directories.paths[0]!, 't-0'), { recursive: true })
+  const again = await restart(directories, 1)
+  expect(again.lossesAtLoad).toMatchObject([{ expectedEndOffset: 60, logEndOffset: 40 }])
+})
+
+test('a recreated topic does not inherit the checkpoints of a future log whose source has failed', async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open({}, { assignMove: () => false })
+  const log = await createIn(manager, 2, directories.fixture.dependencies.doors.random.uuid())
+  await fillTo(log, 60)
+  await log.deleteRecordsBefore(offset(30))
+  await copyToSecond(manager, log)
+  const stopFailing = directories.failing.fail(['writev', 'writevNow'], /\/c\/t-0\//)
+  await append(log, sequenced(60))
+  await expect.poll(() => [...manager.futures()].length).toBe(0)
+  stopFailing()
+  await manager.delete('t', 0)
+  await fillTo(await createIn(manager, 1), 40)
+  await manager.abandon()
+  expect((await restart(directories, 1)).get('t', 0)!.logStartOffset).toBe(0)
+})
+
+test('renaming a duplicate at startup keeps the checkpoint of a missing partition until its loss is recorded', async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open()
+  await fillTo(await createIn(manager, 1), 5)
+  await fillTo(await directories.make(manager, 1), 10)
+  await manager.close()
+  const [first, second] = directories.paths
+  cpSync(join(second!, 't-0'), join(first!, 't-0'), { recursive: true })
+  rmSync(join(first!, 't-1'), { recursive: true })
+  const all = [1, 0].flatMap((index, partition) => [
+    ...assignmentsOf({ partition, directoryId: directories.idOf(index) }).all(),
+  ])
+  const assignments = {
+    ...assignmentsOf(),
+    all: () => all,
+    byName: (_: string, at: number) => all[at],
+  }
+  const stopFailing = directories.failing.fail(['writev', 'writevNow'], /lost-records/)
+  await (await directories.open({}, {}, assignments)).abandon()
+  stopFailing()
+  const again = await directories.open({}, {}, assignments)
+  expect(again.lossesAtLoad).toMatchObject([{ partition: 1, expectedEndOffset: 10 }])
+  expect(directories.folders()).toEqual(['a t-0.*-stray', 'b t-0'])
 })

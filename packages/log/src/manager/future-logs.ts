@@ -102,6 +102,11 @@ export class FutureLogs {
     this.#partitionDirectories.removeLater(path, copy.config.fileDeleteDelayMs)
   }
 
+  /** Closes a future log whose move has failed. The next start resumes the move. */
+  abandon(copy: Log): Promise<void> {
+    return this.#partitionDirectories.abandon(copy)
+  }
+
   /**
    * Asks the controller to assign the replica to its future log's directory (KIP-858). Returns true once the
    * assignment has been made.
@@ -131,6 +136,8 @@ export class FutureLogs {
       await this.#writeCheckpoints(from)
       await this.#partitionDirectories.writeCheckpoints(copy.core.identity.directory)
       left = await swapNames(this.#environment, this.#partitionDirectories, log, copy)
+      // A truncation may be waiting for the log, and must first remove its entries from the old log directory.
+      this.#partitionDirectories.markStale(from)
       return true
     })
     if (retired === undefined || left === undefined) return false

@@ -48,24 +48,15 @@ export function findLosses(
     }
     if (replicas.mayBeIntact(name)) continue
     const log = logs.get(topic, partition)
-    const loss = findLoss(assigned, log, directoriesDescribing(assigned, log, directories))
+    // Ignore checkpoints from a log directory that holds a different copy of this partition, because they describe
+    // that copy.
+    const own = directories.filter(
+      ({ names, state }) => state === log?.core.identity.directory || !names.has(name),
+    )
+    const loss = findLoss(assigned, log, own)
     if (loss !== undefined) losses.push(loss)
   }
   return losses
-}
-
-/** Returns the log directories whose checkpoints tell how far a replica had got. */
-function directoriesDescribing(
-  { directoryId, partition, topic }: AssignedPartition,
-  log: Log | undefined,
-  directories: readonly (LoadedDirectory & { readonly names: ReadonlySet<string> })[],
-): readonly LoadedDirectory[] {
-  const name = partitionName(topic, partition)
-  const own = directories.find(({ state }) => state === log?.core.identity.directory)
-  // After a move, a crash or a full disk can leave entries in the old log directory, and no truncation lowers them.
-  if (own?.state.id === directoryId && own.checkpoints.recoveryPoints.has(name)) return [own]
-  // If a log directory holds a different copy of the partition, its checkpoints describe that copy.
-  return directories.filter((directory) => directory === own || !directory.names.has(name))
 }
 
 function findLoss(

@@ -248,17 +248,16 @@ export class LocalLogManager implements LogManager, LogOwner {
     assignments?: PartitionAssignments,
   ): Promise<void> {
     await this.#replicas.settle(loaded, assignments)
-    const open = new Set(this.#all())
     this.lossesAtLoad = await settleLosses({
       environment: this.#environment,
       loaded,
       assignments,
-      open,
       logs: this.#logs,
       replicas: this.#replicas,
       partitionDirectories: this.#partitionDirectories,
       lostRecords: this.lostRecords,
     })
+    const open = new Set(this.#all())
     for (const directory of loaded) {
       const finish = (): Promise<void> =>
         finishLoading(this.#environment, directory, this.#partitionDirectories, open)
@@ -290,6 +289,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     yield* this.#logs.all()
     yield* this.#moves.copies()
     yield* this.#replicas.withheldLogs()
+    yield* this.#replicas.unchosenLogs()
   }
 
   async move(topic: string, partition: number, to: LogDirectory): Promise<void> {
@@ -461,7 +461,9 @@ export class LocalLogManager implements LogManager, LogOwner {
   }
 
   async checkpointHighWatermark(log: Log): Promise<void> {
-    await this.#partitionDirectories.filesOf(log.core.identity.directory)?.write('highWatermarks')
+    const { directory } = log.core.identity
+    await this.#partitionDirectories.filesOf(directory)?.write('highWatermarks')
+    await this.#partitionDirectories.purgeOtherCheckpoints(directory)
   }
 
   async checkpointFirstDirtyOffset(log: Log): Promise<void> {

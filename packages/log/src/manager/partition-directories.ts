@@ -23,7 +23,7 @@ export class PartitionDirectories {
   readonly #environment: LogEnvironment
   readonly #files: readonly DirectoryFiles[]
   /**
-   * Log directories whose checkpoints may still list removed partitions, because a rewrite failed on a full disk.
+   * Log directories whose checkpoints may still list removed partitions, for example because the disk is full.
    * The value is a counter that changes with every removal, to detect removals that happen while a checkpoint is
    * being written.
    */
@@ -60,6 +60,28 @@ export class PartitionDirectories {
    */
   async purgeStaleCheckpoints(directory: DirectoryState): Promise<void> {
     if (this.#stale.has(directory)) await this.writeCheckpoints(directory)
+    await this.purgeOtherCheckpoints(directory)
+  }
+
+  /**
+   * Removes stale checkpoint entries from all other log directories, because a start reports a loss if a log ends
+   * before any of its entries. Their errors are ignored: a full or failed disk must not block a healthy one.
+   */
+  async purgeOtherCheckpoints(directory: DirectoryState): Promise<void> {
+    const others = [...this.#stale.keys()].filter((other) => other !== directory)
+    await Promise.allSettled(others.map((other) => this.writeCheckpoints(other)))
+  }
+
+  /** Notes that a log directory's checkpoints list a log that is no longer in use there. */
+  markStale(directory: DirectoryState): void {
+    this.#removalCount += 1
+    this.#stale.set(directory, this.#removalCount)
+  }
+
+  /** Closes a log that is not used again before the next start, and keeps its files. */
+  abandon(log: Log): Promise<void> {
+    this.markStale(log.core.identity.directory)
+    return log.abandon()
   }
 
   /**
@@ -67,8 +89,7 @@ export class PartitionDirectories {
    * removal is what frees space.
    */
   async onPartitionRemoved(directory: DirectoryState): Promise<void> {
-    this.#removalCount += 1
-    this.#stale.set(directory, this.#removalCount)
+    this.markStale(directory)
     try {
       await this.writeCheckpoints(directory)
     } catch (error) {

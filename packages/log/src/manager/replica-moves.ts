@@ -81,7 +81,7 @@ export class ReplicaMoves {
     logger.log('error', 'failed to move a partition: a log directory is offline', {
       partition: name,
     })
-    await move.copy.abandon().catch(() => undefined)
+    await this.#futureLogs.abandon(move.copy).catch(() => undefined)
   }
 
   /**

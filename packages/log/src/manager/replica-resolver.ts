@@ -50,6 +50,8 @@ export class ReplicaResolver {
   readonly #options: ReplicaResolverOptions
   /** Offline replicas by partition name. Their logs stay open so that they keep their checkpoint entries. */
   readonly #withheld = new Map<string, FoundReplica & { readonly decision: Offline }>()
+  /** The duplicates and future logs that wait for `settleUnchosen`, each with the log that was chosen instead. */
+  readonly #unchosen = new Map<Log, Log | undefined>()
   #assignments: PartitionAssignments | undefined = undefined
 
   constructor(options: ReplicaResolverOptions) {
@@ -58,7 +60,7 @@ export class ReplicaResolver {
 
   /**
    * Chooses the on-disk copy to use for every partition assigned to this broker. If no assignments are given, does
-   * so for every partition on disk.
+   * so for every partition on disk. Writes no checkpoint, because those may hold the only evidence of a loss.
    */
   async settle(
     loaded: readonly LoadedDirectory[],
@@ -129,6 +131,7 @@ export class ReplicaResolver {
     }
     const decision = await this.#apply(found)
     if (decision !== undefined) throw this.#errorOf(found, decision)
+    await this.settleUnchosen(found.partitionDirectories)
     return this.#options.logs.get(wanted.topic, wanted.partition)
   }
 
@@ -213,14 +216,32 @@ export class ReplicaResolver {
     }
     this.#withheld.delete(partitionNameOf(assigned))
     if (log !== undefined) this.#options.logs.set(log)
-    for (const other of [...logs, ...futures]) {
-      if (other === log) continue
-      if (other.isOffline || log?.isOffline === true) await other.abandon()
-      else if (log === undefined || logs.includes(other)) await this.#setAside(other)
-      else
-        await runOrFailDirectory(other.core.identity.directory, () => this.#resumeMove(log, other))
-    }
+    for (const other of [...logs, ...futures]) if (other !== log) this.#unchosen.set(other, log)
     return undefined
+  }
+
+  /**
+   * Renames the duplicates among these logs to `-stray`, and resumes or cancels the moves of the future logs. Returns
+   * the future logs that stay open.
+   */
+  async settleUnchosen(partitions: readonly LoadedPartition[]): Promise<Log[]> {
+    const unchosen = partitions.filter(({ log }) => this.#unchosen.has(log))
+    for (const { isFuture, log } of unchosen) {
+      const chosen = this.#unchosen.get(log)
+      if (log.isOffline || chosen?.isOffline === true)
+        await this.#options.partitionDirectories.abandon(log)
+      else if (chosen === undefined || !isFuture) await this.#setAside(log)
+      else
+        await runOrFailDirectory(log.core.identity.directory, () => this.#resumeMove(chosen, log))
+      this.#unchosen.delete(log)
+    }
+    return unchosen.map(({ log }) => log).filter((log) => !log.core.isClosed && !log.isOffline)
+  }
+
+  /** The logs that keep their checkpoint entries until `settleUnchosen`. A checkpoint has one entry per name. */
+  *unchosenLogs(): Generator<Log> {
+    for (const [log, chosen] of this.#unchosen)
+      if (!log.core.isClosed && log.directoryId !== chosen?.directoryId) yield log
   }
 
   /**

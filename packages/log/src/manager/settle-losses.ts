@@ -22,8 +22,6 @@ export interface LossSettlement {
   readonly loaded: readonly LoadedDirectory[]
   readonly assignments: PartitionAssignments | undefined
   readonly logs: PartitionMap
-  /** All logs that stay open, including future logs and those of offline replicas. */
-  readonly open: ReadonlySet<Log>
   readonly replicas: ReplicaResolver
   readonly partitionDirectories: PartitionDirectories
   readonly lostRecords: LostRecords
@@ -34,32 +32,27 @@ export interface LossSettlement {
  * in line with the logs. Returns the logs that end too early.
  */
 export async function settleLosses(settlement: LossSettlement): Promise<readonly LogLoss[]> {
-  const { assignments, environment, loaded, logs, lostRecords, open, replicas } = settlement
+  const { assignments, environment, loaded, logs, lostRecords, replicas } = settlement
   for (const { state } of loaded) await runOrFailDirectory(state, () => lostRecords.load(state))
   const assigned = [...(assignments?.all() ?? [])]
   const found = findLosses(loaded, logs, assigned, replicas)
-  const unlisted = new Map([...open].map((log) => [log, unlistedGapsOf(settlement, log)]))
+  const partitions = loaded.flatMap((directory) => directory.partitions)
+  const unlisted = new Map(partitions.map(({ log }) => [log, unlistedGapsOf(settlement, log)]))
   const losses = found.filter((loss) => record(settlement, loss))
   // A log directory that cannot record its losses goes offline with its evidence, which new records would erase.
   await lostRecords.save({ isRequired: true })
   const online = loaded.filter(({ state }) => !state.isOffline)
   logLosses(environment.logger, losses)
-  await resetCleanerCheckpoints(online, open)
   const byLog = new Map(losses.map((loss) => [loss.log, loss]))
-  for (const [log, gaps] of unlisted) {
-    if (log.isOffline) continue
-    const { core } = log
-    await runOrFailDirectory(core.identity.directory, () => examineGaps(settlement, log))
-    if (log.isOffline) continue
-    const hasEarlierGaps =
-      gaps.length +
-        core.gaps.length +
-        core.undecided.length +
-        (core.damage.undecided?.length ?? 0) >
-      0
-    if (!byLog.has(log) && !log.core.damage.hasChanged && !hasEarlierGaps) continue
-    await runOrFailDirectory(log.core.identity.directory, () => relist(log, byLog.get(log), gaps))
+  const settleLogs = async (some: readonly Log[]): Promise<void> => {
+    await resetCleanerCheckpoints(online, new Set(some))
+    for (const log of some) await settleLog(settlement, log, byLog.get(log), unlisted.get(log)!)
   }
+  const current = [...logs.all(), ...replicas.withheldLogs()]
+  await settleLogs(current)
+  const futures = await replicas.settleUnchosen(partitions)
+  await settleLogs(futures)
+  const open = [...current, ...futures]
   for (const { checkpoints, state } of online) {
     const isStale = checkpoints.isForeign || found.length > 0
     await runOrFailDirectory(state, () =>
@@ -77,6 +70,21 @@ export async function settleLosses(settlement: LossSettlement): Promise<readonly
   )
   await Promise.all(updates)
   return found.flatMap(({ shortened }) => shortened ?? [])
+}
+
+async function settleLog(
+  settlement: LossSettlement,
+  log: Log,
+  loss: FoundLoss | undefined,
+  unlisted: readonly OffsetRange[],
+): Promise<void> {
+  if (log.isOffline) return
+  const { core } = log
+  await runOrFailDirectory(core.identity.directory, () => examineGaps(settlement, log))
+  if (log.isOffline) return
+  const earlierGaps = [unlisted, core.gaps, core.undecided, core.damage.undecided ?? []].flat()
+  if (loss === undefined && !core.damage.hasChanged && earlierGaps.length === 0) return
+  await runOrFailDirectory(core.identity.directory, () => relist(log, loss, unlisted))
 }
 
 async function examineGaps({ assignments, lostRecords }: LossSettlement, log: Log): Promise<void> {
