@@ -150,6 +150,7 @@ export class LocalLogManager implements LogManager, LogOwner {
       partitionDirectories: this.#partitionDirectories,
       futureLogs: this.#futureLogs,
       moves: this.#moves,
+      lostRecords: this.lostRecords,
     }
     this.#replicas = new ReplicaResolver({ environment, directories, logs: this.#logs, ...parts })
     for (const directory of new Set([...directories, metadata])) this.#watch(directory, options)

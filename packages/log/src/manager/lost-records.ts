@@ -49,6 +49,11 @@ export class LostRecords {
     return [...this.#byPartition.keys()]
   }
 
+  /** Returns the lost offsets of a partition, in every state. */
+  all(partition: string): readonly LostRange[] {
+    return this.#byPartition.get(partition) ?? []
+  }
+
   /** Returns the lost offsets of a partition that another replica may still restore. */
   pending(partition: string): readonly LostRange[] {
     return this.#byPartition.get(partition)?.filter(({ state }) => state === 'pending') ?? []

@@ -1,4 +1,4 @@
-import { partitionName, partitionNameOf, ZERO_UUID } from '@samsa/base'
+import { offset, partitionName, partitionNameOf, ZERO_UUID } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import {
   PartitionDirectoryMissingError,
@@ -17,6 +17,7 @@ import type {
 import type { FutureLogs } from './future-logs.ts'
 import { runOrFailDirectory } from './fail-directory.ts'
 import type { LoadedDirectory, LoadedPartition } from './load-directory.ts'
+import type { LostRecords } from './lost-records.ts'
 import type { PartitionDirectories } from './partition-directories.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import type { PartitionMap } from './partition-map.ts'
@@ -30,6 +31,7 @@ export interface ReplicaResolverOptions {
   readonly futureLogs: FutureLogs
   readonly moves: ReplicaMoves
   readonly logs: PartitionMap
+  readonly lostRecords: LostRecords
 }
 
 /** The directories of one partition, across all log directories. */
@@ -228,7 +230,7 @@ export class ReplicaResolver {
     const unchosen = partitions.filter(({ log }) => this.#unchosen.has(log))
     for (const { isFuture, log } of unchosen) {
       const chosen = this.#unchosen.get(log)
-      if (log.isOffline || chosen?.isOffline === true)
+      if (log.isOffline || (isFuture && chosen?.isOffline === true))
         await this.#options.partitionDirectories.abandon(log)
       else if (chosen === undefined || !isFuture) await this.#setAside(log)
       else
@@ -279,15 +281,21 @@ export class ReplicaResolver {
   }
 
   async #resumeMove(log: Log, future: Log): Promise<void> {
-    const { futureLogs, moves } = this.#options
+    const { futureLogs, lostRecords, moves } = this.#options
+    const lost = lostRecords.all(log.name)
+    // The future log may have the last copy of the lost records.
+    if (lost.some(({ from, state }) => state === 'lost' && from < future.logEndOffset))
+      return this.#setAside(future)
     if (
       moves.has(log.name) ||
       log.directoryId === future.directoryId ||
       future.core.damage.gaps.length > 0
     )
       return futureLogs.drop(future)
-    // A power failure may have left gaps in the unsynced part of the future log, so copy that part again.
-    await future.truncateTo(future.recoveryPoint)
+    // A power failure may have left gaps in the unsynced part of the future log, so copy that part again. Where
+    // the source has lost records, or had them repaired or restored, the logs can differ within one leader epoch.
+    const changedFrom = [...lost, ...log.core.gaps].map(({ from }) => from)
+    await future.truncateTo(offset(Math.min(future.recoveryPoint, ...changedFrom)))
     moves.begin(log, future)
   }
 

@@ -1,11 +1,11 @@
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { sequenced } from './support/batches.ts'
 import { assignmentsOf, config, Directories } from './support/directories.ts'
-import { append } from './support/log-calls.ts'
+import { append, batchRanges, readAll } from './support/log-calls.ts'
 import { TOPIC_ID } from './support/log-fixture.ts'
 
 async function fillTo(log: PartitionLog, endOffset: number): Promise<void> {
@@ -42,6 +42,11 @@ async function copyToSecond(manager: LogManager, log: PartitionLog): Promise<voi
   await manager.move('t', 0, manager.directories[1]!)
   await expect.poll(() => [...manager.futures()][0]!.recoveryPoint).toBe(log.logEndOffset)
   await manager.writeCheckpoints()
+}
+
+/** A segment holds 25 of the batches that `fillTo` appends. */
+function segmentIn(directory: string, baseOffset: number): string {
+  return join(directory, 't-0', `${String(baseOffset).padStart(20, '0')}.log`)
 }
 
 function restart(directories: Directories, assignedIndex: number): Promise<LogManager> {
@@ -143,4 +148,55 @@ test('renaming a duplicate at startup keeps the checkpoint of a missing partitio
   const again = await directories.open({}, {}, assignments)
   expect(again.lossesAtLoad).toMatchObject([{ partition: 1, expectedEndOffset: 10 }])
   expect(directories.folders()).toEqual(['a t-0.*-stray', 'b t-0'])
+})
+
+test('an outdated duplicate is renamed even if the directory of the replica fails during the start', async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open()
+  await fillTo(await createIn(manager, 1), 60)
+  await manager.close()
+  const [first, second] = directories.paths
+  cpSync(join(second!, 't-0'), join(first!, 't-0'), { recursive: true })
+  for (const path of [first!, second!]) rmSync(segmentIn(path, 50))
+  directories.failing.fail(['writev', 'writevNow'], /lost-records/)
+  await restart(directories, 1)
+  expect(directories.lost).toEqual(['b LOG_OFFLINE'])
+  expect(directories.folders()).toEqual(['a t-0.*-stray', 'b t-0'])
+})
+
+test.for([
+  { isOnlyReplica: true, folders: ['a t-0', 'b t-0.*-stray'] },
+  { isOnlyReplica: false, folders: ['b t-0'] },
+])(
+  'a future log does not bring back batches that its source has lost: %o',
+  async ({ folders, isOnlyReplica }) => {
+    await using directories = await Directories.make()
+    const manager = await directories.open({}, { assignMove: () => false })
+    const log = await directories.make(manager)
+    await fillTo(log, 60)
+    await copyToSecond(manager, log)
+    await manager.close()
+    rmSync(segmentIn(directories.paths[0]!, 25))
+    const again = await directories.open({}, {}, assignmentsOf({ isOnlyReplica }))
+    await expect.poll(() => directories.folders()).toEqual(folders)
+    expect(again.get('t', 0)!.sizeBytes).toBe((log.sizeBytes / 60) * 35)
+  },
+)
+
+test('a resumed move copies a segment that was restored after the move had passed it', async () => {
+  await using directories = await Directories.make()
+  const first = await directories.open()
+  await fillTo(await directories.make(first), 60)
+  await first.close()
+  const segment = segmentIn(directories.paths[0]!, 25)
+  const backup = join(directories.fixture.directory, 'backup')
+  renameSync(segment, backup)
+  const assignments = assignmentsOf({ isOnlyReplica: false })
+  const second = await directories.open({}, { assignMove: () => false }, assignments)
+  await copyToSecond(second, second.get('t', 0)!)
+  await second.close()
+  renameSync(backup, segment)
+  const third = await directories.open({}, {}, assignments)
+  await expect.poll(() => directories.folders()).toEqual(['b t-0'])
+  expect(batchRanges(await readAll(third.get('t', 0)!, 0)).length).toBe(60)
 })
