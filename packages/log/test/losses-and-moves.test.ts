@@ -2,6 +2,7 @@ import { cpSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
+import { repairPartition } from '../src/inspect/repair-partition.ts'
 import { expect, test } from 'vitest'
 import { sequenced } from './support/batches.ts'
 import { assignmentsOf, config, Directories } from './support/directories.ts'
@@ -164,12 +165,9 @@ test('an outdated duplicate is renamed even if the directory of the replica fail
   expect(directories.folders()).toEqual(['a t-0.*-stray', 'b t-0'])
 })
 
-test.for([
-  { isOnlyReplica: true, folders: ['a t-0', 'b t-0.*-stray'] },
-  { isOnlyReplica: false, folders: ['b t-0'] },
-])(
-  'a future log does not bring back batches that its source has lost: %o',
-  async ({ folders, isOnlyReplica }) => {
+test.for(['lost', 'pending', 'repaired'])(
+  'a future log is kept as a stray if it has batches that its source lacks: %s',
+  async (state) => {
     await using directories = await Directories.make()
     const manager = await directories.open({}, { assignMove: () => false })
     const log = await directories.make(manager)
@@ -177,13 +175,14 @@ test.for([
     await copyToSecond(manager, log)
     await manager.close()
     rmSync(segmentIn(directories.paths[0]!, 25))
-    const again = await directories.open({}, {}, assignmentsOf({ isOnlyReplica }))
-    await expect.poll(() => directories.folders()).toEqual(folders)
-    expect(again.get('t', 0)!.sizeBytes).toBe((log.sizeBytes / 60) * 35)
+    if (state === 'repaired')
+      await repairPartition(directories.fixture.dependencies, directories.paths[0]!, 't-0')
+    await directories.open({}, {}, assignmentsOf({ isOnlyReplica: state !== 'pending' }))
+    expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
   },
 )
 
-test('a resumed move copies a segment that was restored after the move had passed it', async () => {
+test('a move is cancelled if it has passed a segment that is then restored, and can be started again', async () => {
   await using directories = await Directories.make()
   const first = await directories.open()
   await fillTo(await directories.make(first), 60)
@@ -196,7 +195,9 @@ test('a resumed move copies a segment that was restored after the move had passe
   await copyToSecond(second, second.get('t', 0)!)
   await second.close()
   renameSync(backup, segment)
+  rmSync(join(directories.paths[0]!, 'lost-records'))
   const third = await directories.open({}, {}, assignments)
-  await expect.poll(() => directories.folders()).toEqual(['b t-0'])
+  expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
+  await moveToSecond(third)
   expect(batchRanges(await readAll(third.get('t', 0)!, 0)).length).toBe(60)
 })

@@ -1,4 +1,4 @@
-import { offset, partitionName, partitionNameOf, ZERO_UUID } from '@samsa/base'
+import { partitionName, partitionNameOf, ZERO_UUID } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import {
   PartitionDirectoryMissingError,
@@ -8,6 +8,7 @@ import {
 } from '../errors.ts'
 import { STRAY_DIRECTORY_SUFFIX } from '../files/names.ts'
 import type { Log } from '../partition/log.ts'
+import { overlaps } from '../partition/tracked-gap.ts'
 import type {
   LogPlacement,
   PartitionAssignments,
@@ -282,20 +283,19 @@ export class ReplicaResolver {
 
   async #resumeMove(log: Log, future: Log): Promise<void> {
     const { futureLogs, lostRecords, moves } = this.#options
-    const lost = lostRecords.all(log.name)
-    // The future log may have the last copy of the lost records.
-    if (lost.some(({ from, state }) => state === 'lost' && from < future.logEndOffset))
-      return this.#setAside(future)
+    // Where the source has lost records, or had them repaired or restored, the two logs can differ within one leader
+    // epoch, and either may have the last copy.
+    const copied = { from: future.logStartOffset, to: future.logEndOffset }
+    const changed = [...lostRecords.all(log.name), ...log.core.gaps]
+    if (changed.some((range) => overlaps(range, copied))) return this.#setAside(future)
     if (
       moves.has(log.name) ||
       log.directoryId === future.directoryId ||
       future.core.damage.gaps.length > 0
     )
       return futureLogs.drop(future)
-    // A power failure may have left gaps in the unsynced part of the future log, so copy that part again. Where
-    // the source has lost records, or had them repaired or restored, the logs can differ within one leader epoch.
-    const changedFrom = [...lost, ...log.core.gaps].map(({ from }) => from)
-    await future.truncateTo(offset(Math.min(future.recoveryPoint, ...changedFrom)))
+    // A power failure may have left gaps in the unsynced part of the future log, so copy that part again.
+    await future.truncateTo(future.recoveryPoint)
     moves.begin(log, future)
   }
 
