@@ -24,6 +24,8 @@ export interface LogView {
   readonly producers: readonly ActiveProducer[]
   readonly aborted: readonly AbortedTransaction[]
   readonly lastStableOffset: number
+  /** The first offset of each gap that the log reports as lost. */
+  readonly lostFrom: readonly number[]
 }
 
 const READ_BYTES = 2000
@@ -55,6 +57,7 @@ export async function viewOf(log: PartitionLog): Promise<LogView> {
     producers: log.activeProducers().toSorted((one, other) => one.producerId - other.producerId),
     aborted: await log.abortedTransactions(logStartOffset, logEndOffset),
     lastStableOffset: log.lastStableOffset(logEndOffset),
+    lostFrom: log.tier.lostGaps().map(({ from }) => from),
   }
 }
 

@@ -62,10 +62,12 @@ function isAbortMarker(batch: BatchView): boolean {
 }
 
 /** Returns the first offsets of the transactions that are open at an offset gap, which may have held their markers. */
-function findOpenAtGaps(view: LogView): number[] {
-  const { batches, endOffset } = view
+function findOpenAtGaps(view: LogView, isCompacted: boolean): number[] {
+  const { batches, endOffset, lostFrom } = view
   return batches.flatMap(({ nextOffset }, index) => {
     if (nextOffset === (batches[index + 1]?.baseOffset ?? endOffset)) return []
+    // A gap from compaction must hold nothing back.
+    if (isCompacted && !lostFrom.includes(nextOffset)) return []
     return [...transactionsOf({ ...view, batches: batches.slice(0, index + 1) }).open.values()]
   })
 }
@@ -109,7 +111,7 @@ export function checkTransactions(view: LogView, isCompacted: boolean): void {
   )
   const { lastStableOffset } = view
   const mayBeLower =
-    isAnyStartDeleted || (!isCompacted && findOpenAtGaps(view).includes(lastStableOffset))
+    isAnyStartDeleted || findOpenAtGaps(view, isCompacted).includes(lastStableOffset)
   if (lastStableOffset > firstOpen || (lastStableOffset < firstOpen && !mayBeLower)) {
     throw new Error(
       `${view.name}: the last stable offset is ${lastStableOffset}, expected ${firstOpen}`,
