@@ -1,4 +1,4 @@
-import { cpSync, renameSync, rmSync } from 'node:fs'
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
@@ -201,3 +201,47 @@ test('a move is cancelled if it has passed a segment that is then restored, and 
   await moveToSecond(third)
   expect(batchRanges(await readAll(third.get('t', 0)!, 0)).length).toBe(60)
 })
+
+test('a resumed move does not replace records that were written after a restore, in a reused leader epoch', async () => {
+  await using directories = await Directories.make()
+  const source = directories.paths[0]!
+  const backup = join(directories.fixture.directory, 'backup')
+  const first = await directories.open({}, { assignMove: () => false })
+  const log = await directories.make(first)
+  await fillTo(log, 30)
+  await first.writeCheckpoints()
+  cpSync(source, backup, { recursive: true })
+  await fillTo(log, 60)
+  await copyToSecond(first, log)
+  await first.close()
+  rmSync(source, { recursive: true })
+  renameSync(backup, source)
+  const second = await directories.open({ directories: [source] })
+  for (let sequence = 0; sequence < 40; sequence++)
+    await append(second.get('t', 0)!, sequenced(sequence, 1, { producerId: 9 }))
+  const acknowledged = await readAll(second.get('t', 0)!, 0)
+  await second.close()
+  const third = await restart(directories, 0)
+  await expect.poll(() => third.isMoving(third.get('t', 0)!)).toBe(false)
+  expect(await readAll(third.get('t', 0)!, 0)).toEqual(acknowledged)
+  expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
+})
+
+test.for(['source', 'future'] as const)(
+  'a resumed move keeps both logs if the %s log has a corrupt batch',
+  async (damaged) => {
+    await using directories = await Directories.make()
+    const first = await directories.open({}, { assignMove: () => false })
+    const source = await directories.make(first)
+    await fillTo(source, 60)
+    await copyToSecond(first, source)
+    const { path } = { source, future: [...first.futures()][0]! }[damaged]
+    await first.close()
+    const segment = join(path, '00000000000000000025.log')
+    const bytes = readFileSync(segment)
+    bytes[bytes.length - 2]! ^= 1
+    writeFileSync(segment, bytes)
+    await restart(directories, 1)
+    await expect.poll(() => directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
+  },
+)

@@ -4,6 +4,7 @@ import {
   DELETE_DIRECTORY_SUFFIX,
   suffixedDirectoryName,
   FUTURE_DIRECTORY_SUFFIX,
+  STRAY_DIRECTORY_SUFFIX,
 } from '../files/names.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
@@ -100,6 +101,20 @@ export class FutureLogs {
   async drop(copy: Log): Promise<void> {
     const path = await this.#partitionDirectories.moveAside(copy, DELETE_DIRECTORY_SUFFIX)
     this.#partitionDirectories.removeLater(path, copy.config.fileDeleteDelayMs)
+  }
+
+  /** Renames a future log that differs from its source, because it may have the last copy of some records. Never rejects. */
+  async keepAsStray(copy: Log): Promise<void> {
+    const { name: partition, path } = copy
+    try {
+      const to = await this.#partitionDirectories.moveAside(copy, STRAY_DIRECTORY_SUFFIX)
+      const message =
+        'cancelled a move between log directories, because the future log differs from the partition; it is kept as a stray directory'
+      this.#environment.logger.log('warn', message, { partition, path, to })
+    } catch (error) {
+      const message = 'failed to rename a future log that differs from its partition'
+      this.#environment.logger.log('error', message, { partition, path, error })
+    }
   }
 
   /** Closes a future log whose move has failed. The next start resumes the move. */

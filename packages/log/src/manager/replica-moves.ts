@@ -75,7 +75,7 @@ export class ReplicaMoves {
   async #ended(move: ReplicaMove, end: MoveEnd): Promise<void> {
     if (end === 'stopped') return
     this.#forget(move)
-    if (end === 'swapped') return
+    if (end !== 'lost') return
     const { name } = move.log
     const { logger } = this.#environment
     logger.log('error', 'failed to move a partition: a log directory is offline', {

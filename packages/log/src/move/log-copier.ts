@@ -3,14 +3,11 @@ import { BatchView, ErrorCode } from '@samsa/protocol'
 import { LogCopyError } from '../errors.ts'
 import { CLOSED } from '../files/file-table.ts'
 import type { Log } from '../partition/log.ts'
-import type { AppendOutcome, LogRead } from '../types.ts'
+import type { AppendOutcome } from '../types.ts'
 import { commonEnd } from './common-end.ts'
+import { CopyVerifier, readBatches } from './copy-verifier.ts'
 
-/**
- * Bytes per read when copying a log. They are appended in smaller pieces, so that they fit even if `segment.bytes`
- * is small.
- */
-const READ_BYTES_MAX = 1_048_576
+/** Copied batches are appended in small pieces, so that they fit even if `segment.bytes` is small. */
 const PIECE_BYTES_MAX = 65_536
 /** Maximum offset distance between the ends of consecutive batches. A segment cannot span more. */
 const DISTANCE_MAX = 0x7fffffff
@@ -19,6 +16,7 @@ const DISTANCE_MAX = 0x7fffffff
 export class LogCopier {
   readonly #source: Log
   readonly #copy: Log
+  readonly #verifier: CopyVerifier
   /** How many times the source log had been truncated when it was last compared with the future log. */
   #truncations: number
   /** The source log's end offset when the future log had last caught up. */
@@ -27,6 +25,7 @@ export class LogCopier {
   constructor(source: Log, copy: Log) {
     this.#source = source
     this.#copy = copy
+    this.#verifier = new CopyVerifier(source, copy)
     this.#truncations = -1
     this.#completeEnd = -1
   }
@@ -37,24 +36,36 @@ export class LogCopier {
     return this.#completeEnd === logEndOffset && this.#truncations === core.truncations
   }
 
+  /** Whether the future log differs from the source log, so that it can never replace it. */
+  get hasDiverged(): boolean {
+    return this.#verifier.hasDiverged
+  }
+
   get #isAligned(): boolean {
+    if (this.#verifier.isBehindLocalStart) return false
     const { core, localLogStartOffset } = this.#source
     return this.#copy.logEndOffset >= localLogStartOffset && core.truncations === this.#truncations
   }
 
   /**
-   * Copies the next batches to the future log and returns their size. Rejects with `LogCopyError`,
-   * `LogOfflineError` or `DiskError`; the data copied so far stays valid.
+   * Copies the next batches to the future log and returns their size, which is 0 while the batches of a resumed move
+   * are verified. Rejects with `LogCopyError`, `LogOfflineError` or `DiskError`; the data copied so far stays valid.
    */
   async step(): Promise<number> {
     const source = this.#source
     if (!this.#isAligned) await this.#align()
+    this.#verifier.followTruncation()
+    if (!this.#verifier.isDone) {
+      // A truncation during the alignment would look like a divergence.
+      if (this.#isAligned) await this.#verifier.step()
+      return 0
+    }
     if (source.gapsWithAborts.some(({ to }) => this.#copy.logEndOffset < to))
       throw this.#failed(
         'an aborted transaction began in lost offsets that local retention has not passed',
       )
     const { logEndOffset } = source
-    const read = await this.#read()
+    const read = await readBatches(source, this.#copy.logEndOffset, logEndOffset)
     try {
       // If the source log was truncated during the read, these batches may not follow the ones already copied.
       if (source.core.truncations !== this.#truncations) return 0
@@ -122,7 +133,8 @@ export class LogCopier {
     const lacksFirst =
       copy.logStartOffset > source.logStartOffset ||
       copy.localLogStartOffset > source.localLogStartOffset
-    if (!mayBeStale && !lacksFirst && end >= source.localLogStartOffset) {
+    const isUsable = !mayBeStale && !lacksFirst && !this.#verifier.isBehindLocalStart
+    if (isUsable && end >= source.localLogStartOffset) {
       if (end < copy.logEndOffset) await copy.truncateTo(end)
     } else if (hasRemoteOnlyRecords) {
       // If the restart fails, the next step must compare the logs again.
@@ -132,13 +144,6 @@ export class LogCopier {
       await copy.tier.restart(await source.tier.describeLocalStart())
       this.#truncations = truncations
     } else await copy.truncateFullyAndStartAt(source.logStartOffset)
-  }
-
-  #read(): Promise<LogRead> {
-    const options = { maxBytes: READ_BYTES_MAX, upTo: this.#source.logEndOffset, minOneBatch: true }
-    return new Promise((resolve) => {
-      this.#source.read(this.#copy.logEndOffset, options, resolve)
-    })
   }
 
   async #append(pieces: readonly Uint8Array[]): Promise<void> {

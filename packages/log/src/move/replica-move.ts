@@ -12,9 +12,10 @@ const ASSIGNMENT_POLL_MS = 10
 
 /**
  * How a move between log directories ended. `swapped`: the log is in the new directory. `stopped`: it was stopped
- * on request, leaving a partial copy. `lost`: one of the directories went offline.
+ * on request, leaving a partial copy. `lost`: one of the directories went offline. `diverged`: the copy differed
+ * from the log, and is now a stray directory.
  */
-export type MoveEnd = 'swapped' | 'stopped' | 'lost'
+export type MoveEnd = 'swapped' | 'stopped' | 'lost' | 'diverged'
 
 export interface CopySwap {
   /** Requests that the controller assign the replica to the future log's directory. Returns true once it has. */
@@ -24,6 +25,7 @@ export interface CopySwap {
    * log was not replaced.
    */
   swapIn(log: Log, copy: Log, finish: () => Promise<boolean>): Promise<boolean>
+  keepAsStray(copy: Log): Promise<void>
 }
 
 /**
@@ -33,6 +35,7 @@ export interface CopySwap {
  * | --- | --- | --- |
  * | copying | a piece is copied | copying, as fast as the throttle allows |
  * | copying | a step fails | copying, after a delay |
+ * | copying | the copy differs from the log | diverged |
  * | copying | caught up | copying, after a sync and a request to assign the new directory |
  * | copying | caught up, and the assignment is committed | swapping, after a sync |
  * | swapping | appends are paused and the rest is copied | swapped: the log uses the copy's files |
@@ -86,7 +89,10 @@ export class ReplicaMove implements Pausable {
     if (this.#isCancelled) return
     this.#hasBegun = true
     if (await this.#copyUntilSwapped()) this.#end('swapped')
-    else this.#end(this.#isCancelled ? 'stopped' : 'lost')
+    else if (this.#copier.hasDiverged && !this.isStopped) {
+      await this.#swap.keepAsStray(this.copy)
+      this.#end('diverged')
+    } else this.#end(this.#isCancelled ? 'stopped' : 'lost')
   }
 
   /** Asks the partition's move between log directories to stop, and resolves with its outcome once it has ended. */
@@ -102,7 +108,7 @@ export class ReplicaMove implements Pausable {
   }
 
   async #copyUntilSwapped(): Promise<boolean> {
-    while (!this.isStopped) {
+    while (!this.isStopped && !this.#copier.hasDiverged) {
       try {
         if (await this.#copyAndSwap()) return true
       } catch (error) {

@@ -1,0 +1,88 @@
+import { offset, type Offset } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
+import { LogCopyError } from '../errors.ts'
+import type { Log } from '../partition/log.ts'
+import type { LogRead } from '../types.ts'
+
+const READ_BYTES_MAX = 1_048_576
+
+/** Reads the next whole batches of a log that is being moved, or of its future log. */
+export function readBatches(log: Log, from: Offset, upTo: Offset): Promise<LogRead> {
+  const options = { maxBytes: READ_BYTES_MAX, upTo, minOneBatch: true }
+  return new Promise((resolve) => log.read(from, options, resolve))
+}
+
+/**
+ * Compares the batches that a future log had at startup with its source log. Equal leader epochs are no proof: restoring
+ * a backup can reuse an epoch, and files can be damaged while the node is stopped.
+ */
+export class CopyVerifier {
+  readonly #source: Log
+  readonly #copy: Log
+  #verifiedEnd = offset(0)
+  #upTo: Offset
+  #hasDiverged = false
+
+  constructor(source: Log, copy: Log) {
+    this.#source = source
+    this.#copy = copy
+    this.#upTo = copy.logEndOffset
+  }
+
+  get #from(): Offset {
+    const { logStartOffset } = this.#source
+    return offset(Math.max(this.#verifiedEnd, logStartOffset, this.#copy.localLogStartOffset))
+  }
+
+  get isDone(): boolean {
+    return this.#from >= this.#upTo
+  }
+
+  /** Whether the logs have different batches, or one of them has a corrupt batch. */
+  get hasDiverged(): boolean {
+    return this.#hasDiverged
+  }
+
+  /** Whether the source log has the next batches to compare only in remote storage. */
+  get isBehindLocalStart(): boolean {
+    return !this.isDone && this.#from < this.#source.localLogStartOffset
+  }
+
+  /** Excludes the offsets that were truncated from the future log, because they are copied again. */
+  followTruncation(): void {
+    this.#upTo = offset(Math.min(this.#upTo, this.#copy.logEndOffset))
+  }
+
+  /** Compares the next batches. Rejects with `LogCopyError` if they cannot be read. */
+  async step(): Promise<void> {
+    const [source, from] = [this.#source, this.#from]
+    const { truncations } = source.core
+    const reads = await Promise.all([
+      readBatches(source, from, this.#upTo),
+      readBatches(this.#copy, from, this.#upTo),
+    ])
+    try {
+      if (source.core.truncations === truncations) this.#compare(...reads)
+    } finally {
+      for (const read of reads) read.release()
+    }
+  }
+
+  #compare(one: LogRead, other: LogRead): void {
+    const errorCode = one.errorCode === ErrorCode.NONE ? other.errorCode : one.errorCode
+    if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.CORRUPT_MESSAGE) {
+      const why = `comparing the logs failed with error code ${errorCode}`
+      throw new LogCopyError(this.#source.name, this.#copy.path, why)
+    }
+    if (errorCode === ErrorCode.CORRUPT_MESSAGE || !startAlike(one, other)) this.#hasDiverged = true
+    else if (one.sizeBytes === 0) this.#verifiedEnd = this.#upTo
+    else this.#verifiedEnd = offset(Math.min(one.nextOffset, other.nextOffset))
+  }
+}
+
+/** Reads of equal logs can differ in length, because a read ends with its segment. */
+function startAlike(one: LogRead, other: LogRead): boolean {
+  const sizeBytes = Math.min(one.sizeBytes, other.sizeBytes)
+  if (sizeBytes === 0) return one.sizeBytes === other.sizeBytes
+  return Buffer.concat(one.pieces, sizeBytes).equals(Buffer.concat(other.pieces, sizeBytes))
+}
