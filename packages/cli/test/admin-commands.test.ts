@@ -267,6 +267,9 @@ test('configs are set, described with their source, and deleted', async () => {
       ),
     })
   }
+  expect(
+    await samsa('config alter --broker 1 --delete-config leader.replication.throttled.rate'),
+  ).toMatchObject({ code: 0, stderr: '' })
   // With eligible leader replicas enabled, the cluster-wide min.insync.replicas is always set.
   expect((await samsa('config describe --broker-defaults')).stdout).toMatch(
     /^all brokers\nKEY +VALUE +SOURCE\nmin\.insync\.replicas +1 +dynamic cluster-wide config\n$/,
