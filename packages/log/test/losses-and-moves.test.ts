@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
@@ -8,6 +8,7 @@ import { sequenced } from './support/batches.ts'
 import { assignmentsOf, config, Directories } from './support/directories.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
 import { TOPIC_ID } from './support/log-fixture.ts'
+import { appendAsCoordinator, markerOf, transactional } from './support/transactions.ts'
 
 async function fillTo(log: PartitionLog, endOffset: number): Promise<void> {
   while (log.logEndOffset < endOffset)
@@ -202,8 +203,8 @@ test('a move is cancelled if it has passed a segment that is then restored, and 
   expect(batchRanges(await readAll(third.get('t', 0)!, 0)).length).toBe(60)
 })
 
-test('a resumed move does not replace records that were written after a restore, in a reused leader epoch', async () => {
-  await using directories = await Directories.make()
+/** Leaves a future log with an open transaction, whose offsets 30 to 59 its restored source reuses in the same leader epoch. */
+async function restoreDuringMove(directories: Directories): Promise<LogManager> {
   const source = directories.paths[0]!
   const backup = join(directories.fixture.directory, 'backup')
   const first = await directories.open({}, { assignMove: () => false })
@@ -211,7 +212,8 @@ test('a resumed move does not replace records that were written after a restore,
   await fillTo(log, 30)
   await first.writeCheckpoints()
   cpSync(source, backup, { recursive: true })
-  await fillTo(log, 60)
+  await fillTo(log, 59)
+  await appendAsCoordinator(log, transactional(8))
   await copyToSecond(first, log)
   await first.close()
   rmSync(source, { recursive: true })
@@ -219,10 +221,16 @@ test('a resumed move does not replace records that were written after a restore,
   const second = await directories.open({ directories: [source] })
   for (let sequence = 0; sequence < 40; sequence++)
     await append(second.get('t', 0)!, sequenced(sequence, 1, { producerId: 9 }))
+  return second
+}
+
+test('a resumed move does not replace records that were written after a restore', async () => {
+  await using directories = await Directories.make()
+  const second = await restoreDuringMove(directories)
   const acknowledged = await readAll(second.get('t', 0)!, 0)
   await second.close()
   const third = await restart(directories, 0)
-  await expect.poll(() => third.isMoving(third.get('t', 0)!)).toBe(false)
+  await expect.poll(() => directories.folders()).not.toContain('b t-0.*-future')
   expect(await readAll(third.get('t', 0)!, 0)).toEqual(acknowledged)
   expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
 })
@@ -245,3 +253,41 @@ test.for(['source', 'future'] as const)(
     await expect.poll(() => directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
   },
 )
+
+test('a resumed move does not keep the producer state of batches that it cannot verify', async () => {
+  await using directories = await Directories.make()
+  const second = await restoreDuringMove(directories)
+  await second.get('t', 0)!.deleteRecordsBefore(offset(60))
+  await second.close()
+  const third = await restart(directories, 0)
+  await expect.poll(() => directories.folders()).toEqual(['b t-0'])
+  await third.abandon()
+  expect((await restart(directories, 1)).get('t', 0)!.lastStableOffset(offset(70))).toBe(70)
+})
+
+test('a resumed move keeps aborts if the future log has lost its transaction indexes and manifest', async () => {
+  await using directories = await Directories.make()
+  const first = await directories.open({}, { assignMove: () => false })
+  const log = await directories.make(first)
+  while (log.logEndOffset < 60)
+    for (const batch of [transactional(8), markerOf(8, 'abort')])
+      await appendAsCoordinator(log, batch)
+  await copyToSecond(first, log)
+  const { path } = [...first.futures()][0]!
+  await first.close()
+  for (const name of readdirSync(path)) if (/txnindex|manifest/.test(name)) rmSync(join(path, name))
+  const second = await restart(directories, 0)
+  await expect.poll(() => directories.folders()).toEqual(['b t-0'])
+  expect(await second.get('t', 0)!.abortedTransactions(offset(0), offset(60))).toHaveLength(30)
+})
+
+test('a truncation during the verification of a resumed move does not cancel it', async () => {
+  await using directories = await Directories.make()
+  const first = await directories.open({}, { assignMove: () => false })
+  const log = await directories.make(first)
+  await fillTo(log, 3000)
+  await copyToSecond(first, log)
+  await first.close()
+  await (await restart(directories, 0)).get('t', 0)!.truncateTo(offset(10))
+  await expect.poll(() => directories.folders()).toEqual(['b t-0'])
+})

@@ -112,6 +112,7 @@ export class FutureLogs {
         'cancelled a move between log directories, because the future log differs from the partition; it is kept as a stray directory'
       this.#environment.logger.log('warn', message, { partition, path, to })
     } catch (error) {
+      this.#partitionDirectories.markStale(copy.core.identity.directory)
       const message = 'failed to rename a future log that differs from its partition'
       this.#environment.logger.log('error', message, { partition, path, error })
     }

@@ -395,6 +395,7 @@ export class LocalLogManager implements LogManager, LogOwner {
 
   start(sources: LogSources): void {
     this.#sources = sources
+    this.#moves.start()
     const intervals = this.#intervals
     const work = this.#work
     const { initialDelayMs } = intervals

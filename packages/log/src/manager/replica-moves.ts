@@ -26,6 +26,7 @@ export class ReplicaMoves {
    * ones.
    */
   readonly #requests = new SerialQueue()
+  readonly #started = Promise.withResolvers<void>()
 
   constructor(environment: LogEnvironment, futureLogs: FutureLogs, limits: MoveLimits) {
     const { clock } = environment
@@ -33,6 +34,11 @@ export class ReplicaMoves {
     this.#futureLogs = futureLogs
     this.#throttle = new ByteThrottle(clock, () => limits.copiedBytesPerSecondMax())
     this.#slots = new ConcurrencyLimiter(() => limits.movesMax)
+  }
+
+  /** Lets moves run. They wait until the logs are loaded, because a move can close its future log. */
+  start(): void {
+    this.#started.resolve()
   }
 
   has(name: string): boolean {
@@ -64,7 +70,7 @@ export class ReplicaMoves {
   begin(log: Log, copy: Log): void {
     const move = new ReplicaMove(this.#environment, log, copy, this.#throttle, this.#futureLogs)
     this.#moves.set(log.name, move)
-    void this.#slots.run(() => move.run())
+    void this.#started.promise.then(() => this.#slots.run(() => move.run()))
     void move.ended.then((end) => this.#ended(move, end))
   }
 

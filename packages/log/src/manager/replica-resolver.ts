@@ -294,8 +294,10 @@ export class ReplicaResolver {
       future.core.damage.gaps.length > 0
     )
       return futureLogs.drop(future)
+    // Without a manifest, damaged transaction indexes would go unnoticed.
+    if (future.core.manifest === undefined) await future.truncateFullyAndStartAt(log.logStartOffset)
     // A power failure may have left gaps in the unsynced part of the future log, so copy that part again.
-    await future.truncateTo(future.recoveryPoint)
+    else await future.truncateTo(future.recoveryPoint)
     moves.begin(log, future)
   }
 

@@ -30,8 +30,7 @@ export class CopyVerifier {
   }
 
   get #from(): Offset {
-    const { logStartOffset } = this.#source
-    return offset(Math.max(this.#verifiedEnd, logStartOffset, this.#copy.localLogStartOffset))
+    return offset(Math.max(this.#verifiedEnd, this.#copy.localLogStartOffset))
   }
 
   get isDone(): boolean {
@@ -43,7 +42,7 @@ export class CopyVerifier {
     return this.#hasDiverged
   }
 
-  /** Whether the source log has the next batches to compare only in remote storage. */
+  /** Whether the source log has deleted batches that are not verified yet. The future log's producer state depends on them. */
   get isBehindLocalStart(): boolean {
     return !this.isDone && this.#from < this.#source.localLogStartOffset
   }
@@ -51,6 +50,8 @@ export class CopyVerifier {
   /** Excludes the offsets that were truncated from the future log, because they are copied again. */
   followTruncation(): void {
     this.#upTo = offset(Math.min(this.#upTo, this.#copy.logEndOffset))
+    // Stay done even if the future log is later restarted at a lower offset.
+    if (this.isDone) this.#verifiedEnd = this.#upTo
   }
 
   /** Compares the next batches. Rejects with `LogCopyError` if they cannot be read. */
@@ -62,7 +63,8 @@ export class CopyVerifier {
       readBatches(this.#copy, from, this.#upTo),
     ])
     try {
-      if (source.core.truncations === truncations) this.#compare(...reads)
+      if (source.core.truncations === truncations && !source.core.isTruncating)
+        this.#compare(...reads)
     } finally {
       for (const read of reads) read.release()
     }

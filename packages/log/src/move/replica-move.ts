@@ -7,8 +7,8 @@ import { LogCopier } from './log-copier.ts'
 
 /** Retry delay after a transient failure such as a full disk. */
 const RETRY_MS = 5000
-/** Poll interval while waiting for the controller to commit the new directory assignment. */
-const ASSIGNMENT_POLL_MS = 10
+/** Poll interval while waiting for the controller to commit the new directory assignment, or for a truncation. */
+const POLL_MS = 10
 
 /**
  * How a move between log directories ended. `swapped`: the log is in the new directory. `stopped`: it was stopped
@@ -145,11 +145,15 @@ export class ReplicaMove implements Pausable {
 
   async #copyAndSwap(): Promise<boolean> {
     if (!this.#matchesCleaning) await this.#followCleaning()
+    if (this.log.core.isTruncating) {
+      await this.pause(POLL_MS)
+      return false
+    }
     const copiedBytes = await this.#copier.step()
-    await this.#throttle.spend(copiedBytes, this)
+    if (copiedBytes > 0) await this.#throttle.spend(copiedBytes, this)
     if (!this.#copier.isComplete) return false
     if (this.#hasRequestedAssignment && !this.#swap.isAssigned(this.log, this.copy)) {
-      await this.pause(ASSIGNMENT_POLL_MS)
+      await this.pause(POLL_MS)
       return false
     }
     await this.#copier.followStart()

@@ -79,3 +79,16 @@ test.each([20, 40])(
     expect(node.log.activeProducers()).toMatchObject([{ lastSequence: 19 }])
   },
 )
+
+test('a resumed move discards copied segments that its source has only in remote storage, and so cannot verify', async () => {
+  await using node = await TieredNode.start()
+  await node.manager.close()
+  await node.open(tiered, {}, { assignMove: () => false })
+  await node.manager.move('t', 0, node.manager.directories[1]!)
+  await expect.poll(() => [...node.manager.futures()][0]!.recoveryPoint).toBe(40)
+  await node.offload(20)
+  await node.manager.close()
+  await node.open()
+  await expect.poll(() => node.log.directoryId).toBe(node.directories.idOf(1))
+  expect([...node.offsets, node.lost]).toEqual([0, 20, 40, []])
+})

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
-import type { LogConfig, LogManager, PartitionLog } from '@samsa/log'
+import type { LogConfig, LogManager, LogSources, PartitionLog } from '@samsa/log'
 import { offsetFileName } from '../../src/files/names.ts'
 import { batchOf, sequenced } from '../support/batches.ts'
 import { assignmentsOf, config, Directories } from '../support/directories.ts'
@@ -60,11 +60,16 @@ export class TieredNode implements AsyncDisposable {
   async open(
     logConfig: LogConfig = tiered,
     metadata: { isOnlyReplica?: boolean } = {},
+    sources: Partial<LogSources> = {},
   ): Promise<PartitionLog> {
     const { fixture, paths } = this.directories
     this.manager = await fixture.openManager({ directories: paths })
     await this.manager.load(() => logConfig, assignmentsOf(metadata))
-    this.manager.start({ brokerEpoch: () => 5, highWatermark: (log) => log.logEndOffset })
+    this.manager.start({
+      brokerEpoch: () => 5,
+      highWatermark: (log) => log.logEndOffset,
+      ...sources,
+    })
     const { directoryId } = this.manager.directories[0]!.meta
     this.log = await this.manager.getOrCreate('t', TOPIC_ID, 0, logConfig, {
       isNew: true,
