@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { repairPartition } from '../src/inspect/repair-partition.ts'
-import { expect, test } from 'vitest'
+import { ReplicaMove } from '../src/move/replica-move.ts'
+import { expect, test, vi } from 'vitest'
 import { sequenced } from './support/batches.ts'
 import { assignmentsOf, config, Directories } from './support/directories.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
@@ -244,6 +245,8 @@ test.for(['source', 'future'] as const)(
     await fillTo(source, 60)
     await copyToSecond(first, source)
     const { path } = { source, future: [...first.futures()][0]! }[damaged]
+    // A higher log start offset restarts the copy, but only after the remaining batches are compared.
+    await source.deleteRecordsBefore(offset(1))
     await first.close()
     const segment = join(path, '00000000000000000025.log')
     const bytes = readFileSync(segment)
@@ -265,7 +268,7 @@ test('a resumed move does not keep the producer state of batches that it cannot 
   expect((await restart(directories, 1)).get('t', 0)!.lastStableOffset(offset(70))).toBe(70)
 })
 
-test('a resumed move keeps aborts if the future log has lost its transaction indexes and manifest', async () => {
+test('a resumed move is cancelled if the future log has lost its transaction indexes and manifest', async () => {
   await using directories = await Directories.make()
   const first = await directories.open({}, { assignMove: () => false })
   const log = await directories.make(first)
@@ -277,7 +280,7 @@ test('a resumed move keeps aborts if the future log has lost its transaction ind
   await first.close()
   for (const name of readdirSync(path)) if (/txnindex|manifest/.test(name)) rmSync(join(path, name))
   const second = await restart(directories, 0)
-  await expect.poll(() => directories.folders()).toEqual(['b t-0'])
+  await expect.poll(() => directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
   expect(await second.get('t', 0)!.abortedTransactions(offset(0), offset(60))).toHaveLength(30)
 })
 
@@ -290,4 +293,17 @@ test('a truncation during the verification of a resumed move does not cancel it'
   await first.close()
   await (await restart(directories, 0)).get('t', 0)!.truncateTo(offset(10))
   await expect.poll(() => directories.folders()).toEqual(['b t-0'])
+})
+
+test('a resumed move, which can close its future log, does not run while the logs are loading', async () => {
+  await using directories = await Directories.make()
+  await (await restoreDuringMove(directories)).close()
+  using run = vi.spyOn(ReplicaMove.prototype, 'run')
+  const manager = await directories.fixture.openManager({ directories: directories.paths })
+  await manager.load(() => config)
+  expect(run).not.toHaveBeenCalled()
+  await new Promise((onMoveEnded) => {
+    manager.start({ brokerEpoch: () => 5, highWatermark: (log) => log.logEndOffset, onMoveEnded })
+  })
+  expect(run).toHaveBeenCalledOnce()
 })

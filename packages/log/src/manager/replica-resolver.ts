@@ -295,9 +295,10 @@ export class ReplicaResolver {
     )
       return futureLogs.drop(future)
     // Without a manifest, damaged transaction indexes would go unnoticed.
-    if (future.core.manifest === undefined) await future.truncateFullyAndStartAt(log.logStartOffset)
+    if (future.core.manifest === undefined && future.recoveryPoint > future.localLogStartOffset)
+      return this.#setAside(future)
     // A power failure may have left gaps in the unsynced part of the future log, so copy that part again.
-    else await future.truncateTo(future.recoveryPoint)
+    await future.truncateTo(future.recoveryPoint)
     moves.begin(log, future)
   }
 

@@ -22,6 +22,7 @@ export class CopyVerifier {
   #verifiedEnd = offset(0)
   #upTo: Offset
   #hasDiverged = false
+  #hasSkipped = false
 
   constructor(source: Log, copy: Log) {
     this.#source = source
@@ -42,9 +43,16 @@ export class CopyVerifier {
     return this.#hasDiverged
   }
 
-  /** Whether the source log has deleted batches that are not verified yet. The future log's producer state depends on them. */
-  get isBehindLocalStart(): boolean {
-    return !this.isDone && this.#from < this.#source.localLogStartOffset
+  /**
+   * Whether the future log's producer state depends on unverified batches that the source log has deleted. The other
+   * batches are compared first, because the future log may have their last intact copy.
+   */
+  get needsRestart(): boolean {
+    return this.#hasSkipped && this.isDone
+  }
+
+  noteRestart(): void {
+    this.#hasSkipped = false
   }
 
   /** Excludes the offsets that were truncated from the future log, because they are copied again. */
@@ -57,6 +65,11 @@ export class CopyVerifier {
   /** Compares the next batches. Rejects with `LogCopyError` if they cannot be read. */
   async step(): Promise<void> {
     const [source, from] = [this.#source, this.#from]
+    if (from < source.localLogStartOffset) {
+      this.#hasSkipped = true
+      this.#verifiedEnd = source.localLogStartOffset
+      return
+    }
     const { truncations } = source.core
     const reads = await Promise.all([
       readBatches(source, from, this.#upTo),

@@ -42,7 +42,7 @@ export class LogCopier {
   }
 
   get #isAligned(): boolean {
-    if (this.#verifier.isBehindLocalStart) return false
+    if (this.#verifier.needsRestart) return false
     const { core, localLogStartOffset } = this.#source
     return this.#copy.logEndOffset >= localLogStartOffset && core.truncations === this.#truncations
   }
@@ -55,7 +55,7 @@ export class LogCopier {
     const source = this.#source
     if (!this.#isAligned) await this.#align()
     this.#verifier.followTruncation()
-    if (!this.#verifier.isDone) {
+    if (!this.#verifier.isDone || this.#verifier.needsRestart) {
       // A truncation during the alignment would look like a divergence.
       if (this.#isAligned) await this.#verifier.step()
       return 0
@@ -123,6 +123,7 @@ export class LogCopier {
     const { hasRemoteOnlyRecords } = source.core
     if (
       !hasRemoteOnlyRecords &&
+      !this.#verifier.needsRestart &&
       copy.sizeBytes === 0 &&
       copy.logEndOffset === source.logStartOffset
     )
@@ -133,10 +134,12 @@ export class LogCopier {
     const lacksFirst =
       copy.logStartOffset > source.logStartOffset ||
       copy.localLogStartOffset > source.localLogStartOffset
-    const isUsable = !mayBeStale && !lacksFirst && !this.#verifier.isBehindLocalStart
+    const isUsable = !mayBeStale && !lacksFirst && !this.#verifier.needsRestart
     if (isUsable && end >= source.localLogStartOffset) {
       if (end < copy.logEndOffset) await copy.truncateTo(end)
-    } else if (hasRemoteOnlyRecords) {
+      return
+    }
+    if (hasRemoteOnlyRecords) {
       // If the restart fails, the next step must compare the logs again.
       const truncations = this.#truncations
       this.#truncations = -1
@@ -144,6 +147,7 @@ export class LogCopier {
       await copy.tier.restart(await source.tier.describeLocalStart())
       this.#truncations = truncations
     } else await copy.truncateFullyAndStartAt(source.logStartOffset)
+    this.#verifier.noteRestart()
   }
 
   async #append(pieces: readonly Uint8Array[]): Promise<void> {
