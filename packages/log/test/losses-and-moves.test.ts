@@ -307,3 +307,26 @@ test('a resumed move, which can close its future log, does not run while the log
   })
   expect(run).toHaveBeenCalledOnce()
 })
+
+test.for(['intact', 'corrupt'])(
+  'a future log that starts after its %s source is compared before it is restarted',
+  async (state) => {
+    await using directories = await Directories.make()
+    const first = await directories.open({}, { assignMove: () => false })
+    const log = await directories.make(first)
+    await fillTo(log, 60)
+    await copyToSecond(first, log)
+    await [...first.futures()][0]!.deleteRecordsBefore(offset(1))
+    await first.close()
+    const segment = segmentIn(directories.paths[0]!, 25)
+    const bytes = readFileSync(segment)
+    if (state === 'corrupt') bytes[bytes.length - 2]! ^= 1
+    writeFileSync(segment, bytes)
+    const second = await restart(directories, 0)
+    const folders = state === 'corrupt' ? ['a t-0', 'b t-0.*-stray'] : ['b t-0']
+    await expect.poll(() => directories.folders()).toEqual(folders)
+    await second.abandon()
+    const third = await restart(directories, state === 'corrupt' ? 0 : 1)
+    expect(third.get('t', 0)!.logStartOffset).toBe(0)
+  },
+)

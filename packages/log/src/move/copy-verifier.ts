@@ -22,7 +22,7 @@ export class CopyVerifier {
   #verifiedEnd = offset(0)
   #upTo: Offset
   #hasDiverged = false
-  #hasSkipped = false
+  #isRestartPending = false
 
   constructor(source: Log, copy: Log) {
     this.#source = source
@@ -44,15 +44,20 @@ export class CopyVerifier {
   }
 
   /**
-   * Whether the future log's producer state depends on unverified batches that the source log has deleted. The other
-   * batches are compared first, because the future log may have their last intact copy.
+   * Whether the copy must start over, because the logs start at different offsets. The batches that both have are
+   * compared first, because the future log may have their last intact copy.
    */
   get needsRestart(): boolean {
-    return this.#hasSkipped && this.isDone
+    return this.#isRestartPending && this.isDone
+  }
+
+  /** Makes `needsRestart` true once the remaining batches are compared. */
+  requestRestart(): void {
+    this.#isRestartPending = true
   }
 
   noteRestart(): void {
-    this.#hasSkipped = false
+    this.#isRestartPending = false
   }
 
   /** Excludes the offsets that were truncated from the future log, because they are copied again. */
@@ -66,7 +71,8 @@ export class CopyVerifier {
   async step(): Promise<void> {
     const [source, from] = [this.#source, this.#from]
     if (from < source.localLogStartOffset) {
-      this.#hasSkipped = true
+      // The future log's producer state depends on batches that the source log has deleted.
+      this.requestRestart()
       this.#verifiedEnd = source.localLogStartOffset
       return
     }

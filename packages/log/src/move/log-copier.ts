@@ -134,7 +134,8 @@ export class LogCopier {
     const lacksFirst =
       copy.logStartOffset > source.logStartOffset ||
       copy.localLogStartOffset > source.localLogStartOffset
-    const isUsable = !mayBeStale && !lacksFirst && !this.#verifier.needsRestart
+    if (lacksFirst) this.#verifier.requestRestart()
+    const isUsable = !mayBeStale && !this.#verifier.needsRestart
     if (isUsable && end >= source.localLogStartOffset) {
       if (end < copy.logEndOffset) await copy.truncateTo(end)
       return
