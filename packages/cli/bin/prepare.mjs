@@ -78,6 +78,15 @@ function collectYoungGenerationEarly() {
 }
 
 /**
+ * If most objects of one literal live long, V8 allocates all its later objects in the old generation (pretenuring).
+ * After a broker has accepted thousands of lasting connections, every short one would then survive minor garbage
+ * collections, and make them ten times longer. The literals include those of Node's own sockets.
+ */
+function disablePretenuring() {
+  v8.setFlagsFromString('--no-allocation-site-pretenuring')
+}
+
+/**
  * A scrape creates a burst of garbage, to which V8 would respond by growing the young generation to 128 MB and the
  * old one to four times its live size. An exporter that keeps both small needs half the memory. Loading the
  * schemas makes a registry's heap grow in the same way.
@@ -126,12 +135,14 @@ export function prepare(needs = forSources) {
   if (command === 'exporter' || isRegistry) keepHeapSmall()
   if (command === 'bridge') collectGarbageEarly()
   if (command === 'dev' || command === 'mirror') collectYoungGenerationEarly()
+  if (command === 'dev') disablePretenuring()
   if (command === 'connect') collectOldGenerationRarely()
   const isBroker = ['broker', 'container', 'kafka-server-start', 'kafka-server-start.sh'].includes(
     command,
   )
   if ((isBroker && !isRegistry) || (command === 'operator' && word === 'start-node')) {
     collectYoungGenerationEarly()
+    disablePretenuring()
     sizeThreadPool()
   }
 }

@@ -3,19 +3,28 @@ import type { Connection } from './connection.ts'
 import type { NetLimits } from './net-limits.ts'
 
 /**
+ * When V8 rehashes a long-lived `Map` or `Set`, the old table keeps its entries until the next major garbage
+ * collection. Emptying a connection's entry lets a minor collection free the connection instead of copying it twice.
+ */
+interface Entry {
+  connection: Connection | undefined
+}
+
+/**
  * A node's open connections, with one timer that closes those that are idle or stalled in the middle of a request. The
  * timer scans all connections once per interval, and does not run while there are none.
  */
 export class ConnectionTable {
   readonly #clock: Clock
   readonly #limits: NetLimits
-  readonly #connections: Set<Connection>
+  /** By connection ID. */
+  readonly #connections: Map<number, Entry>
   #timer: Timer | undefined
 
   constructor(clock: Clock, limits: NetLimits) {
     this.#clock = clock
     this.#limits = limits
-    this.#connections = new Set()
+    this.#connections = new Map()
     this.#timer = undefined
   }
 
@@ -23,24 +32,27 @@ export class ConnectionTable {
     return this.#connections.size
   }
 
-  all(): Iterable<Connection> {
-    return this.#connections
+  /** Returns a copy, so the caller may close connections while it iterates. */
+  all(): readonly Connection[] {
+    return Array.from(this.#connections.values(), ({ connection }) => connection!)
   }
 
   add(connection: Connection): void {
-    this.#connections.add(connection)
+    this.#connections.set(connection.id, { connection })
     if (this.#timer === undefined) this.#schedule()
   }
 
   delete(connection: Connection): void {
-    this.#connections.delete(connection)
+    const entry = this.#connections.get(connection.id)
+    if (entry !== undefined) entry.connection = undefined
+    this.#connections.delete(connection.id)
     if (this.#connections.size > 0) return
     this.#timer?.cancel()
     this.#timer = undefined
   }
 
   closeAll(reason: string): void {
-    for (const connection of [...this.#connections]) connection.close(reason)
+    for (const connection of this.all()) connection.close(reason)
   }
 
   /** Closes the `count` longest-idle connections among those that `mayClose` allows. */
@@ -49,7 +61,7 @@ export class ConnectionTable {
     mayClose: (connection: Connection) => boolean,
     reason: string,
   ): void {
-    const candidates = [...this.#connections].filter(mayClose)
+    const candidates = this.all().filter(mayClose)
     candidates.sort((one, other) => one.intake.lastActiveMs - other.intake.lastActiveMs)
     for (const connection of candidates.slice(0, count)) connection.close(reason)
   }
@@ -71,7 +83,7 @@ export class ConnectionTable {
 
   #reap(): void {
     const nowMs = this.#clock.monotonicMs()
-    for (const connection of [...this.#connections]) {
+    for (const connection of this.all()) {
       if (connection.intake.isThrottled) continue
       const { partialSinceMs } = connection.intake
       if (partialSinceMs >= 0 && nowMs - partialSinceMs >= this.#limits.frameMsMax) {

@@ -154,7 +154,7 @@ export class Server {
     const { acceptor, handshakes, quotas } = this.#openListeners.splice(index, 1)[0]!
     acceptor.close()
     handshakes?.close()
-    for (const connection of [...this.#table.all()]) {
+    for (const connection of this.#table.all()) {
       if (connection.listenerName === listenerName) connection.close('its listener was removed')
     }
     quotas.removeListener(listenerName)
