@@ -237,6 +237,20 @@ describe.for(['at-least-once', 'exactly-once'])('an %s source task', (mode) => {
       expect(blocker).toBe('repeats-records')
     }))
 
+  test('stays failed if the producer cannot encode a later record of a batch', () =>
+    inWorld(async (world) => {
+      const records = [
+        { topic: 'out', value: 'a' },
+        { topic: 'out', value: 'b', timestamp: Number.NaN },
+      ]
+      const { blocker, trace } = await run(
+        world,
+        counter(1, () => Promise.resolve({ records })),
+      )
+      expect(trace).toMatch(/timestamp must be/)
+      expect(blocker).toBe('repeats-records')
+    }))
+
   test("restarts after a failed write to the worker's offsets topic only with exactly-once", () =>
     inWorld(async (world) => {
       const writeOffsets = () => Promise.reject(new Error('not authorized'))
