@@ -1,6 +1,13 @@
 /** Tests a producer that has several batches of one partition in flight. */
 import { type ClientError, Producer, type ProducerOptions } from '@samsa/client'
-import { ErrorCode, produceApi, type ProduceRequest, type ProduceResponse } from '@samsa/protocol'
+import {
+  CODEC_NONE,
+  createCompression,
+  ErrorCode,
+  produceApi,
+  type ProduceRequest,
+  type ProduceResponse,
+} from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { type ClientWorld, inClientWorld, readAllRecords, textOf } from '../support/client-world.ts'
 import { type Tampering, TamperingNet, type TamperingRules } from '../support/tampering-net.ts'
@@ -141,6 +148,31 @@ test('batches that are split while later ones are in flight keep their order', a
     expect(result).toEqual({ failed: new Map(), written: values })
   })
 })
+
+test('if the compressor fails, batches are sent uncompressed and in order', () =>
+  inClientWorld(1, async (world) => {
+    await createTopic(world)
+    const compression = createCompression()
+    const compress = compression.compress.bind(compression)
+    let count = 0
+    compression.compress = (codec, bytes) => {
+      if (codec !== CODEC_NONE && count++ % 2 === 1) throw new RangeError('out of memory')
+      return compress(codec, bytes)
+    }
+    const tools = { ...world.options().tools, compression }
+    // Snappy shrinks these batches too little, so they are also split and compressed again.
+    const values = numbers(2000)
+    const options = { tools, codec: 'snappy', batchBytesMax: 4000 } as const
+    expect(await produce(world, values, {}, options)).toEqual({
+      failed: new Map(),
+      written: values,
+    })
+  }))
+
+test('a producer rejects an unknown codec number', () =>
+  inClientWorld(1, async (world) => {
+    expect(() => new Producer({ ...world.options(), codec: 5 })).toThrow(/codec 5/)
+  }))
 
 test('partitions share a limited number of requests evenly, and none is left waiting', async () => {
   await inClientWorld(1, async (world) => {

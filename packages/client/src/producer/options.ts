@@ -1,4 +1,10 @@
-import { type BatchTools, type CodecName, codecOfName } from '@samsa/protocol'
+import {
+  type BatchTools,
+  codecName,
+  type CodecName,
+  codecOfName,
+  UnknownCodecError,
+} from '@samsa/protocol'
 import type { ClusterOptions } from '../cluster/options.ts'
 import type { ClientError } from '../errors.ts'
 
@@ -63,6 +69,8 @@ export interface ProducerSettings {
 
 export function producerSettings(options: ProducerOptions): ProducerSettings {
   const acks = options.acks ?? -1
+  if (typeof options.codec === 'number' && codecName(options.codec) === undefined)
+    throw new UnknownCodecError(options.codec)
   return {
     tools: options.tools,
     acks,

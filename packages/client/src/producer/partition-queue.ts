@@ -10,7 +10,7 @@ import type { ProgressTracker } from '../cluster/stall-monitor.ts'
 import type { ClientError } from '../errors.ts'
 import { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'
-import { ProducerBatch, type ProducerIdentity } from './producer-batch.ts'
+import { encodeBatch, ProducerBatch, type ProducerIdentity } from './producer-batch.ts'
 import type { RawBatch } from './producer-record.ts'
 import { splitBatch } from './split-batch.ts'
 
@@ -246,9 +246,13 @@ export class PartitionQueue {
     }
   }
 
-  /** Replaces the oldest batch, which was too large, with its parts, and lowers the size limit for later batches. */
+  /**
+   * Replaces the oldest batch, which was too large, with its parts, and lowers the size limit for later batches. If the
+   * batch cannot be decoded, this throws and changes nothing.
+   */
   onTooLarge(): void {
-    const { parts, partBytesMax } = splitBatch(this.#removeOldest(), this.#settings.tools)
+    const { parts, partBytesMax } = splitBatch(this.#batches[0]!, this.#settings.tools)
+    this.#removeOldest()
     this.#checkingLeader = undefined
     this.#batches.unshift(...parts)
     this.#batchBytesMax = Math.min(this.#batchBytesMax, partBytesMax)
@@ -337,7 +341,7 @@ export class PartitionQueue {
   #close(): void {
     const open = this.#open
     if (open === undefined) return
-    this.#batches.push(new ProducerBatch(this.#builder.build(), open.recordsCount, open, 0))
+    this.#batches.push(new ProducerBatch(encodeBatch(this.#builder), open.recordsCount, open, 0))
     this.#open = undefined
     this.isDue = false
   }

@@ -1,4 +1,4 @@
-import { type Checksum, patchProducer } from '@samsa/protocol'
+import { type BatchBuilder, type Checksum, CODEC_NONE, patchProducer } from '@samsa/protocol'
 import type { ClientError } from '../errors.ts'
 import { UnconfirmedWriteError } from './delivery-error.ts'
 import type { Delivery } from './delivery.ts'
@@ -9,6 +9,18 @@ const SEQUENCES = 2 ** 31
 export interface ProducerIdentity {
   readonly producerId: number
   readonly producerEpoch: number
+}
+
+/**
+ * Builds a batch, and leaves it uncompressed if the compressor fails, for example for lack of memory. Brokers accept
+ * either form, whereas failing the batch would leave a hole between its neighbors.
+ */
+export function encodeBatch(builder: BatchBuilder): Uint8Array {
+  try {
+    return builder.build()
+  } catch {
+    return builder.build({ codec: CODEC_NONE })
+  }
 }
 
 /** An encoded record batch, which the producer keeps until it is delivered or has failed. */

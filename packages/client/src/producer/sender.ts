@@ -1,4 +1,4 @@
-import { addressText, type Timer, type Uuid, ZERO_UUID } from '@samsa/base'
+import { addressText, messageOf, type Timer, type Uuid, ZERO_UUID } from '@samsa/base'
 import {
   ErrorCode,
   produceApi,
@@ -314,19 +314,19 @@ export class Sender {
       // attempt to send this batch.
       batch.isUncertain = false
     }
-    // A raw batch is split until the bad record is alone, because its sender may skip whatever fails.
-    if (queue.topicId !== undefined && batch.recordsCount > 1 && isCausedByRecord(errorCode)) {
-      return queue.onTooLarge()
-    }
     const reason = result.recordErrors[0]?.batchIndexErrorMessage ?? result.errorMessage
     const error = errorFromCode(`Produce to ${queue.name}`, errorCode, reason || null)
+    // A raw batch is split until the bad record is alone, because its sender may skip whatever fails.
+    if (queue.topicId !== undefined && batch.recordsCount > 1 && isCausedByRecord(errorCode)) {
+      return this.#split(sending, error)
+    }
     switch (classifyProduceError(errorCode, batch)) {
       case 'delivered':
         return this.#succeed(sending, baseOffset)
       case 'newIdentity':
         return this.#onSequenceRejected(sending, error)
       case 'split':
-        return queue.onTooLarge()
+        return this.#split(sending, error)
       case 'retryUncertain':
         batch.isUncertain = true
         return this.#retry(sending, error)
@@ -337,6 +337,16 @@ export class Sender {
         return this.#giveUp(sending, error)
       case 'failed':
         return this.#giveUp(sending, error)
+    }
+  }
+
+  /** Splits a rejected batch. A raw batch is first decoded here, and fails as a whole if that is impossible. */
+  #split(sending: InFlightBatch, { code, errorCode, message }: ClientError): void {
+    try {
+      sending.queue.onTooLarge()
+    } catch (cause) {
+      const what = `${message} The batch cannot be split: ${messageOf(cause)}`
+      this.#giveUp(sending, new ClientError(code, what, errorCode, { cause }))
     }
   }
 

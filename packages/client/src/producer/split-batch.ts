@@ -6,7 +6,7 @@ import {
   RECORD_BATCH_OVERHEAD,
   RecordCursor,
 } from '@samsa/protocol'
-import { ProducerBatch } from './producer-batch.ts'
+import { encodeBatch, ProducerBatch } from './producer-batch.ts'
 
 export interface SplitBatch {
   readonly parts: readonly ProducerBatch[]
@@ -29,7 +29,7 @@ export function splitBatch(batch: ProducerBatch, tools: BatchTools): SplitBatch 
   let firstIndex = batch.firstIndex
   const close = (): void => {
     const { recordsCount } = builder
-    parts.push(new ProducerBatch(builder.build(), recordsCount, batch.delivery, firstIndex))
+    parts.push(new ProducerBatch(encodeBatch(builder), recordsCount, batch.delivery, firstIndex))
     firstIndex += recordsCount
   }
   while (cursor.next()) {

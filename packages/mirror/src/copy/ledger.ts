@@ -37,8 +37,8 @@ export type Entry = { readonly copy: PartitionCopy } & (
       readonly kind: 'records'
       readonly packed: Packed
       readonly readAtMs: number
-      /** Returns the size of the key, value and headers of one of the records. */
-      readonly sizeOf: (index: number) => number
+      /** Returns the size of the key, value and headers of one of the records; undefined if they cannot be decoded. */
+      readonly sizeOf: (index: number) => number | undefined
     }
   | { readonly kind: 'progress'; readonly nextOffset: number; readonly lastEpoch: number }
   /** Copying skips ahead to `nextOffset`, because the source records up to there are deleted or corrupt. */
@@ -175,10 +175,12 @@ export class Ledger {
     const isTooLarge =
       errorCode === ErrorCode.MESSAGE_TOO_LARGE || errorCode === ErrorCode.RECORD_LIST_TOO_LARGE
     const describe = (): string => {
-      const record = `record at ${copy.name} ${describeOffsets(upstream, upstream + count)}`
-      if (!isTooLarge) return `${target} has rejected the ${record}: ${message}`
+      const subject = `${count > 1 ? 'batch' : 'record'} at ${copy.name} ${describeOffsets(upstream, upstream + count)}`
+      if (!isTooLarge) return `${target} has rejected the ${subject}: ${message}`
       const key = errorCode === ErrorCode.MESSAGE_TOO_LARGE ? 'max.message.bytes' : 'segment.bytes'
-      return `the ${record} has ${sizeOf(index)} bytes, which is too large for ${target}. Raise ${key} of that topic, and add the key to config.properties.exclude if the source's value is lower.`
+      const bytes = sizeOf(index)
+      const size = bytes === undefined ? '' : ` has ${bytes} bytes, which`
+      return `the ${subject}${size} is too large for ${target}. Raise ${key} of that topic, and add the key to config.properties.exclude if the source's value is lower.`
     }
     if (isTolerated) {
       if (copy.hasFailed) return undefined

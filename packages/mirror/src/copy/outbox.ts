@@ -64,7 +64,7 @@ export class Outbox {
     const readAtMs = this.#task.clock.wallMs()
     for (const packed of repack(batches, offset, link, tools)) {
       const { bytes, encodedBytes } = packed
-      const sizeOf = (index: number): number => measureRecords(bytes, tools)[index]!
+      const sizeOf = (index: number): number | undefined => measureRecords(bytes, tools)[index]
       this.#raw.push({ topic, partition, topicId, bytes })
       this.add({ kind: 'records', copy, packed, readAtMs, sizeOf })
       if (encodedBytes > 0) copy.metrics.encodedRecords += packed.recordsCount
@@ -150,8 +150,16 @@ function measure({ key, value, headers }: RecordCursor): number {
   return bytes
 }
 
+/**
+ * Returns no sizes if the batch cannot be decoded. They are only for a message, and an exception would keep the
+ * remaining produce results from being applied.
+ */
 function measureRecords(bytes: Uint8Array, tools: BatchTools): readonly number[] {
   const sizes: number[] = []
-  visitRecords(new BatchView(bytes), 0, tools, [], (record) => sizes.push(measure(record)))
-  return sizes
+  try {
+    visitRecords(new BatchView(bytes), 0, tools, [], (record) => sizes.push(measure(record)))
+    return sizes
+  } catch {
+    return []
+  }
 }

@@ -120,7 +120,7 @@ export class BatchBuilder {
   /**
    * Returns the batch in a new array. The argument overrides header fields given to the constructor with values
    * that are only known now, such as the base sequence. It cannot change the base timestamp. Throws
-   * `UnknownCodecError` for codecs 5 to 7.
+   * `UnknownCodecError` for codecs 5 to 7. After any exception, the builder still has its records.
    */
   build(last?: BatchFields): Uint8Array {
     const fields = last === undefined ? this.#fields : { ...this.#fields, ...last }
