@@ -80,7 +80,7 @@ function collectYoungGenerationEarly() {
 /**
  * If most objects of one literal live long, V8 allocates all its later objects in the old generation (pretenuring).
  * After a broker has accepted thousands of lasting connections, every short one would then survive minor garbage
- * collections, and make them ten times longer. The literals include those of Node's own sockets.
+ * collections, which would take ten times as long. The literals include those of Node's own sockets.
  */
 function disablePretenuring() {
   v8.setFlagsFromString('--no-allocation-site-pretenuring')
