@@ -106,7 +106,7 @@ describe('partition queue', () => {
   test('the parts of a split batch keep its sequence numbers', () => {
     const queue = acknowledgedQueue()
     const [, second] = [take(queue), take(queue)!]
-    queue.onTooLarge()
+    queue.splitOldest()
     queue.onDeferred(second, false)
     expect(takeAll(queue).map(sequencesOf)).toEqual([[7, 2, 1]])
     queue.onDelivered(LEADER, 0)

@@ -3,11 +3,10 @@ import { offset, sleep } from '@samsa/base'
 import { BatchReader, type ConsumedRecord, Producer } from '@samsa/client'
 import type { Properties } from '@samsa/connect/api'
 import {
-  BatchView,
+  type BatchView,
   ErrorCode,
   fetchApi,
   type FetchResponse,
-  patchCrc,
   produceApi,
 } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
@@ -352,45 +351,6 @@ describe('a problem on the target', () => {
       expect(await world.copied()).toEqual(['0', '1', '3', '4'])
       expect(task.seen.warnings).toEqual([expect.stringMatching(TOO_LARGE)])
       expect((await world.readMap()).lost).toEqual([[2, 3]])
-    }),
-  )
-
-  /** Makes the record that starts with `damaged` undecodable in Fetch responses, and keeps its batch's CRC valid. */
-  function damageRecord({ a }: CopyWorld): TamperingNet {
-    return new TamperingNet(a.options, {
-      onResponse({ api }, response) {
-        if (api !== fetchApi) return
-        const bytes = (response as FetchResponse).responses[0]?.partitions[0]?.records?.pieces[0]
-        const valueAt = Buffer.from(bytes ?? []).indexOf('damaged')
-        if (bytes === undefined || valueAt < 0) return
-        // This is the last byte of the value's length.
-        bytes[valueAt - 1] = 0x7e
-        for (let at = 0; at < valueAt; at += new BatchView(bytes, at).sizeBytes)
-          patchCrc(bytes, at, a.options.tools.checksum)
-      },
-    })
-  }
-
-  test.each([
-    ['as invalid', ['1', 'damaged'], /rejected the batch at t-0 offsets 1 to 2: .*cannot be split/],
-    ['as too large', ['damaged', LARGE], /batch at t-0 offsets 1 to 2 is too large for a\.t/],
-    ['for its only record', [`damaged${LARGE}`], /record at t-0 offset 1 is too large for a\.t/],
-  ])('an undecodable batch that is rejected %s stops copying without a hole', (_, batch, cause) =>
-    inCopyWorld(async (world) => {
-      await recreate(world.b, 'a.t', { 'max.message.bytes': '1000' })
-      await world.a.write([['first'], batch, ['last']])
-      const net = damageRecord(world)
-      for (const worker of [EXACTLY_ONCE, {}, {}]) {
-        const strict = world.mirror({}, worker, net)
-        await world.until(() => strict.seen.trace)
-        expect(strict.seen.trace).toMatch(cause)
-        expect(await world.copied()).toEqual(worker === EXACTLY_ONCE ? [] : ['first'])
-      }
-      const tolerant = world.mirror(TOLERANT, {}, net)
-      await world.until(async () => (await world.copied()).includes('last'))
-      await tolerant.stop()
-      expect(await world.copied()).toEqual(['first', 'last'])
-      expect((await world.readMap()).lost).toEqual([[1, 1 + batch.length]])
     }),
   )
 

@@ -39,6 +39,8 @@ export class Delivery {
   recordsCount: number
   /** The bytes that these records count toward the producer's `bufferedBytesMax`. */
   bufferedBytes: number
+  /** Set if some of these records were left uncompressed because the compressor failed. */
+  compressionFailure: string | undefined
   /** Created on demand, because nobody waits for most raw batches. */
   #settling: PromiseWithResolvers<void> | undefined
   readonly #parts: Part[]
@@ -49,6 +51,7 @@ export class Delivery {
     this.topicId = topicId
     this.recordsCount = 0
     this.bufferedBytes = 0
+    this.compressionFailure = undefined
     this.#settling = undefined
     this.#parts = []
     this.#settledCount = 0

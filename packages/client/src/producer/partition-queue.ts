@@ -64,6 +64,11 @@ export class PartitionQueue {
    * good.
    */
   #gapIdentity: ProducerIdentity | undefined
+  /**
+   * The producer ID and epoch of a split batch that may be in the log. A broker does not recognize its parts as
+   * duplicates, so OUT_OF_ORDER_SEQUENCE_NUMBER does not prove that they are unwritten.
+   */
+  #uncertainSplitIdentity: ProducerIdentity | undefined
   #mustResetSequences: boolean
   /** Whether the batch that is being filled should be sent without waiting for more records. */
   isDue: boolean
@@ -97,6 +102,7 @@ export class PartitionQueue {
     this.#nextSequence = 0
     this.#checkingLeader = undefined
     this.#gapIdentity = undefined
+    this.#uncertainSplitIdentity = undefined
     this.#mustResetSequences = false
     this.isDue = false
     this.failures = 0
@@ -135,6 +141,7 @@ export class PartitionQueue {
 
   /** Whether an earlier batch with the same producer epoch has failed and will never be appended. */
   followsGap({ identity }: ProducerBatch): boolean {
+    if (identity === this.#uncertainSplitIdentity) return false
     return identity !== undefined && identity === this.#gapIdentity
   }
 
@@ -208,6 +215,7 @@ export class PartitionQueue {
   onDelivered(leaderId: number, nowMs: number): void {
     const { identity } = this.#removeOldest()
     this.#gapIdentity = undefined
+    this.#uncertainSplitIdentity = undefined
     if (identity === undefined) return
     const untilMs = nowMs + PRODUCER_STATE_TRUSTED_MS
     this.#checkingLeader = { leaderId, producerId: identity.producerId, untilMs }
@@ -247,12 +255,13 @@ export class PartitionQueue {
   }
 
   /**
-   * Replaces the oldest batch, which was too large, with its parts, and lowers the size limit for later batches. If the
+   * Replaces the oldest batch, which was rejected, with its parts, and lowers the size limit for later batches. If the
    * batch cannot be decoded, this throws and changes nothing.
    */
-  onTooLarge(): void {
+  splitOldest(): void {
     const { parts, partBytesMax } = splitBatch(this.#batches[0]!, this.#settings.tools)
-    this.#removeOldest()
+    const { identity, isUncertain } = this.#removeOldest()
+    if (isUncertain) this.#uncertainSplitIdentity = identity
     this.#checkingLeader = undefined
     this.#batches.unshift(...parts)
     this.#batchBytesMax = Math.min(this.#batchBytesMax, partBytesMax)
@@ -341,7 +350,9 @@ export class PartitionQueue {
   #close(): void {
     const open = this.#open
     if (open === undefined) return
-    this.#batches.push(new ProducerBatch(encodeBatch(this.#builder), open.recordsCount, open, 0))
+    this.#batches.push(
+      new ProducerBatch(encodeBatch(this.#builder, open), open.recordsCount, open, 0),
+    )
     this.#open = undefined
     this.isDue = false
   }

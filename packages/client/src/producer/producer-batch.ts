@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import { type BatchBuilder, type Checksum, CODEC_NONE, patchProducer } from '@samsa/protocol'
 import type { ClientError } from '../errors.ts'
 import { UnconfirmedWriteError } from './delivery-error.ts'
@@ -12,13 +13,14 @@ export interface ProducerIdentity {
 }
 
 /**
- * Builds a batch, and leaves it uncompressed if the compressor fails, for example for lack of memory. Brokers accept
- * either form, whereas failing the batch would leave a hole between its neighbors.
+ * Builds a batch, and leaves it uncompressed if the compressor fails, for example for lack of memory. Failing the
+ * batch instead would leave a hole between its neighbors.
  */
-export function encodeBatch(builder: BatchBuilder): Uint8Array {
+export function encodeBatch(builder: BatchBuilder, delivery: Delivery): Uint8Array {
   try {
     return builder.build()
-  } catch {
+  } catch (error) {
+    delivery.compressionFailure = messageOf(error)
     return builder.build({ codec: CODEC_NONE })
   }
 }

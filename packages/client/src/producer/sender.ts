@@ -1,4 +1,4 @@
-import { addressText, messageOf, type Timer, type Uuid, ZERO_UUID } from '@samsa/base'
+import { addressText, type Timer, type Uuid, ZERO_UUID } from '@samsa/base'
 import {
   ErrorCode,
   produceApi,
@@ -8,6 +8,7 @@ import {
 import type { Cluster } from '../cluster/cluster.ts'
 import { isRetriable, errorFromCode, retryWaitMs } from '../cluster/retry.ts'
 import { ClientError } from '../errors.ts'
+import { addCompressionFailure, addSplitFailure, refineErrorCode } from './batch-rejection.ts'
 import type { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'
 import type { PartitionQueue } from './partition-queue.ts'
@@ -305,8 +306,9 @@ export class Sender {
 
   #onPartitionResponse(sending: InFlightBatch, result: ProduceResponseTopicPartition): void {
     const { queue, batch } = sending
-    const { errorCode, baseOffset } = result
+    const { baseOffset } = result
     if (!batch.isInFlight) return
+    const errorCode = refineErrorCode(result.errorCode, batch, this.#settings.tools)
     if (!queue.isOldest(batch)) return this.#defer(sending, errorCode)
     if (errorCode === ErrorCode.NONE) return this.#succeed(sending, baseOffset)
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && queue.followsGap(batch)) {
@@ -341,12 +343,11 @@ export class Sender {
   }
 
   /** Splits a rejected batch. A raw batch is first decoded here, and fails as a whole if that is impossible. */
-  #split(sending: InFlightBatch, { code, errorCode, message }: ClientError): void {
+  #split(sending: InFlightBatch, error: ClientError): void {
     try {
-      sending.queue.onTooLarge()
+      sending.queue.splitOldest()
     } catch (cause) {
-      const what = `${message} The batch cannot be split: ${messageOf(cause)}`
-      this.#giveUp(sending, new ClientError(code, what, errorCode, { cause }))
+      this.#giveUp(sending, addSplitFailure(error, cause))
     }
   }
 
@@ -418,7 +419,7 @@ export class Sender {
     queue.onFailed(!batch.isUncertain || isInvalidBatch(error.errorCode))
     queue.progress?.succeeded()
     this.#deactivateIfEmpty(queue)
-    this.#fail(queue, batch, error, true)
+    this.#fail(queue, batch, addCompressionFailure(error, batch), true)
   }
 
   #deactivateIfEmpty(queue: PartitionQueue): void {

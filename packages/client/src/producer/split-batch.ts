@@ -29,7 +29,14 @@ export function splitBatch(batch: ProducerBatch, tools: BatchTools): SplitBatch 
   let firstIndex = batch.firstIndex
   const close = (): void => {
     const { recordsCount } = builder
-    parts.push(new ProducerBatch(encodeBatch(builder), recordsCount, batch.delivery, firstIndex))
+    parts.push(
+      new ProducerBatch(
+        encodeBatch(builder, batch.delivery),
+        recordsCount,
+        batch.delivery,
+        firstIndex,
+      ),
+    )
     firstIndex += recordsCount
   }
   while (cursor.next()) {

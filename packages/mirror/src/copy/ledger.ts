@@ -176,11 +176,10 @@ export class Ledger {
       errorCode === ErrorCode.MESSAGE_TOO_LARGE || errorCode === ErrorCode.RECORD_LIST_TOO_LARGE
     const describe = (): string => {
       const subject = `${count > 1 ? 'batch' : 'record'} at ${copy.name} ${describeOffsets(upstream, upstream + count)}`
-      if (!isTooLarge) return `${target} has rejected the ${subject}: ${message}`
+      const bytes = isTooLarge ? sizeOf(index) : undefined
+      if (bytes === undefined) return `${target} has rejected the ${subject}: ${message}`
       const key = errorCode === ErrorCode.MESSAGE_TOO_LARGE ? 'max.message.bytes' : 'segment.bytes'
-      const bytes = sizeOf(index)
-      const size = bytes === undefined ? '' : ` has ${bytes} bytes, which`
-      return `the ${subject}${size} is too large for ${target}. Raise ${key} of that topic, and add the key to config.properties.exclude if the source's value is lower.`
+      return `the ${subject} has ${bytes} bytes, which is too large for ${target}. Raise ${key} of that topic, and add the key to config.properties.exclude if the source's value is lower.`
     }
     if (isTolerated) {
       if (copy.hasFailed) return undefined
@@ -203,9 +202,11 @@ export class Ledger {
       )
     )
       return undefined
+    const skipped =
+      count > 1 ? `all ${count} records of the batch, including valid ones` : 'such records'
     const skipping = worker.isExactlyOnce
       ? 'With exactly-once, no record can be skipped.'
-      : 'To skip such records, set errors.tolerance=all.'
+      : `To skip ${skipped}, set errors.tolerance=all.`
     // A `DataError` would prevent task restarts, but the target may accept the record once its configs have changed.
     return new Error(`Copying has stopped: ${describe()} ${skipping}`, { cause: error })
   }

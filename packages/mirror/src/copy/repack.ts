@@ -76,7 +76,9 @@ export function* repack(
   link: { readonly roundTripMs: number; readonly partitionsCount: number },
   tools: BatchTools,
 ): Generator<PackedBatch> {
+  const undecodable = new Set<BatchView>()
   const isSmall = (batch: BatchView): boolean =>
+    !undecodable.has(batch) &&
     isBacklog(batches) &&
     batch.sizeBytes < smallBytesOf(batch.codec, link.roundTripMs, link.partitionsCount)
   let builder: BatchBuilder | undefined
@@ -101,16 +103,27 @@ export function* repack(
     }
     const open = (builder ??= new BatchBuilder(tools))
     const spans: Span[] = []
-    do {
-      visitRecords(
-        batches[index++]!,
-        from,
-        tools,
-        spans,
-        ({ key, value, headers, exactTimestamp }) =>
-          open.append({ key, value, headers, timestamp: exactTimestamp }),
-      )
-    } while (joins(index) && open.uncompressedSizeBytes < MERGED_BYTES_MAX)
+    const start = index
+    try {
+      do {
+        visitRecords(
+          batches[index++]!,
+          from,
+          tools,
+          spans,
+          ({ key, value, headers, exactTimestamp }) =>
+            open.append({ key, value, headers, timestamp: exactTimestamp }),
+        )
+      } while (joins(index) && open.uncompressedSizeBytes < MERGED_BYTES_MAX)
+    } catch (error) {
+      // Merging is optional. The target accepts or rejects the unchanged batch, as it does without a backlog.
+      const batch = batches[index - 1]!
+      if (undecodable.has(batch)) throw error
+      undecodable.add(batch)
+      builder = undefined
+      index = start
+      continue
+    }
     if (spans.length === 0) continue
     const { recordsCount, uncompressedSizeBytes: encodedBytes } = open
     const bytes = open.build({ codec })
