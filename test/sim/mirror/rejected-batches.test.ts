@@ -1,5 +1,5 @@
 /** Tests batches that the target rejects, and that cannot simply be split until the bad record is alone. */
-import { Producer } from '@samsa/client'
+import { Producer, UnconfirmedWriteError } from '@samsa/client'
 import {
   BatchView,
   buildBatch,
@@ -10,6 +10,7 @@ import {
   produceApi,
   RECORD_BATCH_OVERHEAD,
 } from '@samsa/protocol'
+import { SeededRandom } from '@samsa/testkit/seeded-random'
 import { expect, test, vi } from 'vitest'
 import { TamperingNet } from '../support/tampering-net.ts'
 import { type CopyWorld, EXACTLY_ONCE, inCopyWorld } from './copy-world.ts'
@@ -17,8 +18,8 @@ import { type CopyWorld, EXACTLY_ONCE, inCopyWorld } from './copy-world.ts'
 const TOLERANT = { 'errors.tolerance': 'all' }
 const LARGE = 'x'.repeat(3000)
 
-async function limitTarget({ b }: CopyWorld): Promise<void> {
-  await b.admin.alterConfigs([{ type: 'topic', name: 'a.t', set: { 'max.message.bytes': '1000' } }])
+async function limitTarget({ b }: CopyWorld, limit = '1000'): Promise<void> {
+  await b.admin.alterConfigs([{ type: 'topic', name: 'a.t', set: { 'max.message.bytes': limit } }])
 }
 
 /** Makes the batch at offset 1 undecodable in Fetch responses, and keeps its CRC valid. */
@@ -119,3 +120,54 @@ test('written batches are not repeated if max.message.bytes is lowered before th
     await sent
     expect(await world.copied()).toEqual(['first', ...batches.flat()])
   }))
+
+const FAULTS = ['loseRequest', 'loseResponse', 'goSilent', 'delayResponse'] as const
+
+test.each(Array.from({ length: 12 }, (_, index) => index + 1))(
+  'results match the log while requests are lost and max.message.bytes changes: seed %i',
+  (seed) =>
+    inCopyWorld(async (world) => {
+      const { admin, options } = world.b
+      const { topicId } = await admin.describeTopic('a.t')
+      const random = new SeededRandom(seed)
+      const changes: Promise<unknown>[] = []
+      const net = new TamperingNet(options, {
+        onRequest({ api }) {
+          if (api !== produceApi) return 'pass'
+          const limit = ['500', '1000', '100000', '100000'][random.integer(16)]
+          if (limit !== undefined) changes.push(limitTarget(world, limit))
+          return FAULTS[random.integer(16)] ?? 'pass'
+        },
+      })
+      let nextId = 0
+      const createBatch = () => {
+        const records = Array.from({ length: 1 + random.integer(4) }, () => {
+          const sizeBytes = [1, 1, 300, 700, 1500][random.integer(5)]!
+          return { key: null, value: Buffer.from(String(nextId++).padEnd(sizeBytes)) }
+        })
+        return {
+          topic: 'a.t',
+          partition: 0,
+          topicId,
+          bytes: buildBatch(options.tools, {}, records),
+        }
+      }
+      await using producer = new Producer({ ...options, net })
+      const resultsById = new Map<number, number | Error>()
+      for (let round = 0; round < 8; round++) {
+        const firstId = nextId
+        const batches = Array.from({ length: 1 + random.integer(8) }, createBatch)
+        for (const sent of await producer.sendBatches(batches))
+          for (let at = 0; at < sent.recordsCount; at++)
+            resultsById.set(firstId + sent.firstIndex + at, sent.error ?? sent.baseOffset + at)
+      }
+      await Promise.all(changes)
+      const ids = (await world.copied()).map(Number)
+      expect(ids).toEqual([...new Set(ids)].sort((a, b) => a - b))
+      expect(resultsById.size).toBe(nextId)
+      for (const [id, result] of resultsById) {
+        if (result instanceof UnconfirmedWriteError) continue
+        expect(ids.indexOf(id)).toBe(typeof result === 'number' ? result : -1)
+      }
+    }),
+)
