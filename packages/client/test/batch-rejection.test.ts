@@ -16,19 +16,19 @@ import { ProducerBatch } from '../src/producer/producer-batch.ts'
 const { INVALID_RECORD, MESSAGE_TOO_LARGE, NONE, UNKNOWN_SERVER_ERROR } = ErrorCode
 
 test.each([
-  ['invalid block type', INVALID_RECORD, MESSAGE_TOO_LARGE],
-  ['Array buffer allocation failed', UNKNOWN_SERVER_ERROR, NONE],
-  ['insufficient memory', UNKNOWN_SERVER_ERROR, NONE],
-  ['Allocation error : not enough memory', UNKNOWN_SERVER_ERROR, NONE],
-])('only corrupt data gets an error code that blames the records: %s', (text, refined, split) => {
-  const tools = { checksum: createChecksum(), compression: createCompression() }
-  const failure = new CorruptCompressedDataError(CODEC_GZIP, text, { cause: new Error(text) })
-  tools.compression.decompress = () => {
-    throw failure
-  }
-  const bytes = buildBatch(tools, { codec: CODEC_GZIP }, [{ key: null, value: null }])
-  const batch = new ProducerBatch(bytes, 1, new Delivery(0, ZERO_UUID), 0)
-  expect(refineErrorCode(UNKNOWN_SERVER_ERROR, batch, tools)).toBe(refined)
-  const rejection = new ClientError('CLIENT_REFUSED', 'too large.', MESSAGE_TOO_LARGE)
-  expect(addSplitFailure(rejection, failure).errorCode).toBe(split)
-})
+  [new CorruptCompressedDataError(CODEC_GZIP, 'bad block'), INVALID_RECORD, MESSAGE_TOO_LARGE],
+  [new RangeError('Array buffer allocation failed'), UNKNOWN_SERVER_ERROR, NONE],
+])(
+  'only corrupt data gets an error code that blames the records: %s',
+  (failure, refined, split) => {
+    const tools = { checksum: createChecksum(), compression: createCompression() }
+    tools.compression.decompress = () => {
+      throw failure
+    }
+    const bytes = buildBatch(tools, { codec: CODEC_GZIP }, [{ key: null, value: null }])
+    const batch = new ProducerBatch(bytes, 1, new Delivery(0, ZERO_UUID), 0)
+    expect(refineErrorCode(UNKNOWN_SERVER_ERROR, batch, tools)).toBe(refined)
+    const rejection = new ClientError('CLIENT_REFUSED', 'too large.', MESSAGE_TOO_LARGE)
+    expect(addSplitFailure(rejection, failure).errorCode).toBe(split)
+  },
+)

@@ -14,11 +14,6 @@ import {
 import { ClientError } from '../errors.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 
-/** The gzip and zstd decoders report a failed allocation as corrupt data, with the original error as the cause. */
-function isOutOfMemory({ cause }: Error): boolean {
-  return cause instanceof Error && /allocat|insufficient memory|out of memory/i.test(cause.message)
-}
-
 /** Brokers return UNKNOWN_SERVER_ERROR for corrupt compressed data. For such a raw batch, returns INVALID_RECORD. */
 export function refineErrorCode(
   errorCode: number,
@@ -30,8 +25,7 @@ export function refineErrorCode(
   try {
     decompressPayload(new BatchView(batch.bytes), tools.compression)
   } catch (error) {
-    if (error instanceof CorruptCompressedDataError && !isOutOfMemory(error))
-      return ErrorCode.INVALID_RECORD
+    if (error instanceof CorruptCompressedDataError) return ErrorCode.INVALID_RECORD
   }
   return errorCode
 }
@@ -54,7 +48,7 @@ export function addSplitFailure(
   cause: unknown,
 ): ClientError {
   const what = `${message} The batch cannot be split`
-  if (!(cause instanceof BrokerError) || isOutOfMemory(cause))
+  if (!(cause instanceof BrokerError))
     return new ClientError(code, `${what}: ${messageOf(cause)}`, ErrorCode.NONE, { cause })
   const reason =
     cause instanceof DecompressedTooLargeError

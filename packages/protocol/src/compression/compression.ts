@@ -24,9 +24,9 @@ export interface Compression {
    */
   compress(codec: number, bytes: Uint8Array, level?: number): Uint8Array
   /**
-   * Decompresses all of `bytes`, up to `outputBytesMax`. Throws only `CompressionError`. Rejecting a decompression
-   * bomb takes less than 16 MiB of memory, regardless of the limit; without context reuse, gzip and zstd may take
-   * as much as the limit. For codec none the result aliases `bytes`.
+   * Decompresses all of `bytes`, up to `outputBytesMax`. Throws `CompressionError`, or `RangeError` if an allocation
+   * fails. Rejecting a decompression bomb takes less than 16 MiB of memory, regardless of the limit; without context
+   * reuse, gzip and zstd may take as much as the limit. For codec none the result aliases `bytes`.
    */
   decompress(
     codec: number,

@@ -1,7 +1,7 @@
 import { BrokerError } from '@samsa/base'
 import { codecName } from './codec.ts'
 
-/** Base class of all decompression errors. */
+/** Base class of the decompression errors that the data causes. */
 export abstract class CompressionError extends BrokerError {}
 
 /** The data is invalid for the codec: truncated, corrupted, or compressed with another codec. */
@@ -39,6 +39,21 @@ export class UnknownCodecError extends CompressionError {
   constructor(codec: number) {
     super(
       `unknown compression codec ${codec}: use 1 (gzip), 2 (snappy), 3 (lz4) or 4 (zstd), or send uncompressed.`,
+    )
+  }
+}
+
+/**
+ * The gzip or zstd decoder failed to allocate memory. Like any failed allocation, this is no `BrokerError`: the data may
+ * be valid, so a reader must not skip it.
+ */
+export class DecoderOutOfMemoryError extends RangeError {
+  override readonly name = 'DecoderOutOfMemoryError'
+
+  constructor(codec: number, options: ErrorOptions) {
+    super(
+      `not enough memory to decompress ${codecName(codec)} data: retry, or give the process more memory.`,
+      options,
     )
   }
 }

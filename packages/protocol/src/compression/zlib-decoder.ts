@@ -10,6 +10,7 @@ import {
 import {
   type CompressionError,
   CorruptCompressedDataError,
+  DecoderOutOfMemoryError,
   DecompressedTooLargeError,
 } from './errors.ts'
 import { CHUNK_BYTES } from './source.ts'
@@ -199,16 +200,18 @@ interface Decoded {
   readonly engine: { readonly bytesWritten: number }
 }
 
-/** Converts an error from a zlib or zstd decoder to a `CompressionError` that says where in the data it occurred. */
+/** Converts an error from a zlib or zstd decoder. For corrupt data, the result says where the error occurred. */
 export function decoderFailure(
   error: unknown,
   codec: number,
   outputBytesMax: number,
   where: string,
-): CompressionError {
+): CompressionError | DecoderOutOfMemoryError {
   const { code, message } = error as NodeJS.ErrnoException
   // zlib stopped because the output reached its size limit (`maxOutputLength`).
   if (code === 'ERR_BUFFER_TOO_LARGE') return new DecompressedTooLargeError(codec, outputBytesMax)
+  if (/allocat|insufficient memory|out of memory/i.test(message))
+    return new DecoderOutOfMemoryError(codec, { cause: error })
   return new CorruptCompressedDataError(codec, `${where}: ${message}`, { cause: error })
 }
 

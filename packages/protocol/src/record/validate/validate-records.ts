@@ -1,5 +1,9 @@
 import { CODEC_NONE } from '../../compression/codec.ts'
-import { CompressionError, DecompressedTooLargeError } from '../../compression/errors.ts'
+import {
+  CompressionError,
+  DecoderOutOfMemoryError,
+  DecompressedTooLargeError,
+} from '../../compression/errors.ts'
 import { KAFKA_RULES } from '../../compression/rules.ts'
 import type { BatchView } from '../batch.ts'
 import type { BatchTools } from '../builder.ts'
@@ -94,9 +98,9 @@ export function validateRecords(
     const { maxTimestamp, indexOfMaxTimestamp } = kept
     return rebuild(batch, rules, maxTimestamp, indexOfMaxTimestamp, tools, outputBytesMax)
   } catch (error) {
-    if (error instanceof DecompressedTooLargeError || !(error instanceof CompressionError)) {
+    if (error instanceof DecompressedTooLargeError) throw error
+    if (!(error instanceof CompressionError || error instanceof DecoderOutOfMemoryError))
       throw error
-    }
     return rejected(UNKNOWN_SERVER_ERROR, `${rules.partitionName}: ${error.message}`)
   }
 }
