@@ -2,12 +2,13 @@ import { uuid } from '@samsa/base'
 import {
   buildBatch,
   buildEndMarker,
+  CODEC_GZIP,
   createChecksum,
   createCompression,
   ErrorCode,
   shareFetchResponseTopicPartitionAcquiredRecord,
 } from '@samsa/protocol'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { errorFromCode } from '../src/cluster/retry.ts'
 import { type AcquiredRecords, readAcquiredRecords } from '../src/share/acquired-records.ts'
 import { HeldPartition, toAcknowledgementBatches } from '../src/share/held-partition.ts'
@@ -61,6 +62,18 @@ describe('acquired records', () => {
     const result = read([batch(0, 2), corrupt, batch(4, 2)], [0, 5])
     expect(result).toMatchObject({ records: [{ offset: 0 }, { offset: 1 }], gaps: [], unread })
     expect(result.error?.message).toMatch(/jobs-0 at offset 2.*CRC/)
+  })
+
+  test('a batch is released if there is no memory to decompress it', () => {
+    const fields = { baseOffset: 2, codec: CODEC_GZIP }
+    const compressed = buildBatch(tools, fields, [{ key: null, value: null }])
+    using decompress = vi.spyOn(tools.compression, 'decompress')
+    decompress.mockImplementation(() => {
+      throw new RangeError('Array buffer allocation failed')
+    })
+    const { records, gaps, unread, error } = read([batch(0, 2), compressed], [0, 2])
+    expect([records.length, gaps, unread]).toEqual([2, [], [{ firstOffset: 2, lastOffset: 2 }]])
+    expect(error?.message).toMatch(/offset 2.*allocation failed/)
   })
 })
 

@@ -380,10 +380,13 @@ export class Consumer {
       try {
         if (!fetched.takeInto(records, this.#settings.pollRecordsMax)) this.#fetcher.dropFirst()
       } catch (error) {
-        if (!(error instanceof BrokerError)) throw error
-        // Return the records before the corrupt batch first. The application decides whether to seek past it.
-        fetched.state.fail(error)
+        // The application decides whether to seek past a corrupt batch. After a local failure, such as lack of
+        // memory, the batch is fetched again.
+        if (error instanceof BrokerError) fetched.state.fail(error)
+        else fetched.state.discardFetched()
+        // The positions are already past the records taken so far, so these must be returned.
         if (records.length > 0) break
+        throw error
       }
     }
     return records

@@ -211,6 +211,7 @@ function visitRecords(
     ensureModern(batch.magic)
     const isSkipped = aborted.has(batch) || batch.isControl
     if (batch.nextOffset <= next) continue
+    const before = { offset: next, lastEpoch }
     lastEpoch = batch.leaderEpoch
     try {
       ensureValid(batch, tools.checksum)
@@ -235,7 +236,11 @@ function visitRecords(
         if (!visitor.onRecord(record)) return { offset: next, lastEpoch }
       }
     } catch (error) {
-      if (!(error instanceof BrokerError)) throw error
+      if (!(error instanceof BrokerError)) {
+        // After a local failure, such as lack of memory, a retry must not visit the earlier batches again.
+        if (next === before.offset && next > from) return before
+        throw error
+      }
       visitor.onCorruptBatch(next, batch.nextOffset, error.message)
       lastEpoch = -1
     }

@@ -98,6 +98,11 @@ export class PartitionState implements TopicPartition {
    */
   pause(): void {
     this.isPaused = true
+    this.discardFetched()
+  }
+
+  /** Discards the prefetched records, so that the next fetch starts at the position. */
+  discardFetched(): void {
     if (this.fetchOffset < 0) return
     this.seeks++
     this.fetchOffset = this.position

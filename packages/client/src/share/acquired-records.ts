@@ -1,4 +1,4 @@
-import { BrokerError, partitionNameOf, type TopicPartition, type Uuid } from '@samsa/base'
+import { messageOf, partitionNameOf, type TopicPartition, type Uuid } from '@samsa/base'
 import {
   BatchWalker,
   ensureValid,
@@ -91,9 +91,8 @@ export function readAcquiredRecords(
       acquired.skipTo(batch.nextOffset, gaps)
     }
   } catch (cause) {
-    if (!(cause instanceof BrokerError)) throw cause
     const what = `ShareFetch for ${partitionNameOf({ topic, partition })} at offset ${acquired.next}`
-    const message = `${what}: released records that cannot be read; ${cause.message}`
+    const message = `${what}: released records that cannot be read; ${messageOf(cause)}`
     error = new ClientError('CLIENT_BAD_RESPONSE', message, 0, { cause })
   }
   const unread: OffsetRange[] = []

@@ -1,0 +1,61 @@
+/** Tests that readers do not move past a valid batch that they lack the memory to decompress. */
+import { Consumer, PartitionReader, Producer } from '@samsa/client'
+import { type BatchTools, createChecksum, createCompression } from '@samsa/protocol'
+import { expect, test } from 'vitest'
+import { type ClientWorld, inClientWorld, textOf } from '../support/client-world.ts'
+
+const PARTITION = { topic: 't', partition: 0 }
+const VALUES = ['a', 'b', 'c']
+
+async function writeBatches(world: ClientWorld): Promise<void> {
+  await world.admin.createTopic({ name: 't', partitions: 1, replicationFactor: 1 })
+  await using producer = new Producer({ ...world.options(), codec: 'gzip' })
+  for (const value of VALUES) await producer.send({ ...PARTITION, value })
+}
+
+/** Returns tools that decompress the first batch, then fail twice. */
+function createFailingTools(): BatchTools {
+  const compression = createCompression()
+  const decompress = compression.decompress.bind(compression)
+  let callsCount = 0
+  compression.decompress = (...args) => {
+    if ([2, 3].includes(++callsCount)) throw new RangeError('Array buffer allocation failed')
+    return decompress(...args)
+  }
+  return { checksum: createChecksum(), compression }
+}
+
+test('a consumer that polls again gets every record once', () =>
+  inClientWorld(1, async (world) => {
+    await writeBatches(world)
+    const tools = createFailingTools()
+    await using consumer = new Consumer({ ...world.options(), tools, offsetReset: 'earliest' })
+    await consumer.assign([PARTITION])
+    expect((await consumer.poll(5000)).map(textOf)).toEqual(['a'])
+    await expect(consumer.poll(5000)).rejects.toThrow('allocation failed')
+    expect(consumer.position(PARTITION)).toBe(1)
+    expect((await consumer.poll(5000)).map(textOf)).toEqual(['b', 'c'])
+  }))
+
+test('a partition reader that fetches again visits every record once', () =>
+  inClientWorld(1, async (world) => {
+    await writeBatches(world)
+    const { topicId } = await world.admin.describeTopic('t')
+    const reader = new PartitionReader({ ...world.options(), tools: createFailingTools() })
+    await reader.describeTopics(['t'])
+    const seen: string[] = []
+    const visitFrom = async (offset: number) => {
+      const target = { ...PARTITION, topicId, offset, lastEpoch: -1 }
+      const result = (await reader.fetch(reader.leaderOf(target), [target], 0))[0]!
+      if (result.error !== undefined) throw result.error
+      return result.visit({
+        onRecord: (record) => seen.push(textOf(record)) > 0,
+        onCorruptBatch: () => seen.push('corrupt'),
+      })
+    }
+    expect(await visitFrom(0)).toEqual({ offset: 1, lastEpoch: 0 })
+    await expect(visitFrom(1)).rejects.toThrow('allocation failed')
+    await visitFrom(1)
+    expect(seen).toEqual(VALUES)
+    reader.close()
+  }))
