@@ -1,5 +1,5 @@
 import { crc32, zstdCompressSync } from 'node:zlib'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { leaderEpoch, nodeId, offset, uuid } from '@samsa/base'
 import { NodeClock, NodeRandom } from '@samsa/base/node'
 import { SimulatedBucket } from '@samsa/object-store/simulated'
@@ -135,6 +135,22 @@ test.for(['fixed', 'variable'] as const)('zstd chunks with a %s index are read',
         log.slice(position, position + sizeBytes),
       )
 })
+
+test.for(['chunk', 'chunk index'])(
+  'a %s is not corrupt if there is no memory to decompress it',
+  async (part) => {
+    const chunks = [0, 100, 200].map((at) => LOG.subarray(at, at + 100))
+    const { store, manifest } = await setUpCompressed('variable', chunks)
+    const failure = new RangeError('Array buffer allocation failed')
+    // Node.js allocates the decoder's output with this function.
+    using allocate = vi.spyOn(Buffer, 'allocUnsafe')
+    allocate.mockImplementationOnce(() => {
+      throw failure
+    })
+    const read = part === 'chunk' ? store.readLog(info, manifest, ALL) : store.readManifest(info)
+    await expect(read).rejects.toBe(failure)
+  },
+)
 
 test.for([99, 101, 1_000_000])(
   'a chunk of 100 bytes that expands to %i is REMOTE_OBJECT_CORRUPT',

@@ -18,6 +18,7 @@ export {
   CompressionError,
   CorruptCompressedDataError,
   DecompressedTooLargeError,
+  isOutOfMemory,
   UnknownCodecError,
 } from './errors.ts'
 export {

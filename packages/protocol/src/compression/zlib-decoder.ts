@@ -12,6 +12,7 @@ import {
   CorruptCompressedDataError,
   DecoderOutOfMemoryError,
   DecompressedTooLargeError,
+  isOutOfMemory,
 } from './errors.ts'
 import { CHUNK_BYTES } from './source.ts'
 
@@ -210,8 +211,7 @@ export function decoderFailure(
   const { code, message } = error as NodeJS.ErrnoException
   // zlib stopped because the output reached its size limit (`maxOutputLength`).
   if (code === 'ERR_BUFFER_TOO_LARGE') return new DecompressedTooLargeError(codec, outputBytesMax)
-  if (/allocat|insufficient memory|out of memory/i.test(message))
-    return new DecoderOutOfMemoryError(codec, { cause: error })
+  if (isOutOfMemory(error)) return new DecoderOutOfMemoryError(codec, { cause: error })
   return new CorruptCompressedDataError(codec, `${where}: ${message}`, { cause: error })
 }
 

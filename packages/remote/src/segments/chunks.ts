@@ -1,4 +1,5 @@
 import { constants, type ZstdOptions, zstdDecompressSync } from 'node:zlib'
+import { isOutOfMemory } from '@samsa/protocol'
 
 /** Aiven's plug-in recommends 4 MiB and allows 1 GiB. A reader holds a whole chunk in memory. */
 export const CHUNK_BYTES_MAX: number = 64 * 1024 * 1024
@@ -26,7 +27,8 @@ export function decodeChunkSizes(base64: string, count: number): number[] | unde
   let bytes
   try {
     bytes = zstdDecompressSync(Buffer.from(base64, 'base64'), zstdLimitsOf(9 + 4 * count))
-  } catch {
+  } catch (error) {
+    if (isOutOfMemory(error)) throw error
     return undefined
   }
   if (bytes.length < 8 || bytes.readInt32BE(0) !== count) return undefined

@@ -12,6 +12,7 @@ import {
   type UploadId,
   withRetries,
 } from '@samsa/object-store/core'
+import { isOutOfMemory } from '@samsa/protocol'
 import { type Decompress, decompressNow, zstdLimitsOf } from './chunks.ts'
 import {
   type CustomField,
@@ -181,6 +182,7 @@ class BucketSegments implements SegmentStore {
       const expectedBytes = Math.min(chunkBytes, fileBytes - start)
       const frame = frames.subarray(positions[index]! - from, positions[index + 1]! - from)
       const chunk = await this.#decompress(frame, zstdLimitsOf(expectedBytes)).catch((error) => {
+        if (isOutOfMemory(error)) throw error
         throw this.#corruptError(key, `chunk ${index} cannot be decompressed (${messageOf(error)})`)
       })
       if (chunk.length !== expectedBytes) throw this.#corruptError(key, `chunk ${index} is short`)
