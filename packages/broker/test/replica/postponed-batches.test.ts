@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { CODEC_GZIP, ErrorCode } from '@samsa/protocol'
 import { type BatchWork, PostponedBatches } from '@samsa/replica'
-import { batch } from './support/batches.ts'
+import { batch, tools } from './support/batches.ts'
 import { fetch, produceAll, type ProducePart, put, seen } from './support/requests.ts'
 import { TestNode } from './support/test-node.ts'
 
@@ -58,6 +59,20 @@ test('a postponed batch that is rejected does not block the next, and the rest o
   expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0, 0, 0, 0, 0, 2])
   const [next] = await produceAll(client, [['h', 0, batch(['next'])]])
   expect(next).toMatchObject({ errorCode: 0, baseOffset: 0 })
+})
+
+test('a postponed batch gets a retriable error if there is no memory to validate it', async () => {
+  await using node = await start()
+  using client = node.client()
+  using open = vi.spyOn(tools.compression, 'open')
+  open.mockImplementationOnce(() => {
+    throw new RangeError('Array buffer allocation failed')
+  })
+  const parts = TOPICS.slice(0, -1).map((topic): ProducePart => [topic, 0, largeBatch(topic)])
+  const last: ProducePart = ['h', 0, batch(['h'], { codec: CODEC_GZIP })]
+  const results = await produceAll(client, [...parts, last])
+  expect(results.at(-1)!.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
+  expect(await produceAll(client, [last])).toMatchObject([{ errorCode: 0, baseOffset: 0 }])
 })
 
 test('a batch of many megabytes is validated in steps, and corruption in it is detected', async () => {

@@ -157,9 +157,15 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   *#validateLater(appends: ClientAppends, rules: AppendRules, nowMs: number): BatchWork {
     const { bytes } = this
     const { validator } = appends
-    const outcome = takesSteps(bytes.length)
-      ? yield* validator.beginInSteps(bytes, rules, nowMs)
-      : validator.begin(bytes, rules, nowMs)
+    let outcome
+    try {
+      outcome = takesSteps(bytes.length)
+        ? yield* validator.beginInSteps(bytes, rules, nowMs)
+        : validator.begin(bytes, rules, nowMs)
+    } catch (error) {
+      // No request handler is on the stack, so an exception would stop the node.
+      return this.#onValidationFailed(appends, error as Error)
+    }
     if (outcome.kind === 'deferred') this.#validateInWorker(appends, outcome)
     else this.#onValidated(outcome)
   }
@@ -182,8 +188,8 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   }
 
   /**
-   * Fails a batch whose validation could not run, because the node is stopping or the worker threads are
-   * overloaded. The client gets a retriable error.
+   * Fails a batch whose validation could not run, because the node is stopping or lacks memory, or the worker
+   * threads are overloaded. The client gets a retriable error.
    */
   #onValidationFailed(appends: ClientAppends, error: Error): void {
     appends.logger.log('warn', 'failed to validate a batch', {
