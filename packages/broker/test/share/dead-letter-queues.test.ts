@@ -20,7 +20,7 @@ import {
 import type { DeadLetters, LocalPartition } from '@samsa/replica'
 import { Simulation } from '@samsa/testkit'
 import { testUuid } from '@samsa/testkit/by-hand'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { BrokerChannelOptions } from '../../src/channel/broker-channel.ts'
 import { LayeredNodeConfig } from '../../src/node/layered-node-config.ts'
 import { type DeadLetterServices, DeadLetterWriter } from '../../src/share/dead-letter-queues.ts'
@@ -162,6 +162,19 @@ test("keys and values are copied from compressed batches, and the topic's compre
     { key: 'k', value: 'b', codec: CODEC_GZIP },
     { key: null, value: 'c' },
   ])
+})
+
+test('a write fails if there is no memory to decompress a record, and its retry copies the record', async () => {
+  await using bench = await start({ group: COPY })
+  await bench.put(batch(['a']))
+  await bench.put(batch(['b'], { codec: CODEC_GZIP }))
+  using decompress = vi.spyOn(tools.compression, 'decompress')
+  decompress.mockImplementationOnce(() => {
+    throw new RangeError('Array buffer allocation failed')
+  })
+  expect(await bench.write(0, 1)).toMatch('allocation failed')
+  expect(await bench.write(0, 1)).toBeUndefined()
+  expect(await bench.read()).toMatchObject([{ value: 'a' }, { value: 'b' }])
 })
 
 test('batches stay within max.message.bytes, and a record that is too large or deleted is not copied', async () => {

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test, vi } from 'vitest'
 import {
   type AcceptedBatch,
   type AppendRules,
@@ -26,6 +26,7 @@ import {
   CODEC_SNAPPY,
   CODEC_ZSTD,
 } from '../../src/compression/index.ts'
+import { ReusedDecoder } from '../../src/compression/zlib-decoder.ts'
 import { newTools } from '../support/tools.ts'
 
 const tools = newTools()
@@ -514,3 +515,22 @@ describe('max.decompressed.message.bytes', () => {
     expect(accept(batchOf([record('a')]), rules).isRebuilt).toBe(true)
   })
 })
+
+test.each([CODEC_GZIP, CODEC_ZSTD])(
+  'a decoder without memory returns UNKNOWN_SERVER_ERROR, inline and in the worker task: codec %i',
+  (codec) => {
+    const batch = batchOf([record('a')], { codec })
+    // The first batch runs the decoder's self-test, which must pass.
+    accept(batch)
+    using next = vi.spyOn(ReusedDecoder.prototype, 'next')
+    next.mockImplementation(() => {
+      throw new Error('insufficient memory')
+    })
+    const rejection = { errorCode: UNKNOWN_SERVER_ERROR }
+    expect(validator.begin(batch, DEFAULT_APPEND_RULES, NOW_MS)).toMatchObject(rejection)
+    const input = { batch, rules: DEFAULT_APPEND_RULES, nowMs: NOW_MS }
+    expect(createValidationTask(tools).run(input)).toMatchObject(rejection)
+    next.mockRestore()
+    expect(accept(batch).recordsCount).toBe(1)
+  },
+)
