@@ -25,14 +25,15 @@ function createFailingTools(): BatchTools {
   return { checksum: createChecksum(), compression }
 }
 
-test('a consumer that polls again gets every record once', () =>
+test('a consumer reports each failure, and then returns every record once', () =>
   inClientWorld(1, async (world) => {
     await writeBatches(world)
     const tools = createFailingTools()
     await using consumer = new Consumer({ ...world.options(), tools, offsetReset: 'earliest' })
     await consumer.assign([PARTITION])
     expect((await consumer.poll(5000)).map(textOf)).toEqual(['a'])
-    await expect(consumer.poll(5000)).rejects.toThrow('allocation failed')
+    for (let failures = 0; failures < 2; failures++)
+      await expect(consumer.poll(5000)).rejects.toThrow('allocation failed')
     expect(consumer.position(PARTITION)).toBe(1)
     expect((await consumer.poll(5000)).map(textOf)).toEqual(['b', 'c'])
   }))

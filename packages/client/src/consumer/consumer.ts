@@ -383,10 +383,9 @@ export class Consumer {
         // The application decides whether to seek past a corrupt batch. After a local failure, such as lack of
         // memory, the batch is fetched again.
         if (error instanceof BrokerError) fetched.state.fail(error)
-        else fetched.state.discardFetched()
+        else this.#fetcher.refetch(fetched.state, error as Error)
         // The positions are already past the records taken so far, so these must be returned.
         if (records.length > 0) break
-        throw error
       }
     }
     return records

@@ -126,6 +126,12 @@ export class Fetcher {
     if (failure !== undefined) throw failure
   }
 
+  /** Fetches a partition again from its position, after a local failure that the next poll throws once. */
+  refetch(state: PartitionState, error: Error): void {
+    state.discardFetched()
+    this.#failure ??= error
+  }
+
   dropFirst(): void {
     this.#bufferedBytes -= this.#fetched.shift()?.sizeBytes ?? 0
   }

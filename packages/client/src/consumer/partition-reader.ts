@@ -206,6 +206,7 @@ function visitRecords(
   const aborted = new AbortedBatches(abortedTransactions)
   let next = from
   let lastEpoch = -1
+  let hasVisited = false
   while (walker.next()) {
     const { batch } = walker
     ensureModern(batch.magic)
@@ -233,12 +234,13 @@ function visitRecords(
           leaderEpoch: lastEpoch,
           highWatermark,
         }
+        hasVisited = true
         if (!visitor.onRecord(record)) return { offset: next, lastEpoch }
       }
     } catch (error) {
       if (!(error instanceof BrokerError)) {
         // After a local failure, such as lack of memory, a retry must not visit the earlier batches again.
-        if (next === before.offset && next > from) return before
+        if (hasVisited && next === before.offset) return before
         throw error
       }
       visitor.onCorruptBatch(next, batch.nextOffset, error.message)
