@@ -13,13 +13,13 @@ async function writeBatches(world: ClientWorld): Promise<void> {
   for (const value of VALUES) await producer.send({ ...PARTITION, value })
 }
 
-/** Returns tools that decompress the first batch, then fail twice. */
-function createFailingTools(): BatchTools {
+/** Returns tools whose given calls of `decompress` fail, counted from 1. */
+function createFailingTools(failingCalls: readonly number[] = [2, 3]): BatchTools {
   const compression = createCompression()
   const decompress = compression.decompress.bind(compression)
   let callsCount = 0
   compression.decompress = (...args) => {
-    if ([2, 3].includes(++callsCount)) throw new RangeError('Array buffer allocation failed')
+    if (failingCalls.includes(++callsCount)) throw new RangeError('Array buffer allocation failed')
     return decompress(...args)
   }
   return { checksum: createChecksum(), compression }
@@ -59,4 +59,26 @@ test('a partition reader that fetches again visits every record once', () =>
     await visitFrom(1)
     expect(seen).toEqual(VALUES)
     reader.close()
+  }))
+
+test('a partition reader throws if only a transaction marker precedes the failed batch', () =>
+  inClientWorld(1, async (world) => {
+    await world.admin.createTopic({ name: 't', partitions: 1, replicationFactor: 1 })
+    await using producer = new Producer({ ...world.options(), codec: 'gzip', transactionalId: 'w' })
+    await producer.initTransactions()
+    for (const value of ['a', 'b']) {
+      producer.beginTransaction()
+      await producer.send({ ...PARTITION, value })
+      await producer.commitTransaction()
+    }
+    const { topicId } = await world.admin.describeTopic('t')
+    const reader = new PartitionReader({ ...world.options(), tools: createFailingTools([1]) })
+    await reader.describeTopics(['t'])
+    // Offset 1 is the first transaction's commit marker.
+    const target = { ...PARTITION, topicId, offset: 1, lastEpoch: -1 }
+    const result = (await reader.fetch(reader.leaderOf(target), [target], 0))[0]!
+    reader.close()
+    if (result.error !== undefined) throw result.error
+    const visitor = { onRecord: () => true, onCorruptBatch: () => {} }
+    expect(() => result.visit(visitor)).toThrow('allocation failed')
   }))
