@@ -243,6 +243,7 @@ function visitRecords(
         if (hasVisited && next === before.offset) return before
         throw error
       }
+      hasVisited = true
       visitor.onCorruptBatch(next, batch.nextOffset, error.message)
       lastEpoch = -1
     }
