@@ -16,6 +16,8 @@ const TOPIC = 'story'
 const ROUND_TRIP_MS = 50
 /** With this batch size, every record has a batch of its own. */
 const ONE_RECORD = { batchBytesMax: 1, lingerMs: 0 }
+/** The distance from the last byte of a batch's producer epoch to its first value, if that is short and has no key. */
+const EPOCH_TO_VALUE_BYTES = 15
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => `${at}`)
 
@@ -50,14 +52,15 @@ async function produce(
 
 /**
  * Makes the broker reject the nth Produce request without appending it, and presents that to the client as the
- * retriable NOT_ENOUGH_REPLICAS. The broker rejects the batch because its checksum is wrong.
+ * retriable NOT_ENOUGH_REPLICAS. The broker rejects the batch because its checksum is wrong. The damaged byte is in the
+ * producer epoch, so that the broker, like Apache Kafka, does not wait for the retry.
  */
 function rejectRequest(nth: number): TamperingRules {
   let count = 0
   return {
     rewriteRequest({ api }, frame) {
       if (api.key !== produceApi.key || ++count !== nth) return
-      frame[frame.lastIndexOf('value')] = 0
+      frame[frame.lastIndexOf('value') - EPOCH_TO_VALUE_BYTES]! ^= 1
     },
     onResponse({ api }, response) {
       if (api.key !== produceApi.key) return

@@ -165,6 +165,13 @@ function produceTopic(
     partitionResponses[index] = response
     if (errorCode === ErrorCode.NONE)
       operation.append(partition!, response, data, context.batchChecks, restored)
+    else if (data.records?.pieces[0] !== undefined)
+      operation.retries.onRejected(
+        usesIds ? topicId : name,
+        data.index,
+        data.records.pieces[0],
+        errorCode,
+      )
   }
   return { name, topicId, partitionResponses, unknownTaggedFields: null }
 }

@@ -6,6 +6,7 @@ import {
   type RecordsValidationResult,
   type ValidationInput,
 } from '@samsa/protocol'
+import { ExpectedRetries } from './expected-retries.ts'
 import { PostponedBatches } from './postponed-batches.ts'
 
 export interface ClientAppendsOptions {
@@ -24,6 +25,7 @@ export class ClientAppends {
   readonly tools: BatchTools
   readonly validator: BatchValidator
   readonly postponed: PostponedBatches
+  readonly retries: ExpectedRetries
   /** Number of Produce requests whose records are written and waiting for replication. */
   waitingCount: number
   readonly #compute: Compute
@@ -37,6 +39,7 @@ export class ClientAppends {
     this.tools = options.tools
     this.validator = new BatchValidator(options.tools, options.compute)
     this.postponed = new PostponedBatches(options.clock)
+    this.retries = new ExpectedRetries(options.clock)
     this.waitingCount = 0
     this.#compute = options.compute
     this.#task = createValidationTask(options.tools)

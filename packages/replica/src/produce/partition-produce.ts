@@ -16,6 +16,7 @@ import type { CommitWaiter } from '../waiting/commit-waiters.ts'
 import type { AppendSlot } from '../partition/append-queue.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ClientAppends } from './client-appends.ts'
+import type { ExpectedRetries } from './expected-retries.ts'
 import { type BatchWork, takesSteps } from './postponed-batches.ts'
 import { buildGap, checkRestored, relaxRules } from './restored-batch.ts'
 
@@ -23,6 +24,7 @@ import { buildGap, checkRestored, relaxRules } from './restored-batch.ts'
 export interface ProduceParts {
   /** Whether acks=all, so that the response waits for the commit. */
   readonly awaitsCommit: boolean
+  readonly retries: ExpectedRetries
   /** Reports that a partition's batch was written or rejected, so that it can no longer change the log. */
   partAppended(): void
   /**
@@ -111,7 +113,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     if (!this.#parts.awaitsCommit || !partition.isUnderMinInSync) return true
     traffic.recordProduceError(ErrorCode.NOT_ENOUGH_REPLICAS, this.bytes.length)
     this.response.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS
-    this.#parts.partAppended()
+    this.#endRejected()
     return false
   }
 
@@ -132,7 +134,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     }
     if (outcome.kind === 'rejected') {
       this.#reject(outcome)
-      return this.#parts.partAppended()
+      return this.#endRejected()
     }
     this.bytes = outcome.bytes
     partition.submit(this)
@@ -142,7 +144,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   rejectUnverified(errorCode: number, message: string | null): void {
     this.response.errorMessage = message
     this.#fail(errorCode)
-    this.#parts.partAppended()
+    this.#endRejected()
   }
 
   /**
@@ -213,12 +215,18 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
       const isStale = partition.leaderEpoch !== this.leaderEpoch
       const errorCode = isStale ? ErrorCode.NOT_LEADER_OR_FOLLOWER : partition.errorCode
       if (errorCode === ErrorCode.NONE) {
+        this.firstSequenceMax = this.#parts.retries.limitFirstSequence(
+          partition.hosted,
+          partition.partition,
+          this.bytes,
+          this.firstSequenceMax,
+        )
         partition.log.append(this, this.#done)
         return
       }
       this.response.errorCode = errorCode
     }
-    this.#parts.partAppended()
+    this.#endRejected()
   }
 
   #appended(outcome: AppendOutcome): void {
@@ -229,11 +237,18 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     if (errorCode !== ErrorCode.NONE) {
       partition.hosted.traffic.recordProduceError(errorCode, this.bytes.length)
       this.#fail(partition.mapAppendError(errorCode))
-      return this.#parts.partAppended()
+      return this.#endRejected()
     }
     response.baseOffset = outcome.baseOffset
     response.logAppendTimeMs = outcome.logAppendTimeMs
+    this.#parts.retries.onAppended(partition.hosted, partition.partition, this.bytes)
     if (this.#parts.awaitsCommit) this.#awaitCommit(lastOffset)
+    this.#parts.partAppended()
+  }
+
+  #endRejected(): void {
+    const { hosted, partition } = this.partition
+    this.#parts.retries.onRejected(hosted.id, partition, this.bytes, this.response.errorCode)
     this.#parts.partAppended()
   }
 

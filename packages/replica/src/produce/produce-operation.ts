@@ -17,6 +17,7 @@ import {
 import type { Requester } from '../requester.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ClientAppends } from './client-appends.ts'
+import type { ExpectedRetries } from './expected-retries.ts'
 import { PartitionProduce, type ProduceParts } from './partition-produce.ts'
 import { FirstTurn } from './postponed-batches.ts'
 import { type ProduceTransaction, verifyBatch } from './transactional-produce.ts'
@@ -76,6 +77,10 @@ export class ProduceOperation implements ProduceParts {
     this.#timer = undefined
     this.#effect = undefined
     this.#pendingResponse = undefined
+  }
+
+  get retries(): ExpectedRetries {
+    return this.#appends.retries
   }
 
   append(
