@@ -4,7 +4,7 @@ import { CODEC_GZIP, ErrorCode } from '@samsa/protocol'
 import { expect, test, vi } from 'vitest'
 import { batch, tools } from './support/batches.ts'
 import { fetch, produceAll, type ProducePart, seen } from './support/requests.ts'
-import { TestNode } from './support/test-node.ts'
+import { TestNode, UNKNOWN_ID } from './support/test-node.ts'
 
 async function send(
   node: TestNode,
@@ -66,5 +66,57 @@ test('after the retry, a recreated topic accepts any sequence', async () => {
   expect(await send(node, 0)).toBe(0)
   node.deleteTopic('t')
   await node.createTopic('t')
+  expect(await send(node, 1)).toBe(0)
+})
+
+const batchOf = (baseSequence: number, producerId = 7): Uint8Array =>
+  batch(['a'], { producerId, producerEpoch: 0, baseSequence })
+
+test('the broker waits two minutes for a retry', async () => {
+  await using node = await TestNode.start()
+  await rejections['the topic was unknown']!(node)
+  node.clock.advanceWithoutTimers(119_999)
+  expect(await send(node, 1)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  node.clock.advanceWithoutTimers(1)
+  expect(await send(node, 1)).toBe(0)
+})
+
+test('the broker remembers at most 50,000 batches at a time', async () => {
+  await using node = await TestNode.start()
+  const { retries } = node.replicas.appends
+  const bytes = batchOf(0)
+  const isRemembered = (partition: number): boolean => {
+    retries.onRejected('t', partition, bytes, ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    return retries.limitFirstSequence({ id: UNKNOWN_ID, name: 't' }, partition, bytes, 1) === 0
+  }
+  expect(Array.from({ length: 50_001 }, (_, at) => isRemembered(at)).indexOf(false)).toBe(50_000)
+  node.clock.advanceWithoutTimers(120_000)
+  expect(isRemembered(50_000)).toBe(true)
+})
+
+test('a first batch can be retried after its topic ID was unknown', async () => {
+  await using node = await TestNode.start()
+  await node.createTopic('other')
+  using client = node.client()
+  const sendById = async (sequence: number): Promise<number> =>
+    (await produceAll(client, [[UNKNOWN_ID, 0, batchOf(sequence)]], { version: 13 }))[0]!.errorCode
+  expect(await sendById(0)).toBe(ErrorCode.UNKNOWN_TOPIC_ID)
+  node.publish([{ ...node.image.topics.byName('other')!, name: 't', id: UNKNOWN_ID }])
+  await node.replicas.whenSettled()
+  expect(await sendById(1)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  expect([await sendById(0), await sendById(1)]).toEqual([0, 0])
+})
+
+test.each(['t', 'unknown'])('malformed batches for topic %s get an error code', async (topic) => {
+  await using node = await TestNode.start()
+  await node.createTopic('t')
+  using client = node.client()
+  const whole = batchOf(0, 8)
+  const truncated = Array.from(whole, (_, length) => whole.subarray(0, length))
+  const garbled = [0x7f, 0x80, 0xff].map((byte) => Uint8Array.from(whole).fill(byte, 23))
+  for (const bytes of [null, ...truncated, ...garbled]) {
+    const [result] = await produceAll(client, [[topic, 0, bytes]])
+    expect(result!.errorCode).toBeGreaterThan(0)
+  }
   expect(await send(node, 1)).toBe(0)
 })
