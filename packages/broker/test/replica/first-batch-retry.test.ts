@@ -1,5 +1,5 @@
 /** Tests that a producer's second batch does not overtake the retry of its first. */
-import { leaderEpoch, nodeId } from '@samsa/base'
+import { type Disk, DiskError, leaderEpoch, nodeId } from '@samsa/base'
 import { CODEC_GZIP, ErrorCode } from '@samsa/protocol'
 import { expect, test, vi } from 'vitest'
 import { batch, tools } from './support/batches.ts'
@@ -119,4 +119,25 @@ test.each(['t', 'unknown'])('malformed batches for topic %s get an error code', 
     expect(result!.errorCode).toBeGreaterThan(0)
   }
   expect(await send(node, 1)).toBe(0)
+})
+
+test('a batch that is queued behind a write to a full disk waits for the retry', async () => {
+  let disk!: Disk
+  await using node = await TestNode.start({
+    diskOn: (below) => (disk = below),
+    logLimits: { writeNowBytesMax: 0 },
+  })
+  await node.createTopic('t')
+  using write = vi.spyOn(disk, 'writev').mockImplementationOnce(() => {})
+  using append = vi.spyOn(node.partition('t').log, 'append')
+  using client = node.client()
+  const first = produceAll(client, [['t', 0, batchOf(0)]])
+  await vi.waitUntil(() => write.mock.calls.length === 1)
+  const second = produceAll(client, [['t', 0, batchOf(1)]])
+  await vi.waitUntil(() => append.mock.calls.length === 2)
+  const done = write.mock.calls[0]![3]
+  done(new DiskError('DISK_FULL', 'write', 't-0', 'no space'), 0)
+  expect((await first)[0]!.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+  expect((await second)[0]!.errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  expect([await send(node, 0), await send(node, 1)]).toEqual([0, 0])
 })

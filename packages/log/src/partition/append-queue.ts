@@ -10,18 +10,23 @@ export class QueuedAppend implements AppendEntry {
   readonly leaderEpoch: LeaderEpoch
   readonly bytes: Uint8Array
   readonly transactionVersion: number
-  readonly firstSequenceMax: number | undefined
   readonly expectedOffset: number | undefined
   readonly done: AppendDone
+  readonly #entry: AppendEntry
 
   constructor(entry: AppendEntry, done: AppendDone) {
     this.origin = entry.origin
     this.leaderEpoch = entry.leaderEpoch
     this.bytes = entry.bytes
     this.transactionVersion = entry.transactionVersion ?? 0
-    this.firstSequenceMax = entry.firstSequenceMax
     this.expectedOffset = entry.expectedOffset
     this.done = done
+    this.#entry = entry
+  }
+
+  /** Not copied, because the failure of an earlier append can lower it while this one is queued. */
+  get firstSequenceMax(): number | undefined {
+    return this.#entry.firstSequenceMax
   }
 }
 

@@ -45,7 +45,8 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   leaderEpoch: LeaderEpoch
   bytes: Uint8Array
   awaitedOffset: Offset
-  firstSequenceMax: number | undefined
+  /** The limit that transaction verification puts on `firstSequenceMax`. */
+  transactionSequenceMax: number | undefined
   expectedOffset: number | undefined
   readonly #parts: ProduceParts
   /** What a network thread found out about the batch, if one has checked it. */
@@ -67,11 +68,17 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     this.leaderEpoch = partition.leaderEpoch
     this.bytes = bytes
     this.awaitedOffset = NO_OFFSET
-    this.firstSequenceMax = undefined
+    this.transactionSequenceMax = undefined
     this.expectedOffset = undefined
     this.#parts = parts
     this.#checked = checked
     this.#isRejected = false
+  }
+
+  get firstSequenceMax(): number | undefined {
+    const { hosted, partition } = this.partition
+    const { retries } = this.#parts
+    return retries.limitFirstSequence(hosted, partition, this.bytes, this.transactionSequenceMax)
   }
 
   /**
@@ -215,12 +222,6 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
       const isStale = partition.leaderEpoch !== this.leaderEpoch
       const errorCode = isStale ? ErrorCode.NOT_LEADER_OR_FOLLOWER : partition.errorCode
       if (errorCode === ErrorCode.NONE) {
-        this.firstSequenceMax = this.#parts.retries.limitFirstSequence(
-          partition.hosted,
-          partition.partition,
-          this.bytes,
-          this.firstSequenceMax,
-        )
         partition.log.append(this, this.#done)
         return
       }
