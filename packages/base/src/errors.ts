@@ -30,3 +30,8 @@ export function messageOf(error: unknown): string {
   const first: unknown = error instanceof AggregateError ? error.errors[0] : undefined
   return error.message || (first instanceof Error ? first.message : error.name)
 }
+
+/** Whether an error from `node:zlib` reports a failed allocation, which says nothing about the data. */
+export function isOutOfMemory(error: unknown): boolean {
+  return /allocat|insufficient memory|out of memory/i.test(messageOf(error))
+}

@@ -1,4 +1,4 @@
-import { BrokerError, messageOf } from '@samsa/base'
+import { BrokerError } from '@samsa/base'
 import { codecName } from './codec.ts'
 
 /** Base class of the decompression errors that the data causes. */
@@ -56,9 +56,4 @@ export class DecoderOutOfMemoryError extends RangeError {
       options,
     )
   }
-}
-
-/** Whether an error from `node:zlib` reports a failed allocation, which says nothing about the data. */
-export function isOutOfMemory(error: unknown): boolean {
-  return /allocat|insufficient memory|out of memory/i.test(messageOf(error))
 }

@@ -18,7 +18,6 @@ export {
   CompressionError,
   CorruptCompressedDataError,
   DecompressedTooLargeError,
-  isOutOfMemory,
   UnknownCodecError,
 } from './errors.ts'
 export {

@@ -7,12 +7,12 @@ import {
   zstdCompressSync,
   zstdDecompressSync,
 } from 'node:zlib'
+import { isOutOfMemory } from '@samsa/base'
 import {
   type CompressionError,
   CorruptCompressedDataError,
   DecoderOutOfMemoryError,
   DecompressedTooLargeError,
-  isOutOfMemory,
 } from './errors.ts'
 import { CHUNK_BYTES } from './source.ts'
 

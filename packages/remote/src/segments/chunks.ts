@@ -1,5 +1,5 @@
 import { constants, type ZstdOptions, zstdDecompressSync } from 'node:zlib'
-import { isOutOfMemory } from '@samsa/protocol'
+import { isOutOfMemory } from '@samsa/base'
 
 /** Aiven's plug-in recommends 4 MiB and allows 1 GiB. A reader holds a whole chunk in memory. */
 export const CHUNK_BYTES_MAX: number = 64 * 1024 * 1024

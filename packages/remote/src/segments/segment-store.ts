@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { type Clock, forEachLimited, messageOf, type Random } from '@samsa/base'
+import { type Clock, forEachLimited, isOutOfMemory, messageOf, type Random } from '@samsa/base'
 import {
   deleteObjects,
   isStoreError,
@@ -12,7 +12,6 @@ import {
   type UploadId,
   withRetries,
 } from '@samsa/object-store/core'
-import { isOutOfMemory } from '@samsa/protocol'
 import { type Decompress, decompressNow, zstdLimitsOf } from './chunks.ts'
 import {
   type CustomField,
