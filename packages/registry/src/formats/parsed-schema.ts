@@ -1,8 +1,12 @@
 /** What the registry needs from Avro, JSON Schema and Protobuf. Everything here is pure and synchronous. */
-import type { SchemaFormat, SchemaSource } from '@samsa/serde'
+import type { SchemaFormat, SchemaSource, StepBudget } from '@samsa/serde'
 
-/** The deepest nesting of a schema, counting the schemas that it references. */
-export const SCHEMA_DEPTH_MAX = 200
+export {
+  InvalidSchemaError,
+  SCHEMA_DEPTH_MAX,
+  SchemaTooComplexError,
+  StepBudget,
+} from '@samsa/serde'
 
 /** Confluent's `compatibilityPolicy`. It affects only JSON Schema. */
 export type CompatibilityPolicy = 'STRICT' | 'LENIENT'
@@ -20,6 +24,8 @@ export interface ParsedSchema {
   render(format: string): string
   /** Lists why this schema cannot read all data of `writer`, which has the same format. */
   compare(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[]
+  /** Lists the changes that `compare` accepts, as Confluent does, although this schema alters or rejects values of `writer`. */
+  listWarnings?(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[]
   /** Returns TypeScript declarations for the JSON that `samsa consume` prints. `name` is for a root type without one. */
   toTypeScript(name: string): string
 }
@@ -47,33 +53,4 @@ export interface Incompatibility {
   readonly example: string | undefined
   /** One sentence with the smallest change to the proposed schema that removes this incompatibility. */
   readonly fix: string
-}
-
-/** A schema is malformed, or refers to something that is not among its references. The message says where. */
-export class InvalidSchemaError extends Error {
-  override readonly name = 'InvalidSchemaError'
-}
-
-/** A schema or a comparison needs more work than one request may use. */
-export class SchemaTooComplexError extends Error {
-  override readonly name = 'SchemaTooComplexError'
-}
-
-/** Bounds the work on one request, because unions and references can make it exponential in a schema's size. */
-export class StepBudget {
-  readonly #stepsMax: number
-  #steps = 0
-
-  /** A step is about a microsecond of work, such as visiting one node of a schema. */
-  constructor(stepsMax: number = 5_000_000) {
-    this.#stepsMax = stepsMax
-  }
-
-  spend(steps: number = 1): void {
-    this.#steps += steps
-    if (this.#steps <= this.#stepsMax) return
-    throw new SchemaTooComplexError(
-      `the schema needs more than ${this.#stepsMax} steps to check. Split it, or use fewer nested unions.`,
-    )
-  }
 }
