@@ -15,6 +15,25 @@ const EXTENSIONS: Readonly<Record<SchemaFormat, string>> = {
   PROTOBUF: '.proto',
 }
 
+/** The place from which imports are read, such as the disk or a revision of a repository. */
+export interface FileAccess {
+  readText(path: string): Promise<string>
+  /** Resolves to false if nothing is at the path. */
+  isFile(path: string): Promise<boolean>
+  /** Returns the names of a folder's entries. May reject if the folder does not exist. */
+  listFolder(path: string): Promise<readonly string[]>
+}
+
+const DISK: FileAccess = {
+  readText: (path) => readSmallFile(path).then(decodeTextFile),
+  isFile: (path) =>
+    stat(path).then(
+      (stats) => stats.isFile(),
+      () => false,
+    ),
+  listFolder: (path) => readdir(path),
+}
+
 export interface SchemaFile {
   readonly path: string
   readonly format: SchemaFormat
@@ -30,18 +49,22 @@ export interface SchemaFile {
  * Avro type or an `$id` is searched among the files of the folders. A name that is not found is left for the schema's
  * parser to report. Rejects with `SerdeError`.
  */
-export function findImports(file: SchemaFile): Promise<readonly SchemaImport[]> {
-  return new ImportFinder(file).listImports(file.path, file.text, [])
+export function findImports(
+  file: SchemaFile,
+  access: FileAccess = DISK,
+): Promise<readonly SchemaImport[]> {
+  return new ImportFinder(file, access).listImports(file.path, file.text, [])
 }
 
 class ImportFinder {
   readonly #file: SchemaFile
+  readonly #access: FileAccess
   readonly #folders: readonly string[]
   /** The imports that were read, by name and path. */
   readonly #imports = new Map<string, SchemaImport>()
   #pathsByName: Promise<ReadonlyMap<string, readonly string[]>> | undefined
 
-  constructor(file: SchemaFile) {
+  constructor(file: SchemaFile, access: FileAccess) {
     const { format, path, text, folders = [] } = file
     const own = dirname(path)
     // The folders of Protobuf files usually repeat their package, and imports then start above those folders.
@@ -49,6 +72,7 @@ class ImportFinder {
       format === 'PROTOBUF' ? outlineSchema(format, text).name?.split('.') : undefined
     const isInPackage = packages !== undefined && resolve(own).endsWith(sep + packages.join(sep))
     this.#file = file
+    this.#access = access
     this.#folders = [
       own,
       ...(isInPackage ? [join(own, ...packages.map(() => '..'))] : []),
@@ -93,7 +117,7 @@ class ImportFinder {
     if (known !== undefined) return known
     if (this.#imports.size + importers.length > FILES_MAX)
       throw new SerdeError('schema', `${this.#file.path} imports more than ${FILES_MAX} files.`)
-    const text = await readText(path)
+    const text = await this.#readText(path)
     const imports = await this.listImports(path, text, importers)
     const found = { name, subject: this.#nameSubject(name, path), path, text, imports }
     this.#imports.set(key, found)
@@ -103,7 +127,8 @@ class ImportFinder {
   /** A registry knows no file names, so a `$ref` to a schema's own file resolves only through its `$id`. */
   async #checkSelfReference(name: string, path: string): Promise<undefined> {
     const { format } = this.#file
-    if (format !== 'JSON' || outlineSchema(format, await readText(path)).name !== undefined) return
+    if (format !== 'JSON' || outlineSchema(format, await this.#readText(path)).name !== undefined)
+      return
     throw new SerdeError(
       'schema',
       `${path} refers to itself as ${name}. Start those references with #, or add "$id": ${JSON.stringify(name)}.`,
@@ -130,7 +155,8 @@ class ImportFinder {
   async #locateByPath(name: string, importer: string): Promise<string | undefined> {
     const isRelative = this.#file.format === 'JSON'
     const folders = isRelative ? [dirname(importer), ...this.#folders] : this.#folders
-    for (const folder of folders) if (await isFile(join(folder, name))) return join(folder, name)
+    for (const folder of folders)
+      if (await this.#access.isFile(join(folder, name))) return join(folder, name)
     return undefined
   }
 
@@ -153,27 +179,20 @@ class ImportFinder {
     const { format } = this.#file
     const pathsByName = new Map<string, string[]>()
     for (const folder of new Set(this.#folders.map((each) => join(each, '.')))) {
-      for (const entry of (await readdir(folder).catch((): string[] => [])).sort()) {
+      for (const entry of (await this.#access.listFolder(folder).catch(() => [])).toSorted()) {
         const path = join(folder, entry)
-        if (extname(entry) !== EXTENSIONS[format] || !(await isFile(path))) continue
+        if (extname(entry) !== EXTENSIONS[format] || !(await this.#access.isFile(path))) continue
         // A folder may also have files that are unreadable or not schemas, such as large JSON data.
-        const { name } = outlineSchema(format, await readText(path).catch(() => ''))
+        const { name } = outlineSchema(format, await this.#readText(path).catch(() => ''))
         if (name !== undefined) pathsByName.set(name, [...(pathsByName.get(name) ?? []), path])
       }
     }
     return pathsByName
   }
-}
 
-function isFile(path: string): Promise<boolean> {
-  return stat(path).then(
-    (stats) => stats.isFile(),
-    () => false,
-  )
-}
-
-function readText(path: string): Promise<string> {
-  return readSmallFile(path).then(decodeTextFile, (error: unknown) => {
-    throw new SerdeError('schema', `Cannot read ${path}: ${messageOf(error)}.`)
-  })
+  #readText(path: string): Promise<string> {
+    return this.#access.readText(path).catch((error: unknown) => {
+      throw new SerdeError('schema', `Cannot read ${path}: ${messageOf(error)}.`)
+    })
+  }
 }
