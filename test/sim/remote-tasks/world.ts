@@ -119,6 +119,10 @@ export class FakeReplica implements TieredReplica, TieredLog {
     }
   }
 
+  abortedTransactions(): readonly never[] {
+    return []
+  }
+
   async deleteRecordsBefore(at: Offset): Promise<Offset> {
     return (this.logStartOffset = offset(Math.max(at, this.logStartOffset)))
   }

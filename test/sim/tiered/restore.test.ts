@@ -222,6 +222,36 @@ test(
   }),
 )
 
+test('transactions whose markers were not copied are restored with their outcomes', () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    await cluster.createTopic('t', [[2]])
+    await using committing = new Producer({ ...cluster.client, transactionalId: 'c' })
+    await using aborting = new Producer({ ...cluster.client, transactionalId: 'a' })
+    for (const producer of [committing, aborting]) {
+      await producer.initTransactions()
+      producer.beginTransaction()
+    }
+    for (const at of range(0, 9))
+      await cluster.produce('t', [`r${at}`], { producer: at % 2 === 0 ? committing : aborting })
+    await committing.commitTransaction()
+    await aborting.abortTransaction()
+    await cluster.sleep(25_000)
+    const { partitions } = await restore(cluster, storeOf(cluster))
+    expect(partitions[0]).toMatchObject({ endOffset: 8, endsAtTransaction: false, damage: [] })
+    expect((await read(cluster, 'new')).map(({ offset }) => offset)).toEqual([0, 2, 4, 6])
+  }))
+
+test('missing last segments are reported as damage', () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    await cluster.createTopic('t', [[2]])
+    await cluster.produce('t', range(0, 13))
+    await cluster.sleep(25_000)
+    for (const key of [...cluster.bucket.objects.keys()])
+      if (/\/0{19}[48]-/.test(key)) cluster.bucket.lose(key)
+    const { partitions } = (await plan(cluster, storeOf(cluster))).plan
+    expect(partitions[0]!.damage).toEqual(['No intact segment has offsets 4 to 11.'])
+  }))
+
 async function uploadThirty(log: StoredLog): Promise<string> {
   for (const first of [0, 10, 20])
     await log.upload(range(first, first + 10).map((at) => batchAt([at])))

@@ -1,7 +1,7 @@
 import { forEachLimited, messageOf, type Uuid } from '@samsa/base'
 import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
 import type { ListedSegment, Manifest, RemotePartition, SegmentStore } from '../segments/types.ts'
-import { type PartitionObject, readPartitionObject } from '../tasks/own-objects.ts'
+import { type CopiedEnd, type PartitionObject, readPartitionObject } from '../tasks/own-objects.ts'
 import { isDamage } from './read-batches.ts'
 
 const REQUESTS_MAX = 8
@@ -25,6 +25,8 @@ export interface SourcePartition {
   readonly partition: RemotePartition
   /** Undefined if it is missing or corrupt. */
   readonly object: PartitionObject | undefined
+  /** Where the copies ended before the segments were listed, if the leader of `object` has recorded it. */
+  readonly copiedEnd: CopiedEnd | undefined
   readonly manifests: ReadonlyMap<RemoteSegment, Manifest>
   /** How many segments are left out of `manifests`, because the object lists them as extra. */
   readonly extraSegments: number
@@ -69,6 +71,7 @@ export async function listSource(
 ): Promise<SourcePartition> {
   const damage: string[] = []
   const manifests = new Map<RemoteSegment, Manifest>()
+  const earlier = await readObjectOrReport(store, partition, [])
   const { segments } = await store.listSegments(partition)
   const read = new Map<ListedSegment, Manifest | string>()
   const complete = segments.filter(({ manifest }) => manifest !== undefined)
@@ -89,7 +92,10 @@ export async function listSource(
     if (typeof outcome === 'string') damage.push(outcome)
     else manifests.set(segmentOf(outcome), outcome)
   }
-  return { partition, object, manifests, extraSegments: complete.length - own.length, damage }
+  const isSameLeader = earlier?.leaderEpoch === object?.leaderEpoch
+  const copiedEnd = isSameLeader ? (earlier?.copiedEnd ?? undefined) : undefined
+  const extraSegments = complete.length - own.length
+  return { partition, object, copiedEnd, manifests, extraSegments, damage }
 }
 
 async function readObjectOrReport(

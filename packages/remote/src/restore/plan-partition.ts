@@ -1,7 +1,7 @@
 /**
  * Decides what a restore writes to one partition, by reading all of it. Nothing that a `read_committed` consumer of
  * the old cluster could not read is restored: no record below the log start offset, of another leader's history, or
- * of a transaction without a commit marker.
+ * of a transaction that is not known to be committed.
  */
 import { formatCount, messageOf, offset, type Offset } from '@samsa/base'
 import type { BatchTools } from '@samsa/protocol'
@@ -40,7 +40,7 @@ export interface PartitionPlan {
   readonly endOffset: number
   /** Where the old partition ended when it was last described; undefined if unknown. */
   readonly highWatermark: number | undefined
-  /** Whether the end is the start of a transaction whose marker is not in the store. */
+  /** Whether the end is the start of a transaction whose outcome is not in the store. */
   readonly endsAtTransaction: boolean
   readonly sizeBytes: number
   /** One sentence for each loss that a missing or corrupt object causes. */
@@ -88,7 +88,13 @@ export async function planPartition(
     pieces.push(piece)
     at = offset(span.endOffset + 1)
   }
-  const storedEnd = spans.reduce((end, span) => Math.max(end, span.endOffset + 1), 0)
+  const copied = isObjectCurrent(source) ? source.copiedEnd : undefined
+  if (copied?.abortedProducerIds && copied.offset <= at)
+    transactions.decideOpen(copied.offset, copied.abortedProducerIds)
+  const storedEnd = spans.reduce<number>(
+    (end, span) => Math.max(end, span.endOffset + 1),
+    copied?.offset ?? 0,
+  )
   if (storedEnd > at) damage.push(...failures, describeHole({ from: at, to: offset(storedEnd) }, 0))
   const endOffset = Math.max(startOffset, Math.min(at, transactions.firstOpenOffset))
   const kept = pieces.filter((piece) => piece.startOffset < endOffset)
@@ -105,16 +111,24 @@ export async function planPartition(
   }
 }
 
+/**
+ * A delayed request of an earlier leader can overwrite the partition object. But a higher epoch from long before the
+ * object is of a history that the cluster lost when it was restored from a backup.
+ */
+function isObjectCurrent({ object, manifests }: SourcePartition): boolean {
+  return manifests
+    .keys()
+    .filter(
+      ({ eventTimestampMs }) => eventTimestampMs > (object?.writtenMs ?? 0) - CLOCK_SKEW_MS_MAX,
+    )
+    .every((segment) => lastEpochOf(segment) <= (object?.leaderEpoch ?? -1))
+}
+
 /** The parts of the segments that belong to the history of the partition's last leader. */
-function listSpans({ object, manifests }: SourcePartition): SegmentSpan[] {
-  const segments = [...manifests.keys()]
-  // A delayed request of an earlier leader can overwrite the object. But a higher epoch from long before the object
-  // is of a history that the cluster lost when it was restored from a backup.
-  const recent = segments.filter(
-    ({ eventTimestampMs }) => eventTimestampMs > (object?.writtenMs ?? 0) - CLOCK_SKEW_MS_MAX,
-  )
-  const isCurrent = recent.every((one) => lastEpochOf(one) <= (object?.leaderEpoch ?? -1))
-  const leaderEpochs = completeEpochs(isCurrent ? (object?.leaderEpochs ?? []) : [], segments)
+function listSpans(source: SourcePartition): SegmentSpan[] {
+  const segments = [...source.manifests.keys()]
+  const known = isObjectCurrent(source) ? source.object?.leaderEpochs : undefined
+  const leaderEpochs = completeEpochs(known ?? [], segments)
   const logEndOffset = offset(Number.MAX_SAFE_INTEGER)
   const [logStartOffset, localLogStartOffset] = [offset(0), logEndOffset]
   return spansOf(segments, { leaderEpochs, logStartOffset, localLogStartOffset, logEndOffset })

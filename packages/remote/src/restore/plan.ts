@@ -62,6 +62,7 @@ export async function readSourceTopic(
       listed.get(partition) ?? {
         partition: { ...topic, partition },
         object: undefined,
+        copiedEnd: undefined,
         manifests: new Map(),
         extraSegments: 0,
         damage: [],

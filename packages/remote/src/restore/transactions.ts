@@ -48,6 +48,18 @@ export class Transactions {
     return size
   }
 
+  /** Ends the open transactions that began before `knownEnd`, whose markers only the leader had. */
+  decideOpen(knownEnd: number, abortedProducerIds: readonly string[]): void {
+    const aborted = new Set(abortedProducerIds)
+    for (const [id, startOffset] of this.#open) {
+      if (startOffset >= knownEnd) continue
+      this.#open.delete(id)
+      if (!aborted.has(String(id))) continue
+      this.abortedCount++
+      this.#exclude(id, startOffset, Infinity)
+    }
+  }
+
   isExcluded(batch: BatchView): boolean {
     const ofProducer = batch.isTransactional ? this.#excluded.get(batch.producerIdWide) : undefined
     const { baseOffset } = batch

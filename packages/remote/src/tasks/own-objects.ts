@@ -17,6 +17,13 @@ export interface GroupOffset {
   readonly metadata: string
 }
 
+export interface CopiedEnd {
+  /** The offset after the last one that was copied. */
+  readonly offset: Offset
+  /** Of the transactions that cross `offset`, these were aborted and the others committed. Null if that is unknown. */
+  readonly abortedProducerIds: readonly string[] | null
+}
+
 /** What a restore needs besides the segments, as the partition's leader last saw it. */
 export interface PartitionObject extends RemotePartition {
   readonly clusterId: string
@@ -27,6 +34,8 @@ export interface PartitionObject extends RemotePartition {
   readonly leaderEpochs: readonly EpochStart[]
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
+  /** Null if nothing is copied. Earlier builds omit it. */
+  readonly copiedEnd?: CopiedEnd | null
   readonly groupOffsets: readonly GroupOffset[]
   /** Segments in the directory that are not part of the writer's log, and so are not restored. Earlier builds omit it. */
   readonly extraSegmentIds?: readonly Uuid[]

@@ -1,9 +1,11 @@
 import { type LeaderEpoch, SerialQueue, type Uuid } from '@samsa/base'
 import { isStoreError } from '@samsa/object-store/core'
 import { chainOf, epochAt, findGaps, type LogShape, spansOf } from '../metadata/spans.ts'
+import type { SegmentSpan } from '../metadata/types.ts'
 import type { RemotePartition, SegmentName, SegmentStore } from '../segments/types.ts'
 import { isUnreadableObject, TierError } from '../work/problems.ts'
 import { checkOwnership, type TaskContext } from './context.ts'
+import { describeCopiedEnd, hasNewOutcomes } from './copied-end.ts'
 import { type PartitionObject, partitionObjectKey, writePartitionObject } from './own-objects.ts'
 import type { TieredLog, TieredReplica } from './types.ts'
 
@@ -81,6 +83,7 @@ export class ReplicaScope {
       const stored = await checkOwnership(context, partition, signal, this.#published)
       await this.#checkCopies(stored)
       this.#extraSegmentIds ??= await this.#listExtraSegments()
+      const copiedEnd = await describeCopiedEnd(this.replica, await this.#readChain())
       this.ensureCurrent()
       if (stored !== undefined && stored.leaderEpoch > this.leaderEpoch) {
         throw new TierError(
@@ -90,13 +93,21 @@ export class ReplicaScope {
       }
       const isOurs = JSON.stringify(stored) === JSON.stringify(this.#published)
       this.#isVerified = isOurs && this.#objectAgeMs >= context.settleMs
-      if (isOurs && !isForced && !this.#hasChanged) return
-      const object = this.#describe(stored)
+      const hasSameEnd = copiedEnd?.offset === stored?.copiedEnd?.offset
+      if (isOurs && hasSameEnd && !isForced && !this.#hasChanged) return
+      const object = { ...this.#describe(stored), copiedEnd }
       this.#isVerified = false
       await writePartitionObject(store, object, signal)
       this.#published = object
       this.#publishedMs = clock.monotonicMs()
     })
+  }
+
+  async #readChain(): Promise<readonly SegmentSpan[]> {
+    const { context, log, partition } = this
+    const segments =
+      context.metadata.segmentsOf(partition) ?? (await context.metadata.catchUp(partition))
+    return chainOf(spansOf(segments.finished(), shapeOf(log)), log.logStartOffset)
   }
 
   /**
@@ -106,9 +117,7 @@ export class ReplicaScope {
   async #checkCopies(stored: PartitionObject | undefined): Promise<void> {
     const { context, log, partition, signal } = this
     const { store } = context.host
-    const segments =
-      context.metadata.segmentsOf(partition) ?? (await context.metadata.catchUp(partition))
-    const last = chainOf(spansOf(segments.finished(), shapeOf(log)), log.logStartOffset).at(-1)
+    const last = (await this.#readChain()).at(-1)
     const isObjectRecent =
       last === undefined ||
       (stored?.leaderEpoch ?? -1) >= epochAt(last.segment.leaderEpochs, last.endOffset)
@@ -149,7 +158,7 @@ export class ReplicaScope {
   /** Offsets that change all the time count less often. */
   get #hasChanged(): boolean {
     const published = this.#published
-    if (published === undefined) return true
+    if (published === undefined || hasNewOutcomes(this.replica, published.copiedEnd)) return true
     const current = this.#describe(published)
     if (layoutOf(current) !== layoutOf(published)) return true
     return (

@@ -19,6 +19,7 @@ export type TieredLog = Pick<
   | 'sizeBytes'
   | 'isOffline'
   | 'tier'
+  | 'abortedTransactions'
   | 'deleteRecordsBefore'
 >
 
