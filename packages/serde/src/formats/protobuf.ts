@@ -4,7 +4,7 @@ import { isJsonArray, isJsonObject, type Json, JsonNumber } from '../json.ts'
 import type { SchemaSource } from '../schema-source.ts'
 import { SerdeError, translateErrors } from '../serde-error.ts'
 import { VarintReader, writeVarints } from '../wire.ts'
-import { KNOWN_FILES } from './known-files.table.ts'
+import { KNOWN_FILES } from '../protobuf/known-files.table.ts'
 
 export type { Enum as ProtobufEnum, Field as ProtobufField, Type as ProtobufMessage }
 

@@ -3,21 +3,21 @@
  * by number. Services, options, enum values and the order of messages are not compared.
  */
 import { type Json, stringifyJson } from '@samsa/serde'
-import type { CompareOptions, Incompatibility } from '../parsed-schema.ts'
-import { countSteps, ExampleBuilder, type Member } from './examples.ts'
-import type { LoadedFile } from './load.ts'
 import {
   entryOf,
   type Field,
   isDelimited,
   isRequired,
   joinName,
+  type LoadedFile,
   localNameOf,
   type Message,
   messageOf,
   type Oneof,
   type Scope,
-} from './model.ts'
+} from '@samsa/serde/protobuf-parser'
+import type { CompareOptions, Incompatibility } from '../parsed-schema.ts'
+import { countSteps, ExampleBuilder, type Member } from './examples.ts'
 
 /** The most fields between a record's message and an incompatibility that a location names. */
 const ROUTE_LENGTH_MAX = 32

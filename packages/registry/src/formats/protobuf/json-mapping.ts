@@ -1,6 +1,6 @@
 /** The facts of Protobuf's JSON mapping that examples and TypeScript types share. */
 import type { Json } from '@samsa/serde'
-import { type Field, findOption, jsonNameOf, toCamelCase } from './model.ts'
+import { type Field, findOption, jsonNameOf, toCamelCase } from '@samsa/serde/protobuf-parser'
 
 export interface JsonForm {
   readonly typeScript: string

@@ -1,5 +1,11 @@
 import { assert } from '@samsa/base'
 import {
+  createOptionCodec,
+  isDescriptor,
+  type LoadedFile,
+  loadFile,
+} from '@samsa/serde/protobuf-parser'
+import {
   type CompareOptions,
   type Incompatibility,
   InvalidSchemaError,
@@ -8,7 +14,6 @@ import {
   StepBudget,
 } from '../parsed-schema.ts'
 import { compareFiles } from './compare.ts'
-import { createOptionCodec, isDescriptor, type LoadedFile, loadFile } from './load.ts'
 import { writeDescriptor } from './write-descriptor.ts'
 import { writeText } from './write-text.ts'
 import { writeTypeScript } from './write-typescript.ts'

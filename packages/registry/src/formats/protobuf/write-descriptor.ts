@@ -1,6 +1,5 @@
 /** Writes a FileDescriptorProto as protoc does. The field numbers are those of google/protobuf/descriptor.proto. */
 import { Buffer } from 'node:buffer'
-import { writeDefault } from './literals.ts'
 import {
   EDITIONS,
   type Enum,
@@ -8,18 +7,21 @@ import {
   findOption,
   joinName,
   jsonNameOf,
+  LENGTH_PREFIXED,
   type Message,
   type Oneof,
   type Option,
+  type OptionCodec,
   type OptionOwner,
   type ProtoFile,
   SCALARS,
   type Scope,
   type Service,
+  VARINT,
   type Visibility,
-} from './model.ts'
-import type { OptionCodec } from './option-codec.ts'
-import { LENGTH_PREFIXED, VARINT, writeField } from './wire.ts'
+  writeDefault,
+  writeField,
+} from '@samsa/serde/protobuf-parser'
 
 const LABEL_NUMBERS = { optional: 1, required: 2, repeated: 3 } as const
 const TYPE_NUMBERS = { group: 10, message: 11, enum: 14 } as const

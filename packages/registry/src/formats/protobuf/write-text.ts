@@ -1,5 +1,4 @@
 /** Writes `.proto` text in the layout that Confluent's registry returns: no comments, and statements ordered by kind. */
-import { quoteString, readDefault, writeDefault } from './literals.ts'
 import {
   EDITIONS,
   entryOf,
@@ -15,16 +14,19 @@ import {
   messageOf,
   type MethodType,
   type Option,
+  type OptionCodec,
   type OptionOwner,
   type OptionValue,
   type ProtoFile,
+  quoteString,
   type Range,
+  readDefault,
   type Reserved,
   type Scope,
   type Service,
   toCamelCase,
-} from './model.ts'
-import type { OptionCodec } from './option-codec.ts'
+  writeDefault,
+} from '@samsa/serde/protobuf-parser'
 
 export interface TextStyle {
   /** Asks for the normal form: full names, one spelling of each value, and all but types and methods sorted. */

@@ -1,6 +1,3 @@
-import { TypeNames, writeDocComment, writePropertyName, writeStringLiteral } from '../typescript.ts'
-import { jsonKeyOf, scalarFormOf, SPECIAL_FORMS } from './json-mapping.ts'
-import type { LoadedFile } from './load.ts'
 import {
   entryOf,
   type Enum,
@@ -10,9 +7,12 @@ import {
   isRequired,
   listMessages,
   literalOf,
+  type LoadedFile,
   localNameOf,
   type Message,
-} from './model.ts'
+} from '@samsa/serde/protobuf-parser'
+import { TypeNames, writeDocComment, writePropertyName, writeStringLiteral } from '../typescript.ts'
+import { jsonKeyOf, scalarFormOf, SPECIAL_FORMS } from './json-mapping.ts'
 
 /** Declares the JSON of a file's messages and enums, and of the imported types that they use. */
 export function writeTypeScript({ file, symbols }: LoadedFile): string {

@@ -1,8 +1,5 @@
-/**
- * Reads `.proto` text. The parser of protobufjs cannot do this job: it rounds 64-bit option values, does not tell a
- * string from an enum value, and forgets `import public` and where a map's entry stands among the nested messages.
- */
-import type { StepBudget } from '../parsed-schema.ts'
+/** Reads `.proto` text, without looking up the names in it. */
+import type { StepBudget } from '../schema-limits.ts'
 import {
   createEnum,
   createField,
@@ -29,16 +26,22 @@ import {
 import { parseBracketOptions, parseOption } from './parse-options.ts'
 import { Tokens } from './tokens.ts'
 
-export function parseText(text: string, budget: StepBudget): ProtoFile {
-  return new Parser(new Tokens(text, budget)).parseFile()
+/** After an error, `file` has the statements before it. */
+export function parseText(
+  text: string,
+  budget: StepBudget,
+  file: ProtoFile = createFile(),
+): ProtoFile {
+  return new Parser(new Tokens(text, budget), file).parseFile()
 }
 
 class Parser {
   readonly #tokens: Tokens
-  readonly #file = createFile()
+  readonly #file: ProtoFile
   #depth = 0
 
-  constructor(tokens: Tokens) {
+  constructor(tokens: Tokens, file: ProtoFile) {
+    this.#file = file
     this.#tokens = tokens
   }
 

@@ -1,6 +1,6 @@
 /** Protobuf's binary encoding, without a schema. */
 import { Buffer } from 'node:buffer'
-import { InvalidSchemaError, type StepBudget } from '../parsed-schema.ts'
+import { InvalidSchemaError, type StepBudget } from '../schema-limits.ts'
 
 export const VARINT = 0
 export const FIXED64 = 1

@@ -1,6 +1,6 @@
 /** Reads a FileDescriptorProto. The field numbers are those of google/protobuf/descriptor.proto. */
 import { Buffer } from 'node:buffer'
-import type { StepBudget } from '../parsed-schema.ts'
+import type { StepBudget } from '../schema-limits.ts'
 import { readDefault } from './literals.ts'
 import {
   createEnum,

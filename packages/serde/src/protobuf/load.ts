@@ -1,7 +1,7 @@
 /** Reads a schema and its imports, each of which may be text or a base64 descriptor. */
 import { Buffer } from 'node:buffer'
-import { KNOWN_FILES } from '@samsa/serde/known-files'
-import { InvalidSchemaError, SCHEMA_DEPTH_MAX, type StepBudget } from '../parsed-schema.ts'
+import { KNOWN_FILES } from './known-files.table.ts'
+import { InvalidSchemaError, SCHEMA_DEPTH_MAX, type StepBudget } from '../schema-limits.ts'
 import {
   type Field,
   findOption,

@@ -2,7 +2,7 @@
  * Rejects declarations that would make data ambiguous or unreadable. Rules of protoc that only protect generated code,
  * such as unique value names across enums, are left out, because Confluent's registry stores such schemas.
  */
-import { InvalidSchemaError, type StepBudget } from '../parsed-schema.ts'
+import { InvalidSchemaError, type StepBudget } from '../schema-limits.ts'
 import { writeDefault } from './literals.ts'
 import {
   EDITIONS,

@@ -1,4 +1,4 @@
-import { InvalidSchemaError, type StepBudget } from '../parsed-schema.ts'
+import { InvalidSchemaError, type StepBudget } from '../schema-limits.ts'
 import {
   type Enum,
   type Field,

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer'
-import type { StepBudget } from '../parsed-schema.ts'
+import type { StepBudget } from '../schema-limits.ts'
 import {
   type Field,
   isDelimited,

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer'
-import { InvalidSchemaError, type StepBudget } from '../parsed-schema.ts'
+import { InvalidSchemaError, type StepBudget } from '../schema-limits.ts'
 import { readInteger, unescapeString } from './literals.ts'
 
 const TOKEN_LENGTH_MAX = 1024

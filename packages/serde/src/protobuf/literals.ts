@@ -1,6 +1,6 @@
 /** Strings, numbers and default values, as `.proto` text and descriptors spell them. */
 import { Buffer, isUtf8 } from 'node:buffer'
-import { shortenFloat } from '@samsa/serde'
+import { shortenFloat } from '../json.ts'
 import { type Field, literalOf, type OptionValue } from './model.ts'
 
 const CONTROL_ESCAPES: ReadonlyMap<string, number> = new Map(
