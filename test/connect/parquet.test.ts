@@ -1,17 +1,13 @@
 /** Has pyarrow and DuckDB read the S3 sink's Parquet files, for generated schemas and rows. */
-import { execFile } from 'node:child_process'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { isDeepStrictEqual, promisify } from 'node:util'
-import { Decimal, logicalTypes, type Schema, type Struct, type Value } from '@samsa/connect/api'
+import { isDeepStrictEqual } from 'node:util'
+import { Decimal, logicalTypes, type Schema, type Value } from '@samsa/connect/api'
 import { MemoryStore, place, runS3Sink } from '@samsa/connectors/sink-testing'
 import fc from 'fast-check'
-import { beforeAll, expect, onTestFinished, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { installPeer } from '../peers/releases.ts'
+import { describeValue, readParquet } from './support/parquet-rows.ts'
 
 const CODECS = ['none', 'snappy', 'gzip', 'brotli', 'zstd']
-const SCRIPT = join(import.meta.dirname, 'support/read-parquet.py')
 
 /** A schema, with a generator of its values. */
 interface Generated {
@@ -97,36 +93,7 @@ function generateType(depth: number): fc.Arbitrary<Generated> {
   return fc.oneof(types, types.map(optional))
 }
 
-/** Writes a value in a notation that JSON keeps exactly, and that tells the types apart. */
-function describeValue(value: Value, schema: Schema): unknown {
-  if (value === null || typeof value === 'string' || typeof value === 'boolean') return value
-  if (schema.type === 'struct')
-    return schema.fields.map((field) => [
-      field.name,
-      describeValue((value as Struct)[field.name]!, field.schema),
-    ])
-  if (schema.type === 'array')
-    return (value as Value[]).map((item) => describeValue(item, schema.items))
-  if (schema.type === 'map')
-    return [...(value as Map<Value, Value>)].map(([key, member]) => [
-      describeValue(key, schema.keys),
-      describeValue(member, schema.values),
-    ])
-  if (value instanceof Decimal) return `decimal ${value.toString()}`
-  if (value instanceof Uint8Array) return `bytes ${Buffer.from(value).toString('hex')}`
-  const number = value as number
-  if (!schema.type.startsWith('float'))
-    return `${schema.name?.split('.').at(-1)!.toLowerCase() ?? 'int'} ${number}`
-  const bits = Buffer.alloc(8)
-  bits.writeDoubleBE(number)
-  return Number.isNaN(number) ? 'NaN' : `float ${bits.toString('hex')}`
-}
-
-let python = ''
-
-beforeAll(async () => {
-  python = join(await installPeer('parquet'), 'bin/python')
-}, 600_000)
+beforeAll(async () => void (await installPeer('parquet')), 600_000)
 
 /** Writes each file with the sink, and returns the first row of each that a reader gets differently. */
 async function listDifferences(
@@ -134,9 +101,7 @@ async function listDifferences(
   readers: readonly string[] = ['pyarrow', 'duckdb'],
 ): Promise<unknown[]> {
   const differences = []
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-parquet-'))
-  onTestFinished(() => rm(folder, { recursive: true }))
-  const paths = files.map((_, index) => join(folder, `${index}.parquet`))
+  const objects = []
   for (const [index, { schema, rows }] of files.entries()) {
     const store = new MemoryStore()
     const sink = await runS3Sink(store, 'Parquet', {
@@ -145,15 +110,12 @@ async function listDifferences(
     })
     await sink.write(place(rows.map((value) => ({ value, valueSchema: schema }))))
     expect(sink.rejected).toEqual([])
-    await writeFile(paths[index]!, store.list()[0]!)
+    objects.push(store.list()[0]!)
   }
   for (const reader of readers) {
-    const { stdout } = await promisify(execFile)(python, [SCRIPT, reader, ...paths], {
-      maxBuffer: 2 ** 29,
-    })
-    const lines = stdout.split('\n')
+    const tables = await readParquet(reader, objects)
     for (const [index, { schema, rows }] of files.entries()) {
-      const read = JSON.parse(lines[index]!) as unknown[]
+      const read = tables[index]!
       const written = rows.map((row) => describeValue(row, schema))
       expect(read).toHaveLength(written.length)
       const at = written.findIndex((row, each) => !isDeepStrictEqual(row, read[each]))

@@ -1,4 +1,4 @@
-"""Prints the rows of each Parquet file as one line of JSON, in the notation of parquet.test.ts.
+"""Prints the rows of each Parquet file as one line of JSON, in the notation of parquet-rows.ts.
 
 Usage: read-parquet.py pyarrow|duckdb FILE...
 """
@@ -25,7 +25,7 @@ def describe(scalar):
         return f"date {scalar.value}"
     if pa.types.is_time(kind) or pa.types.is_timestamp(kind):
         name = "time" if pa.types.is_time(kind) else "timestamp"
-        return f"{name} {scalar.value // {'ms': 1, 'us': 1000}[kind.unit]}"
+        return f"{name} {scalar.value * {'ms': 10**6, 'us': 1000, 'ns': 1}[kind.unit]}"
     value = scalar.as_py()
     if pa.types.is_decimal(kind):
         return f"decimal {value:f}"

@@ -1,7 +1,7 @@
 import type { ConverterContext } from '../api/index.ts'
 
 const FIELDS_MAX = 1000
-/** A task's status truncates a warning at 1,000 characters, and both kinds of loss must fit with their advice. */
+/** A task's status truncates a warning at 1,000 characters, and a converter's kinds of loss must fit with their advice. */
 const NAMES_CHARS_MAX = 250
 
 const describeLoss = {
@@ -9,10 +9,12 @@ const describeLoss = {
     `A null is written as zero or empty in Protobuf fields that are repeated or not optional: ${names}. Use AvroConverter or JsonConverter to keep it.`,
   field: (names: string) =>
     `Values are dropped from fields that the registered schema lacks: ${names}. Use a schema with these fields to keep them.`,
+  undeclared: (names: string) =>
+    `Values are dropped from fields that the record's schema does not declare: ${names}. Declare them in the producer's schema to keep them.`,
 }
-type Loss = 'null' | 'field'
+type Loss = 'null' | 'field' | 'undeclared'
 
-/** Names the fields whose values a converter could not write, each once in the log, and together in the task's status. */
+/** Names the fields whose values a converter could not keep, each once in the log, and together in the task's status. */
 export class LostValues {
   readonly #context: ConverterContext<unknown>
   readonly #fields = new Map<Loss, Set<string>>()
@@ -21,7 +23,9 @@ export class LostValues {
     this.#context = context
   }
 
-  add(loss: Loss, field: string): void {
+  add(loss: Loss, name: string): void {
+    // The name of an undeclared field comes from a record, so it can have any length.
+    const field = name.slice(0, NAMES_CHARS_MAX)
     const fields = this.#fields.get(loss) ?? new Set()
     if (fields.has(field) || fields.size >= FIELDS_MAX) return
     this.#fields.set(loss, fields.add(field))
