@@ -2,20 +2,18 @@ import { offset } from '@samsa/base'
 import { holdBack, type Loss } from '../loss/loss.ts'
 import { type ProducerEntry, withOpenTransaction } from '../producer/producer-entry.ts'
 import { ProducerState } from '../producer/producer-state.ts'
-import { replayProducers } from '../recovery/replay-producers.ts'
+import { replayFromSnapshot } from '../recovery/replay-producers.ts'
 import { abortedTransactions } from './aborted-transactions.ts'
 import type { LogCore } from './log-core.ts'
 
 /** Finds the transactions that cross the edges of a gap. Rejects with `DiskError`. */
 export async function examineGap(core: LogCore, gap: Loss): Promise<void> {
-  const { config, environment, segments, snapshots } = core
+  const { config, snapshots } = core
   const [from, to] = [offset(gap.from), offset(gap.to)]
   let examined = gap
   if (gap.producerIds === undefined) {
-    const before = await snapshots.loadNewest(from)
-    const state = new ProducerState(before?.at ?? segments.first.baseOffset)
-    state.load(before?.producers ?? [])
-    await replayProducers(environment, segments, config, state, to)
+    const state = new ProducerState(from)
+    await replayFromSnapshot(core, state, await snapshots.loadNewest(from), to)
     // A snapshot that the manifest does not list may have been rebuilt without the lost batches.
     const isOriginal = core.manifest?.snapshots.some(([at]) => at === to) === true
     const after = isOriginal ? await snapshots.loadNewest(to) : undefined

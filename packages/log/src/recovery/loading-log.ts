@@ -11,7 +11,7 @@ import type { PendingSnapshot, ProducerSnapshots } from '../producer/snapshots.t
 import type { SegmentList } from '../segment/list.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { RecoveryVisitor } from '../segment/recover-segment.ts'
-import { replayProducers } from './replay-producers.ts'
+import { replayFromSnapshot } from './replay-producers.ts'
 import type { TransactionIndexes } from './transaction-indexes.ts'
 
 /** What is known about a partition before it is loaded, mostly from the checkpoints. */
@@ -86,9 +86,5 @@ export async function loadProducers(
   snapshots: ProducerSnapshots,
   upTo: Offset,
 ): Promise<void> {
-  const loaded = await snapshots.loadNewest(upTo)
-  const from = loaded?.at ?? log.segments.first.baseOffset
-  producers.reset(from)
-  producers.load(loaded?.producers ?? [])
-  await replayProducers(log.environment, log.segments, log.config, producers, upTo)
+  await replayFromSnapshot(log, producers, await snapshots.loadNewest(upTo), upTo)
 }

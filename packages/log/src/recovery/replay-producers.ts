@@ -5,6 +5,7 @@ import type { LogEnvironment } from '../environment.ts'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { Job } from '../job/job-runner.ts'
 import { makeReadable } from '../segment/segment-readiness.ts'
+import type { ProducerEntry } from '../producer/producer-entry.ts'
 import type { ProducerState } from '../producer/producer-state.ts'
 import { HeaderCursor } from '../segment/header-cursor.ts'
 import type { SegmentList } from '../segment/list.ts'
@@ -48,6 +49,22 @@ export async function replayProducers(
     })
   }
   if (state.endOffset < upTo) state.endOffset = offset(upTo)
+}
+
+/** Sets the producer state to that at `upTo`, starting from an earlier snapshot or else from the first segment. */
+export function replayFromSnapshot(
+  log: {
+    readonly environment: LogEnvironment
+    readonly segments: SegmentList
+    readonly config: LogConfig
+  },
+  state: ProducerState,
+  snapshot: { readonly at: Offset; readonly producers: readonly ProducerEntry[] } | undefined,
+  upTo: Offset,
+): Promise<void> {
+  state.reset(snapshot?.at ?? log.segments.first.baseOffset)
+  state.load(snapshot?.producers ?? [])
+  return replayProducers(log.environment, log.segments, log.config, state, upTo)
 }
 
 function* replay(

@@ -3,7 +3,7 @@ import type { Flusher } from '../core/flusher.ts'
 import type { LogCore } from '../core/log-core.ts'
 import { ProducerState } from '../producer/producer-state.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
-import { replayProducers } from '../recovery/replay-producers.ts'
+import { replayFromSnapshot } from '../recovery/replay-producers.ts'
 
 /* The state of a log between two segments. Both functions must be called in the log's serial queue. */
 
@@ -16,16 +16,15 @@ export async function producerSnapshotAt(
   at: Offset,
 ): Promise<Uint8Array | undefined> {
   if (core.lacksProducers) return undefined
-  const { config, environment, segments, snapshots } = core
+  const { environment, snapshots } = core
   const pending = core.pendingSnapshots.findLast((snapshot) => snapshot.at === at)
   if (pending !== undefined) return pending.bytes
   const loaded = await snapshots.loadNewest(at)
   if (loaded === undefined) core.noteNoSnapshot()
   if (core.lacksProducers) return undefined
   if (loaded?.at === at) return encodeProducerSnapshot(loaded.producers, environment.checksum)
-  const state = new ProducerState(loaded?.at ?? segments.first.baseOffset)
-  state.load(loaded?.producers ?? [])
-  await replayProducers(environment, segments, config, state, at)
+  const state = new ProducerState(at)
+  await replayFromSnapshot(core, state, loaded, at)
   const bytes = encodeProducerSnapshot(state.producers.values(), environment.checksum)
   core.pendingSnapshots.push({ at, bytes })
   return bytes
