@@ -119,24 +119,35 @@ test.for(
   },
 )
 
-test("a power failure does not lose an only replica's abort marker once the abort is complete", async () => {
-  const world = createWorld({ role: 'single', stop: 'kill' }, 0)
-  const { admin, nodes } = world
-  const node = nodes[0]!
-  await world.simulation.complete(async () => {
-    await node.format()
-    node.start()
-    await world.awaitHealthy('after startup', WITHIN_MS)
-    await admin.createTopic({ name: 't', assignment: [[1]] })
-    await using producer = await begin(world, 'id')
-    await producer.send({ ...PARTITION, value: 'aborted' })
-    await producer.abortTransaction()
-    await world.eventually('the abort is complete', WITHIN_MS, async () => {
-      const described = valueOf((await admin.describeTransactions(['id'])).get('id')!)
-      return described.state === 'CompleteAbort' ? undefined : described.state
+test.for(selectCases([{ replicas: [1] }], [{ replicas: [1, 2] }]))(
+  'a power failure does not lose the abort marker of a leader that is alone in the ISR of $replicas',
+  async ({ replicas }) => {
+    const world = createWorld(
+      { role: replicas.length === 1 ? 'single' : 'leader', stop: 'kill' },
+      0,
+    )
+    const { admin, nodes } = world
+    const node = nodes[0]!
+    await world.simulation.complete(async () => {
+      for (const each of nodes) await each.format()
+      for (const each of nodes) each.start()
+      await world.awaitHealthy('after startup', WITHIN_MS)
+      await admin.createTopic({
+        name: 't',
+        assignment: [replicas],
+        configs: { 'min.insync.replicas': '1' },
+      })
+      await using producer = await begin(world, 'id')
+      nodes[1]?.kill('dropUnsynced')
+      await producer.send({ ...PARTITION, value: 'aborted' })
+      await producer.abortTransaction()
+      await world.eventually('the abort is complete', WITHIN_MS, async () => {
+        const described = valueOf((await admin.describeTransactions(['id'])).get('id')!)
+        return described.state === 'CompleteAbort' ? undefined : described.state
+      })
+      node.kill('dropUnsynced')
+      const batches = readBatches(node.host.volume, '/data/t-0', simulatedTools())
+      expect(batches).toHaveLength(2)
     })
-    node.kill('dropUnsynced')
-    const batches = readBatches(node.host.volume, '/data/t-0', simulatedTools())
-    expect(batches).toHaveLength(2)
-  })
-})
+  },
+)

@@ -1,4 +1,4 @@
-import { Completion, type Offset } from '@samsa/base'
+import { Completion, type Offset, waitAtMost } from '@samsa/base'
 import {
   allCompletions,
   chainCompletion,
@@ -133,23 +133,16 @@ function appendMarker(
  * producer's next commit would commit them, and nothing would show it.
  */
 function syncAbort({ log }: Partition, { replicas }: MarkerServices): Completion<number> {
-  const { clock, wheel } = replicas.appends
   const result = new Completion<number>()
-  let isSettled = false
-  const settle = (errorCode: number): void => {
-    if (isSettled) return
-    isSettled = true
-    timer.cancel()
-    result.resolve(errorCode)
-  }
-  const timer = wheel.schedule(clock.monotonicMs() + SYNC_MS_MAX, () =>
-    settle(ErrorCode.REQUEST_TIMED_OUT),
-  )
-  log.flush('flush').then(
-    () => settle(ErrorCode.NONE),
+  const synced = log.flush('flush').then(
+    () => ErrorCode.NONE,
     // A full disk must not keep a transaction from ending.
     (error: unknown) =>
-      settle(error instanceof LogPostponedError ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR),
+      error instanceof LogPostponedError ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR,
+  )
+  const onTimeout = (): number => ErrorCode.REQUEST_TIMED_OUT
+  void waitAtMost(replicas.appends.clock, SYNC_MS_MAX, synced, onTimeout).then((errorCode) =>
+    result.resolve(errorCode),
   )
   return result
 }
