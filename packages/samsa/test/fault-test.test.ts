@@ -1,13 +1,7 @@
 import { connect } from 'node:net'
 import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
-import {
-  Admin,
-  Consumer,
-  type ConsumerOptions,
-  Producer,
-  type ProducerOptions,
-} from '@samsa/client'
+import { Consumer, type ConsumerOptions, Producer, type ProducerOptions } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { faultKinds } from '../src/fault-test/fault-kinds.table.ts'
 import { faultTest } from '../src/testing.ts'
@@ -284,21 +278,6 @@ test('a consumer without a group loses records in a restart', thorough, async ()
   })
   expect(result.outcome).toBe('lost')
   expect(message).toContain('Give it a group')
-})
-
-test('an outage shows the application no cluster without brokers', thorough, async () => {
-  const counts = new Set<number>()
-  const start: Start = async (context) => {
-    const admin = new Admin(clientOptions(context.brokers))
-    const watch = async (): Promise<never> => {
-      for (;;) counts.add((await admin.describeCluster()).brokers.length)
-    }
-    watch().catch(() => {})
-    const stop = (await copy()(context)) as () => void
-    return () => [stop(), admin.close()]
-  }
-  await faultTest({ ...pipeline, plan: ['outage:Fetch:1', 'outage:Fetch:1'], log: false, start })
-  expect([counts.has(3), counts.has(0)]).toEqual([true, false])
 })
 
 test('a plan whose faults never hit is no pass', thorough, async () => {

@@ -18,7 +18,7 @@ import {
   NO_AUTHORIZED_OPERATIONS,
   topicAuthorizedOperations,
 } from '../handler-support/authorized-operations.ts'
-import { ListenerView } from '../handler-support/listener-view.ts'
+import { type BrokerAddress, ListenerView } from '../handler-support/listener-view.ts'
 import { pollUntil } from '../handler-support/poll-until.ts'
 import { topicMetadata } from '../handler-support/topic-metadata.ts'
 import type { TopicImage } from '@samsa/metadata'
@@ -47,10 +47,7 @@ export const metadataHandler: NodeHandler<MetadataRequest, MetadataResponse> = {
   },
 }
 
-/**
- * A single node listens shortly before it is unfenced. librdkafka's admin client does not ask again after a response
- * without brokers, so a program that only waits for the port would time out.
- */
+/** A single node listens shortly before it is unfenced, and a program that only waits for the port expects a live broker. */
 function isAwaitingFirstBroker(context: NodeContext): boolean {
   const { services } = context
   if (services.isStarting?.() !== true) return false
@@ -97,7 +94,7 @@ function buildResponse(
   const includesClusterOperations =
     version >= 8 && version <= 10 && request.includeClusterAuthorizedOperations
   return metadataResponse({
-    brokers: view.aliveBrokers.map(({ id, host, port, rack }) => ({
+    brokers: listBrokers(view, context).map(({ id, host, port, rack }) => ({
       nodeId: id,
       host,
       port,
@@ -111,6 +108,18 @@ function buildResponse(
       ? clusterAuthorizedOperations(context)
       : NO_AUTHORIZED_OPERATIONS,
   })
+}
+
+/**
+ * Lists the live brokers, or the fenced ones if there are none, as when all nodes stop together. The list is never
+ * empty, because librdkafka would then forget all brokers, and might never connect again.
+ */
+function listBrokers(view: ListenerView, context: NodeContext): readonly BrokerAddress[] {
+  const { aliveBrokers, brokers } = view
+  if (brokers.length > 0) return aliveBrokers.length > 0 ? aliveBrokers : brokers
+  const { services, connection } = context
+  const { host, port } = services.advertised(connection.listenerName, connection.local)
+  return [{ id: services.nodeId, host, port, rack: null, isFenced: true }]
 }
 
 type Wanted =

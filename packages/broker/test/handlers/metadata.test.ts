@@ -377,10 +377,16 @@ test('a starting node without an unfenced broker waits up to 5 s for one', async
   node.bench.run(fenceBroker(nodeId(1)))
   const timedOut = node.metadata(12, [])
   await clock.advance(5000)
-  expect((await timedOut).brokers).toEqual([])
+  expect((await timedOut).controllerId).toBe(-1)
   const waiting = node.metadata(12, [])
   await clock.advance(4000)
   node.bench.run(unfenceBroker(nodeId(1)))
   await clock.advance(10)
-  expect((await waiting).brokers).toMatchObject([{ nodeId: 1 }])
+  expect(await waiting).toMatchObject({ brokers: [{ nodeId: 1 }], controllerId: 1 })
+})
+
+test('while all brokers are fenced, as when they stop together, they are still listed', async () => {
+  const node = new Node()
+  node.bench.run(fenceBroker(nodeId(1)))
+  expect(await node.metadata(12, [])).toMatchObject({ brokers: [{ nodeId: 1 }], controllerId: -1 })
 })

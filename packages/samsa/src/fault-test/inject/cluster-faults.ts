@@ -91,9 +91,7 @@ export const restartBrokers: FaultEffect = duringRequest(async (context) => {
 export function stopAllBrokers(downMs: number): FaultEffect {
   return duringRequest(async (context) => {
     const { kafka } = context.control.cluster
-    // Brokers that shut down together briefly list no broker in Metadata, and librdkafka never recovers from that.
-    const reconnect = context.cutOff()
-    await kafka.stop().finally(reconnect)
+    await kafka.stop()
     await sleep(context.clock, downMs)
     await kafka.start()
     await restoreLeaders(context)

@@ -27,8 +27,6 @@ export interface FaultContext extends FaultTargets {
   readonly include: (work: Promise<void>) => Promise<void>
   /** Keeps a node's followers from receiving records, until the returned function is called. */
   readonly holdReplication: (nodeId: number) => () => void
-  /** Closes the application's connections instead of responding, until the returned function is called. */
-  readonly cutOff: () => () => void
   /** The producers, by ID and epoch, that the brokers have forgotten. */
   readonly forgottenProducers: Set<string>
 }

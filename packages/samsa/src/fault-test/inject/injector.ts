@@ -55,7 +55,6 @@ export class Injector {
   /** The work that the faults have started, such as restarts. */
   readonly #work: Promise<void>[] = []
   #armed: ArmedFault | undefined
-  #isCutOff = false
 
   constructor(targets: FaultTargets, timeline: Timeline) {
     this.#targets = targets
@@ -76,12 +75,7 @@ export class Injector {
   }
 
   /** Decides the reply to a request of the application. */
-  async apply(request: ClientRequest, handle: () => Promise<Reply>): Promise<Reply> {
-    const reply = this.#isCutOff ? 'close' : await this.#applyArmed(request, handle)
-    return this.#isCutOff ? 'close' : reply
-  }
-
-  #applyArmed(request: ClientRequest, handle: () => Promise<Reply>): Promise<Reply> {
+  apply(request: ClientRequest, handle: () => Promise<Reply>): Promise<Reply> {
     const armed = this.#armed
     const context = this.#createContext(request, handle)
     if (armed === undefined || !this.#isDue(armed, request))
@@ -139,10 +133,6 @@ export class Injector {
         promise.catch(() => {})
         this.#work.push(promise)
         return promise
-      },
-      cutOff: () => {
-        this.#isCutOff = true
-        return () => void (this.#isCutOff = false)
       },
       holdReplication: (nodeId) => {
         const { promise, resolve } = Promise.withResolvers<void>()
