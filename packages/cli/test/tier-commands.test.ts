@@ -111,7 +111,7 @@ test('a restore reports the extra segments that it leaves out, and takes them wi
   const path = globSync(join(copy, 't-*/0/samsa-partition.json'))[0]!
   const lastId = globSync(join(copy, 't-*/0/*00008-*.log'))[0]!.slice(-26, -4)
   const stored = JSON.parse(readFileSync(path, 'utf8')) as { content: object }
-  const content = { ...stored.content, extraSegmentIds: [lastId] }
+  const content = { ...stored.content, extraSegmentIds: [lastId], copiedEnd: null }
   writeFileSync(path, JSON.stringify({ ...stored, crc32: crc32(JSON.stringify(content)), content }))
   const line = `tier restore ${copy} t --as extra --dry-run`
   expect(await node.json(line)).toMatchObject({
@@ -125,6 +125,26 @@ test('a restore reports the extra segments that it leaves out, and takes them wi
   expect(await node.json(`${line} --accept-damage`)).toMatchObject({
     partitions: [{ endOffset: 12 }],
   })
+})
+
+test('the empty directories of a deleted topic are no topic', async () => {
+  const copy = join(folder, 'deleted')
+  cpSync(store, copy, { recursive: true })
+  mkdirSync(join(copy, 't-rscNBBkdQi6rKsldeK57BQ/0'), { recursive: true })
+  expect(await node.json(`tier list ${copy}`)).toMatchObject([{ topic: 't', segments: 3 }])
+  expect(await node.samsa(`tier restore ${copy} t --as other --dry-run`)).toMatchObject({ code: 0 })
+})
+
+test('a cluster without tiered storage restores to its disks, and says so', async ({
+  onTestFinished,
+}) => {
+  const plain = await startCommandNode([])
+  onTestFinished(() => plain.stop())
+  expect(await plain.samsa(`tier restore ${store} t --yes`)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('restored without tiered storage'),
+  })
+  expect((await plain.samsa('consume t --exit')).stdout).toMatch(/^0 +\n(.*\n){10}11 +\n/)
 })
 
 test('a wrong prefix is reported as such, and not as missing segments', async () => {

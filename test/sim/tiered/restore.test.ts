@@ -252,6 +252,23 @@ test('missing last segments are reported as damage', () =>
     expect(partitions[0]!.damage).toEqual(['No intact segment has offsets 4 to 11.'])
   }))
 
+test(
+  'a restore waits while the new brokers cannot upload, also with a stored copy lag',
+  { tags: 'thorough' },
+  withLog(async (cluster, log) => {
+    for (const at of range(0, 20)) await log.upload([batchAt([at], {}, 'r'.padStart(1_000_000))])
+    const configs = { 'segment.bytes': '1048576', 'remote.copy.lag.ms': '9000000000000' }
+    await log.describe('0@0', 0, 20, { configs })
+    cluster.bucket.faults = { drop: 1 }
+    const restoring = restore(cluster, log.store)
+    await cluster.sleep(60_000)
+    expect(await cluster.offset('new', 'latest')).toBe(13)
+    cluster.bucket.faults = {}
+    await restoring
+    expect(await cluster.offset('new', 'latest')).toBe(20)
+  }),
+)
+
 async function uploadThirty(log: StoredLog): Promise<string> {
   for (const first of [0, 10, 20])
     await log.upload(range(first, first + 10).map((at) => batchAt([at])))

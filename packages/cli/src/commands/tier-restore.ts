@@ -3,6 +3,8 @@ import type { Admin } from '@samsa/client'
 import {
   checkTarget,
   chooseConfigs,
+  fitToCluster,
+  listTopicsWithObjects,
   planRestore,
   readSourceTopic,
   type RestorePlan,
@@ -28,6 +30,8 @@ import {
   restoreShape,
 } from '../tier/restore-report.ts'
 import { CREDENTIALS_NOTE, describeEmpty, storeWord, withStore } from '../tier/with-store.ts'
+
+const TIERED = 'remote.storage.enable'
 
 const restoreOptions = {
   'topic-id': text({ value: 'ID', about: 'choose among topics of this name in the store' }),
@@ -105,7 +109,7 @@ async function findTopic(
   name: string,
   topicId: string | undefined,
 ): Promise<StoredTopic> {
-  const stored = await store.listTopics()
+  const stored = await listTopicsWithObjects(store)
   if (stored.length === 0) throw new CommandError(describeEmpty(store))
   const named = stored.filter(({ topic }) => topic === name)
   const [topic, other] = named.filter((it) => topicId === undefined || it.topicId === topicId)
@@ -131,14 +135,17 @@ async function restore(context: Context, stored: StoredTopic): Promise<RestoreRe
   const from = { store, tools: client.tools }
   const source = await readSourceTopic(store, stored, options.partitions)
   const replicationFactor = options['replication-factor']
-  const topic = {
+  const wanted = {
     name: options.as ?? stored.topic,
     partitions: source.partitions.length,
     configs: chooseConfigs(source, options.config),
     ...(replicationFactor !== undefined && { replicationFactor }),
   }
+  const topic = TIERED in options.config ? wanted : await fitToCluster(admin, wanted)
   // Before the download, which can take hours.
   const target = await checkTarget(admin, topic)
+  if (!(TIERED in topic.configs) && target.existing === undefined)
+    await requireFreeSpace(admin, source.sizeBytes * target.replicationFactor)
   let readBytes = 0
   const whole = await planRestore(from, source, (bytes) => {
     readBytes += bytes
@@ -149,12 +156,24 @@ async function restore(context: Context, stored: StoredTopic): Promise<RestoreRe
   if (options['dry-run']) return report
   await confirm(context, report)
   const ends = new Map<number, number>()
-  const onProgress = (partition: number, endOffset: number): void => {
+  const onProgress = (partition: number, endOffset: number, isWaiting: boolean): void => {
     ends.set(partition, endOffset)
-    progress.update(() => describeProgress(plan, ends))
+    const waiting = isWaiting ? '; waiting for uploads (see samsa status)' : ''
+    progress.update(() => describeProgress(plan, ends) + waiting)
   }
   await restoreTopic({ from, plan, topic, admin, client, onProgress })
   return report
+}
+
+/** A tiered topic is often larger than all disks. Nothing is checked if the user may not describe them. */
+async function requireFreeSpace(admin: Admin, neededBytes: number): Promise<void> {
+  const brokers = [...(await admin.describeLogDirs({ partitions: [] })).values()]
+  const known = brokers.flatMap((it) => (it.ok ? it.value : [])).filter((it) => it.usableBytes >= 0)
+  const freeBytes = known.reduce((sum, { usableBytes }) => sum + usableBytes, 0)
+  if (known.length === 0 || neededBytes <= freeBytes) return
+  throw new CommandError(
+    `the cluster has no tiered storage, and the topic's replicas need ${formatSize(neededBytes)}, but its disks have ${formatSize(freeBytes)} free. Enable tiered storage, or add disks.`,
+  )
 }
 
 async function confirm({ options, terminal }: Context, report: RestoreReport): Promise<void> {

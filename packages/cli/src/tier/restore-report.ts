@@ -128,8 +128,16 @@ function listNotes(
   const isTooLarge =
     retentionBytes >= 0 && plan.partitions.some((it) => it.sizeBytes > retentionBytes)
   const clamped = plan.groupOffsets.filter((it) => it.offset !== it.storedOffset).length
+  const hasLocalRetention = ['ms', 'bytes'].some(
+    (unit) => Number(configs[`local.retention.${unit}`]) >= 0,
+  )
   return [
     "Records that were only on the old brokers' disks are not restored, and new records will reuse their offsets.",
+    configs['remote.storage.enable'] === undefined &&
+      "The topic is restored without tiered storage, so all its records stay on the brokers' disks.",
+    configs['remote.storage.enable'] === 'true' &&
+      !hasLocalRetention &&
+      'The topic has no local retention. Unless the brokers have a default, all records also stay on their disks. To limit that, add --config local.retention.bytes=N.',
     source.configs === undefined &&
       'The store has only segments of this topic. Its configs, group offsets, end offsets and log start offsets are unknown, so deleted records can come back. It may have had more partitions (--partitions).',
     ...plan.partitions.map(

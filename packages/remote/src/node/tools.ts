@@ -1,7 +1,11 @@
 /** What the `samsa tier` commands use. They have their own script, so a node loads none of this. */
 export { readStoreConfig, storePropertiesOf } from '@samsa/object-store/config'
 export { checkStore, type CheckResult } from '../check/check-store.ts'
-export { listStoredTopics, type StoredTopic } from '../restore/list-source.ts'
+export {
+  listStoredTopics,
+  listTopicsWithObjects,
+  type StoredTopic,
+} from '../restore/list-source.ts'
 export {
   planRestore,
   readSourceTopic,
@@ -11,6 +15,7 @@ export {
 export {
   checkTarget,
   chooseConfigs,
+  fitToCluster,
   type NewRestoredTopic,
   restoreTopic,
   type Target,

@@ -1,5 +1,6 @@
 import { forEachLimited, messageOf, type Uuid } from '@samsa/base'
 import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
+import { topicPathOf } from '../segments/keys.ts'
 import type { ListedSegment, Manifest, RemotePartition, SegmentStore } from '../segments/types.ts'
 import { type CopiedEnd, type PartitionObject, readPartitionObject } from '../tasks/own-objects.ts'
 import { isDamage } from './read-batches.ts'
@@ -34,10 +35,26 @@ export interface SourcePartition {
   readonly damage: readonly string[]
 }
 
+/** Stores that have real directories can still list the directories of a deleted topic. */
+export async function listTopicsWithObjects(store: SegmentStore): Promise<readonly StoredTopic[]> {
+  const topics = new Set(await store.listTopics())
+  await forEachLimited([...topics], REQUESTS_MAX, async (topic) => {
+    const prefix = store.prefix + topicPathOf(topic)
+    let token: string | undefined
+    do {
+      const page = await store.objects.list({ prefix, token, countMax: 100 })
+      if (page.objects.some(({ sizeBytes }) => sizeBytes > 0)) return
+      token = page.next
+    } while (token !== undefined)
+    topics.delete(topic)
+  })
+  return [...topics]
+}
+
 /** Describes each topic in a store, without reading its segments. */
 export async function listStoredTopics(store: SegmentStore): Promise<readonly TopicSummary[]> {
   const summaries: TopicSummary[] = []
-  for (const topic of await store.listTopics()) {
+  for (const topic of await listTopicsWithObjects(store)) {
     const sums = { partitions: 0, segments: 0, sizeBytes: 0, writtenMs: -1, writtenAs: topic.topic }
     await forEachLimited(await store.listPartitions(topic), REQUESTS_MAX, async (partition) => {
       const object = await readObjectOrReport(store, partition, [])

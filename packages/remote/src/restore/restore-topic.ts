@@ -1,5 +1,11 @@
 import { forEachLimited } from '@samsa/base'
-import { type Admin, type KnownTopic, type ProducerOptions, valueOf } from '@samsa/client'
+import {
+  type Admin,
+  type ClientError,
+  type KnownTopic,
+  type ProducerOptions,
+  valueOf,
+} from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { RestoreError, START_OVER } from './errors.ts'
 import type { RestoreSource } from './plan-partition.ts'
@@ -19,6 +25,9 @@ const WHILE_RESTORING: Configs = {
 }
 /** Brokers accept this config only together with the final retention, so it is set last. */
 const COPY_DISABLE = 'remote.log.copy.disable'
+/** A restore waits for the uploads, so the brokers must not delay them. */
+const NO_COPY_LAG: Configs = { 'remote.copy.lag.ms': '0' }
+const TIERING_KEY = /^(remote\.|local\.retention\.)/
 const TIERED = 'remote.storage.enable'
 
 const isTrue = (text: string | null | undefined): boolean => text?.trim().toLowerCase() === 'true'
@@ -47,6 +56,33 @@ export function chooseConfigs({ configs }: SourceTopic, overrides: Configs): Con
   }
 }
 
+/** Leaves out the configs of tiered storage if the cluster lacks it, or an unfinished restore began without it. */
+export async function fitToCluster(
+  admin: Admin,
+  topic: NewRestoredTopic,
+): Promise<NewRestoredTopic> {
+  const created = (await admin.createTopics([topic], { validateOnly: true })).get(topic.name)!
+  if (created.ok) return topic
+  const isLocal =
+    created.failure.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS
+      ? !isTrue((await readConfigs(admin, topic.name)).get(TIERED))
+      : isTieringDisabled(created.failure)
+  const kept = Object.entries(topic.configs).filter(([key]) => !TIERING_KEY.test(key))
+  return isLocal ? { ...topic, configs: Object.fromEntries(kept) } : topic
+}
+
+const isTieringDisabled = ({ errorCode, message }: ClientError): boolean =>
+  errorCode === ErrorCode.INVALID_CONFIG && /tiered storage/i.test(message)
+
+async function readConfigs(
+  admin: Admin,
+  name: string,
+): Promise<ReadonlyMap<string, string | null>> {
+  const keys = [...Object.keys(WHILE_RESTORING), TIERED]
+  const entries = valueOf((await admin.describeConfigs([{ type: 'topic', name, keys }]))[0]!)
+  return new Map(entries.map((entry) => [entry.name, entry.value]))
+}
+
 export interface Target {
   /** The topic, if it is an unfinished restore. */
   readonly existing: KnownTopic | undefined
@@ -60,16 +96,9 @@ export async function checkTarget(admin: Admin, topic: NewRestoredTopic): Promis
     throw new RestoreError('Compact the topic after its restore, not with --config.')
   const created = (await admin.createTopics([topic], { validateOnly: true })).get(name)!
   if (created.ok) return { existing: undefined, replicationFactor: created.value.replicationFactor }
-  const { errorCode, message } = created.failure
-  if (errorCode === ErrorCode.INVALID_CONFIG && /tiered storage/i.test(message))
-    throw new RestoreError(
-      `${message} To restore to local disks, add --config remote.storage.enable=false.`,
-    )
-  if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw created.failure
+  if (created.failure.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw created.failure
   const existing = await admin.describeTopic(name)
-  const keys = [...Object.keys(WHILE_RESTORING), TIERED]
-  const entries = valueOf((await admin.describeConfigs([{ type: 'topic', name, keys }]))[0]!)
-  const current = new Map(entries.map((entry) => [entry.name, entry.value]))
+  const current = await readConfigs(admin, name)
   if (Object.entries(WHILE_RESTORING).some(([key, value]) => current.get(key) !== value))
     throw new RestoreError(
       `Topic ${name} already exists, and is not an unfinished restore. Choose another name with --as.`,
@@ -91,14 +120,15 @@ export interface Restore {
   readonly topic: NewRestoredTopic
   readonly admin: Admin
   readonly client: ProducerOptions
-  onProgress(partition: number, endOffset: number): void
+  onProgress(partition: number, endOffset: number, isWaiting: boolean): void
 }
 
 /** Creates the topic or continues its restore. The configs are set last, so any earlier failure can be resumed. */
 export async function restoreTopic(restore: Restore): Promise<void> {
   const { admin, plan, topic } = restore
   const { name, configs } = topic
-  const { [COPY_DISABLE]: _, ...early } = { ...configs, ...WHILE_RESTORING }
+  const temporary = { ...WHILE_RESTORING, ...NO_COPY_LAG }
+  const { [COPY_DISABLE]: _, ...early } = { ...configs, ...temporary }
   const { existing } = await checkTarget(admin, topic)
   const { topicId } = existing ?? (await admin.createTopic({ ...topic, configs: early }))
   const writes = plan.partitions.map((ofPartition): PartitionWrite => {
@@ -107,7 +137,7 @@ export async function restoreTopic(restore: Restore): Promise<void> {
       ...restore,
       plan: ofPartition,
       target: { topic: name, topicId, partition },
-      onProgress: (endOffset) => restore.onProgress(partition, endOffset),
+      onProgress: (endOffset, isWaiting) => restore.onProgress(partition, endOffset, isWaiting),
     }
   })
   const verifiedEnds = new Map<PartitionWrite, number>()
@@ -125,7 +155,7 @@ export async function restoreTopic(restore: Restore): Promise<void> {
     writePartition(write, verifiedEnds.get(write) ?? 0),
   )
   await commitOffsets(restore)
-  const remove = Object.keys(WHILE_RESTORING).filter((key) => !(key in configs))
+  const remove = Object.keys(temporary).filter((key) => !(key in configs))
   valueOf((await admin.alterConfigs([{ type: 'topic', name, set: configs, remove }]))[0]!)
 }
 

@@ -23,6 +23,7 @@ import { BatchView, ErrorCode } from '@samsa/protocol'
 import { readPiece } from './convert.ts'
 import { RestoreError, START_OVER } from './errors.ts'
 import type { PartitionPlan, RestoreSource } from './plan-partition.ts'
+import { UploadBacklog } from './upload-backlog.ts'
 
 const IN_FLIGHT_MAX = 500
 /** The number of offsets in a batch must fit an int32. */
@@ -35,8 +36,8 @@ export interface PartitionWrite {
   readonly target: RestoreTarget
   readonly admin: Admin
   readonly client: ProducerOptions
-  /** Reports the offset up to which the partition is written. */
-  onProgress(endOffset: number): void
+  /** Reports the offset up to which the partition is written, and whether it is waiting for the brokers' uploads. */
+  onProgress(endOffset: number, isWaiting: boolean): void
 }
 
 /** `verifiedEnd` is the result of `verifyPartition`, or 0 for a new topic. */
@@ -103,6 +104,7 @@ class PartitionWriter {
   endOffset = 0
   readonly #write: PartitionWrite
   readonly #restorer: BatchRestorer
+  readonly #backlog: UploadBacklog
   #queued: BatchToRestore[] = []
   #queuedEnd = 0
   /** The log is known to be right below this offset. Above it, another run with another plan may have written. */
@@ -112,10 +114,12 @@ class PartitionWriter {
     this.#write = write
     this.#verifiedEnd = verifiedEnd
     this.#restorer = new BatchRestorer(write.client)
+    this.#backlog = new UploadBacklog(write.admin, write.client.clock, write.target)
   }
 
   async continueAt(endOffset: number): Promise<void> {
     const { admin, from, plan, target } = this.#write
+    const onWait = (): void => this.#write.onProgress(this.endOffset, true)
     this.#queued = []
     this.#queuedEnd = this.endOffset = endOffset
     await this.#verify(endOffset)
@@ -133,10 +137,13 @@ class PartitionWriter {
           this.#queuedEnd = batch.nextOffset
         }
         await this.#flush()
+        await this.#backlog.shrinkTo(2, onWait)
       }
     }
     this.#skipTo(plan.endOffset)
     await this.#flush()
+    // Otherwise the backlogs of many partitions would add up.
+    await this.#backlog.shrinkTo(1, onWait)
   }
 
   async verifyAll(endOffset: number): Promise<void> {
@@ -171,11 +178,14 @@ class PartitionWriter {
 
   async #flush(): Promise<void> {
     while (this.#queued.length > 0) {
-      await this.#restorer.write(this.#write.target, this.#queued.splice(0, IN_FLIGHT_MAX))
+      const batches = this.#queued.splice(0, IN_FLIGHT_MAX)
+      const sizeBytes = batches.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0)
+      await this.#restorer.write(this.#write.target, batches)
+      this.#backlog.add(batches[0]!.baseOffset, sizeBytes)
       this.endOffset = this.#queued[0]?.baseOffset ?? this.#queuedEnd
       this.#verifiedEnd = this.endOffset
     }
-    this.#write.onProgress(this.endOffset)
+    this.#write.onProgress(this.endOffset, false)
   }
 
   /** Compares what is not verified yet, and at least the last piece with records. Returns whether it found any. */
