@@ -161,6 +161,72 @@ test.for(['BACKWARD', 'FULL'])(
 )
 
 // This test stops the registry, so it comes last.
+const recordOf = (name: string, ...fields: string[]): string =>
+  JSON.stringify({ type: 'record', name, fields: fields.map((it) => ({ name: it, type: 'int' })) })
+
+async function register(subject: string, body: object): Promise<{ id: number; guid: string }> {
+  const url = `${urls.registry}/subjects/${subject}/versions`
+  return JSON.parse(await call(url, JSON.stringify(body))) as { id: number; guid: string }
+}
+
+/** Registers a record with these fields, and in `subject` a schema that only references it. */
+async function registerWithPart(context: string, subject: string, ...fields: string[]) {
+  await register(`${context}${subject}-part`, { schema: recordOf('Part', ...fields) })
+  const references = [{ name: 'Part', subject: `${subject}-part`, version: 1 }]
+  return register(context + subject, { schema: '["null","Part"]', references })
+}
+
+test("an ID and its references are read in the context that has the topic's subject", async () => {
+  await register('heat-value-part', { schema: recordOf('Part', 'cents') })
+  await register('payments-value', { schema: recordOf('Payment', 'cents') })
+  const { id } = await registerWithPart(':.plant:', 'heat-value', 'celsius')
+  const bytes = Buffer.of(0, 0, 0, 0, id, 2, 42)
+  const converter = createConverter('AvroConverter', { 'schema.registry.url': urls.registry })
+  expect((await converter.decode('heat', bytes)).value).toEqual({ celsius: 21 })
+  await callBridge(
+    '/topics/heat',
+    `{"records":[{"value":"${bytes.toString('base64')}"}]}`,
+    'binary',
+  )
+  expect(samsa('consume heat -e --value-format auto').stdout).toBe('{"celsius":21}\n')
+})
+
+test('a GUID never names a schema whose references have other contents', async () => {
+  const deleteAll = async (): Promise<void> => {
+    for (const subject of ['bill', 'bill-part'])
+      for (const query of ['', '?permanent=true'])
+        await call(`${urls.registry}/subjects/${subject}${query}`, '', 'json', 'DELETE')
+  }
+  const { guid } = await registerWithPart('', 'bill', 'net', 'tax')
+  expect((await registerWithPart(':.other:', 'bill', 'gross')).guid).not.toBe(guid)
+  await deleteAll()
+  await registerWithPart('', 'bill', 'tax', 'net')
+  expect(await call(`${urls.registry}/schemas/guids/${guid}`)).toContain('40403')
+  await deleteAll()
+  expect((await registerWithPart('', 'bill', 'net', 'tax')).guid).toBe(guid)
+})
+
+test('nothing is written with a schema that has a write rule, unless rules are skipped', async () => {
+  const rule = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT' }
+  const schema = recordOf('Person', 'pin')
+  const { id } = await register('people-value', { schema, ruleSet: { domainRules: [rule] } })
+  const records = [{ value: { pin: 1 } }]
+  for (const choice of [{}, { value_schema: schema }, { value_schema_id: id }]) {
+    const body = JSON.stringify({ ...choice, records })
+    expect(await callBridge('/topics/people', body, 'avro')).toContain('ENCRYPT rule hide')
+  }
+  const encode = async (more: object) => {
+    const properties = {
+      'schema.registry.url': urls.registry,
+      'use.latest.version': 'true',
+      ...more,
+    }
+    return createConverter('AvroConverter', properties).encode('people', { pin: 1 }, undefined)
+  }
+  await expect(encode({})).rejects.toThrow('samsa.skip.rules=true')
+  expect(await encode({ 'samsa.skip.rules': 'true' })).toEqual(Buffer.of(0, 0, 0, 0, id, 2))
+})
+
 test('a registry that is down is a retriable error that names it', async () => {
   const converter = createConverter('ProtobufConverter', {
     'schema.registry.url': urls.registry,

@@ -3,7 +3,10 @@ import { BoundedCache } from './bounded-cache.ts'
 export type Awaitable<T> = T | Promise<T>
 
 /** Like `Promise.then`, but synchronous for a plain value, so that a cached schema costs no promise per record. */
-export function whenReady<T, U>(value: Awaitable<T>, next: (value: T) => U): Awaitable<U> {
+export function whenReady<T, U>(
+  value: Awaitable<T>,
+  next: (value: T) => Awaitable<U>,
+): Awaitable<U> {
   return value instanceof Promise ? value.then(next) : next(value)
 }
 

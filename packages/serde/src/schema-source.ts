@@ -13,6 +13,8 @@ export interface SchemaSource {
 
 export interface RegisteredSchema extends SchemaSource {
   readonly id: number
+  /** Describes a rule of the schema's data contract that a serializer must run, if there is one. */
+  readonly writeRule?: string | undefined
 }
 
 /** A schema that another one uses, and that becomes a reference in a registry. */

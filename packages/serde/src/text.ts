@@ -65,7 +65,7 @@ function parse(text: string): Json {
 export class TextSerde {
   readonly #registry: RegistryClient
   readonly #isPlain: boolean
-  readonly #byId = new AsyncCache<number | string, Codec>(CACHED_SCHEMAS_MAX)
+  readonly #bySchema = new AsyncCache<SchemaSource, Codec>(CACHED_SCHEMAS_MAX)
   readonly #byText = new BoundedCache<string, Codec>(CACHED_TEXT_LENGTH_MAX)
 
   /** `avroStyle` selects Avro's JSON encoding, or plain JSON with unwrapped optional values and numeric decimals. */
@@ -83,29 +83,36 @@ export class TextSerde {
     const fullName = ownCodec?.resolveName(recordName) ?? recordName
     const chosen = await (schemaId === undefined
       ? registry.chooseSchema(registry.subjectOf({ ...request, recordName: fullName }), own)
-      : registry.getById(schemaId))
+      : registry.checkRules(
+          await registry.getById(schemaId, this.findSubject(request.topic, request.part)),
+        ))
     if (chosen.format !== (format ?? chosen.format))
       throw new SerdeError('schema', `Schema ${chosen.id} is ${chosen.format}, not ${format}.`)
-    const codec = await this.#byId.get(chosen.id, () => this.#compile(chosen))
+    const codec = await this.#compileOnce(chosen)
     const encode = codec.createEncoder(recordName)
     return { schemaId: chosen.id, encode: (json) => frame(chosen.id, encode(json)) }
   }
 
+  findSubject(topic: string, part: 'key' | 'value'): string | undefined {
+    return this.#registry.findTopicSubject(topic, part)
+  }
+
   /**
    * Decodes an Avro, Protobuf or JSON Schema key or value to one line of JSON. The schema is named by the prefix of
-   * `bytes`, or by `header`, which comes from `findSchemaHeader`.
+   * `bytes`, or by `header`, which comes from `findSchemaHeader`. `subject` chooses among the contexts that have the ID.
    */
-  decode(bytes: Uint8Array, header?: Uint8Array): Awaitable<string> {
+  decode(bytes: Uint8Array, header?: Uint8Array, subject?: string): Awaitable<string> {
     const { schemaId, payload } =
       header === undefined ? unframe(bytes) : unframeHeader(header, bytes)
     const registry = this.#registry
-    const load = async (): Promise<Codec> =>
-      this.#compile(
-        await (typeof schemaId === 'number'
-          ? registry.getById(schemaId)
-          : registry.getByGuid(schemaId)),
-      )
-    return whenReady(this.#byId.get(schemaId, load), (codec) => codec.decode(payload))
+    const found: Awaitable<SchemaSource> =
+      typeof schemaId === 'number'
+        ? registry.getById(schemaId, subject)
+        : registry.getByGuid(schemaId)
+    const compiled = whenReady(found, (source) =>
+      this.#bySchema.get(source, () => this.#compile(source)),
+    )
+    return whenReady(compiled, (codec) => codec.decode(payload))
   }
 
   async #compileOnce(source: SchemaSource): Promise<Codec> {

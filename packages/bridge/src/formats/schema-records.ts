@@ -112,8 +112,13 @@ export class SchemaRecords {
     bytesMax: number,
   ): Promise<{ decoded: ConsumedRecord[]; problem?: string }> {
     const decoded: ConsumedRecord[] = []
-    const toJson = async (bytes: Uint8Array | null): Promise<Buffer | null> =>
-      bytes === null ? null : Buffer.from(await this.#serde.decode(bytes))
+    const toJson = async (
+      record: ConsumedRecord,
+      part: 'key' | 'value',
+    ): Promise<Buffer | null> => {
+      const [bytes, subject] = [record[part], this.#serde.findSubject(record.topic, part)]
+      return bytes && Buffer.from(await this.#serde.decode(bytes, undefined, subject))
+    }
     let sizeBytes = 0
     for (const record of records) {
       if (sizeBytes > bytesMax) break
@@ -127,11 +132,11 @@ export class SchemaRecords {
         leaderEpoch,
         highWatermark,
       } = record
-      const key = await toJson(record.key).catch((error: unknown) => {
+      const key = await toJson(record, 'key').catch((error: unknown) => {
         requireSerdeError(error)
         return Buffer.from(JSON.stringify(Buffer.from(record.key!).toString()))
       })
-      const value = await toJson(record.value).catch(requireSerdeError)
+      const value = await toJson(record, 'value').catch(requireSerdeError)
       if (value instanceof Error) return { decoded, problem: value.message }
       sizeBytes += (key?.length ?? 0) + (value?.length ?? 0)
       decoded.push({

@@ -265,7 +265,8 @@ export async function createDecoder(given: SchemaArgs): Promise<RecordDecoder | 
       try {
         if (bytes === null) continue
         const header = findSchemaHeader(record.headers, part)
-        decoded[part] = Buffer.from(await serde.decode(bytes, header))
+        const subject = serde.findSubject(record.topic, part)
+        decoded[part] = Buffer.from(await serde.decode(bytes, header, subject))
       } catch (error) {
         throw explain(
           error,

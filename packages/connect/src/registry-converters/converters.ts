@@ -97,7 +97,8 @@ function createConverter(
     )
     // Encode Protobuf with the schema that the registry stores under the ID, because consumers decode with that one.
     // The registry may return the ID of an existing schema whose `optional` labels differ from the submitted one's.
-    const stored = format === 'PROTOBUF' ? checkFormat(await registry.getById(source.id)) : source
+    const stored =
+      format === 'PROTOBUF' ? checkFormat(await registry.getById(source.id, subject)) : source
     const write = mapping.createWriter(stored, schema)
     return (value) => frame(source.id, write(value))
   }
@@ -105,10 +106,12 @@ function createConverter(
   const writersOf = cacheBySchema(
     () => new AsyncCache<string, (value: Value) => Uint8Array>(CACHED_SCHEMAS_MAX, ageMsMax),
   )
-  const readers = new AsyncCache<number, ReturnType<Mapping['createReader']>>(CACHED_SCHEMAS_MAX)
-  const readerOf = (id: number): Awaitable<ReturnType<Mapping['createReader']>> =>
-    readers.get(id, async () =>
-      (await load()).createReader(checkFormat(await registry.getById(id))),
+  const readers = new AsyncCache<RegisteredSchema, ReturnType<Mapping['createReader']>>(
+    CACHED_SCHEMAS_MAX,
+  )
+  const readerOf = (id: number, topic: string): Awaitable<ReturnType<Mapping['createReader']>> =>
+    whenReady(registry.getById(id, registry.findTopicSubject(topic, part)), (source) =>
+      readers.get(source, async () => (await load()).createReader(checkFormat(source))),
     )
   return {
     encode(topic, value, schema) {
@@ -116,11 +119,11 @@ function createConverter(
       const writer = writersOf(schema ?? NO_SCHEMA).get(topic, () => createWriter(topic, schema))
       return translate(() => whenReady(writer, (write) => write(value)))
     },
-    decode(_, bytes) {
+    decode(topic, bytes) {
       if (bytes === null) return { value: null }
       return translate(() => {
         const { schemaId, payload } = unframe(bytes)
-        return whenReady(readerOf(schemaId), (read) => read(payload))
+        return whenReady(readerOf(schemaId, topic), (read) => read(payload))
       })
     },
   }

@@ -25,6 +25,11 @@ export const registryKeys = {
     default: false,
     about: 'Whether the registry normalizes schemas.',
   },
+  'samsa.skip.rules': {
+    type: 'boolean',
+    default: false,
+    about: "Whether to write without running the schema's rules.",
+  },
   'key.subject.name.strategy': {
     type: 'string',
     default: 'TopicNameStrategy',

@@ -56,9 +56,9 @@ export class SearchThreads implements SearchRunner {
         for await (const [message] of on(worker, 'message', { signal: stop.signal })) {
           const response = message as WorkerResponse
           if (response.kind === 'result') return response.result
-          const { name } = response
-          authorize(name).then(
-            (failure) => send({ kind: 'authorized', name, ...(failure && { failure }) }),
+          const { key, lookup } = response
+          authorize(lookup).then(
+            (failure) => send({ kind: 'authorized', key, ...(failure && { failure }) }),
             (error: unknown) => stop.abort(error),
           )
         }

@@ -1,26 +1,27 @@
 /** The worker thread that compares records with a search's filter. */
 import { type MessagePort, parentPort } from 'node:worker_threads'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/client/node'
-import type { SchemaFailure, SchemaName } from '../api/records/schema-decoder.ts'
+import type { SchemaFailure, SchemaLookup } from '../api/records/schema-decoder.ts'
 import { Searcher, type SearchResult, type SearchTask } from '../api/records/search-task.ts'
 
 export type WorkerRequest =
   | { readonly kind: 'task'; readonly task: SearchTask }
-  | { readonly kind: 'authorized'; readonly name: SchemaName; readonly failure?: SchemaFailure }
+  | { readonly kind: 'authorized'; readonly key: string; readonly failure?: SchemaFailure }
 
 export type WorkerResponse =
   | { readonly kind: 'result'; readonly result: SearchResult }
-  | { readonly kind: 'authorize'; readonly name: SchemaName }
+  | { readonly kind: 'authorize'; readonly key: string; readonly lookup: SchemaLookup }
 
 function serve(port: MessagePort): void {
-  const pending = new Map<SchemaName, PromiseWithResolvers<SchemaFailure | undefined>>()
+  const pending = new Map<string, PromiseWithResolvers<SchemaFailure | undefined>>()
 
-  function authorize(name: SchemaName): Promise<SchemaFailure | undefined> {
-    if (!pending.has(name)) {
-      pending.set(name, Promise.withResolvers())
-      port.postMessage({ kind: 'authorize', name } satisfies WorkerResponse)
+  function authorize(lookup: SchemaLookup): Promise<SchemaFailure | undefined> {
+    const key = `${lookup.name} ${lookup.subject}`
+    if (!pending.has(key)) {
+      pending.set(key, Promise.withResolvers())
+      port.postMessage({ kind: 'authorize', key, lookup } satisfies WorkerResponse)
     }
-    return pending.get(name)!.promise
+    return pending.get(key)!.promise
   }
 
   const tools = createBatchTools(loadNodeAccelerators())
@@ -37,8 +38,8 @@ function serve(port: MessagePort): void {
   port.on('message', (request: WorkerRequest) => {
     // A rejection ends the thread, and reaches the console as the worker's error.
     if (request.kind === 'task') return void run(request.task)
-    pending.get(request.name)!.resolve(request.failure)
-    pending.delete(request.name)
+    pending.get(request.key)!.resolve(request.failure)
+    pending.delete(request.key)
   })
 }
 

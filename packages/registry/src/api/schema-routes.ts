@@ -6,7 +6,7 @@ import { describeVersion } from '../decide/registration.ts'
 import { SCHEMA_FORMATS } from '../decide/sources.ts'
 import { RegistryError } from '../registry-error.ts'
 import type { IdEntry, SchemaVersion } from '../state/id-space.ts'
-import type { SchemaContent } from '../state/schema-content.ts'
+import { SchemaContent } from '../state/schema-content.ts'
 import { contextOf, DEFAULT_CONTEXT, localNameOf, qualify } from '../state/subject-name.ts'
 import type { Call } from './call.ts'
 import type { Endpoints, Handler } from './endpoint.ts'
@@ -29,10 +29,32 @@ function subjectOf(call: Call): string {
   return qualify(call.text('subject') ?? '', call.pathContext ?? DEFAULT_CONTEXT)
 }
 
-/** An ID from a context that the request does not name can be the wrong one, if the named context has just got it too. */
-function isCertain(call: Call, entry: IdEntry | undefined): boolean {
+const isInNamedContext = (call: Call, entry: IdEntry): boolean =>
+  contextOf(useOf(entry).subject) === contextOf(subjectOf(call))
+
+const hasSubject = ({ versions }: IdEntry, name: string): boolean =>
+  versions.some(({ subject }) => localNameOf(subject) === name)
+
+/** Whether no registration that this instance has yet to read can make another context's ID the better match. */
+function isCertain({ state }: RegistryApi, call: Call, entry: IdEntry | undefined): boolean {
   if (entry === undefined) return false
-  return call.inPath('id') === '' || contextOf(useOf(entry).subject) === contextOf(subjectOf(call))
+  if (call.inPath('id') === '') return true
+  if (!isInNamedContext(call, entry)) return false
+  const hint = subjectOf(call)
+  if (state.spaces.size === 1 || contextOf(hint) !== DEFAULT_CONTEXT || hasSubject(entry, hint))
+    return true
+  return !state.spaces
+    .keys()
+    .some((context) => context !== DEFAULT_CONTEXT && state.subjects.has(qualify(hint, context)))
+}
+
+/** A client looks references up in the context of its request, so those of a schema from another one name theirs. */
+function qualifyReferences({ content, subject: owner }: ReturnType<typeof useOf>): SchemaContent {
+  const references = content.fields.references.map((reference) => {
+    const subject = qualify(reference.subject, contextOf(owner))
+    return { ...reference, subject: `:${contextOf(subject)}:${localNameOf(subject)}` }
+  })
+  return new SchemaContent({ ...content.fields, references }, content.guid)
 }
 
 /** Returns a function that gives the response to a lookup by ID. */
@@ -46,18 +68,18 @@ function createJsonCache(): (content: SchemaContent) => string {
   }
 }
 
-/** The `subject` parameter names the context. If it names none, the ID may be in any context that has that subject. */
+/** The `subject` parameter names the context. If it names none, a context in which that subject has the ID is preferred. */
 const findById: Find = (api, call) => {
   const text = call.inPath('id')
   const id = /^\d+$/.test(text) ? Number(text) : -1
   const hint = resolveAlias(api, subjectOf(call))
-  const found = api.state.spaces.get(contextOf(hint))?.get(id)
-  if (found !== undefined) return [found]
-  if (hint === '' || contextOf(hint) !== DEFAULT_CONTEXT) return []
-  return [...api.state.spaces.values()]
-    .flatMap((space) => space.get(id) ?? [])
-    .filter(({ versions }) => versions.some(({ subject }) => localNameOf(subject) === hint))
-    .slice(0, 1)
+  const { spaces } = api.state
+  const named = spaces.get(contextOf(hint))?.get(id)
+  const isAnyContext = hint !== '' && contextOf(hint) === DEFAULT_CONTEXT && spaces.size > 1
+  // The default context is the first.
+  const entries = isAnyContext ? [...spaces.values()].flatMap((space) => space.get(id) ?? []) : []
+  const found = entries.find((entry) => hasSubject(entry, hint)) ?? named
+  return found === undefined ? [] : [found]
 }
 
 const findByGuid: Find = ({ state }, call) => {
@@ -103,7 +125,7 @@ export function schemaEndpoints(api: RegistryApi): Endpoints {
     return (call) => {
       const entries = find(api, call)
       // In the middle of another registry's history, an ID can still have a schema that was deleted later.
-      if (!api.isLoaded || !isCertain(call, entries[0]))
+      if (!api.isLoaded || !isCertain(api, call, entries[0]))
         return api.withCurrentState(() => handle(call))
       if (call.flag('fetchMaxId')) return fresh(handle)(call)
       return call.permissions === undefined ? respond(call, entries) : handle(call)
@@ -111,11 +133,13 @@ export function schemaEndpoints(api: RegistryApi): Endpoints {
   }
   const jsonOf = createJsonCache()
   const respondWithSchema: Respond = (call, [entry]) => {
-    if (!call.text('format') && !call.flag('fetchMaxId'))
+    const isNamed = isInNamedContext(call, entry!)
+    if (isNamed && !call.text('format') && !call.flag('fetchMaxId'))
       return textResponse(jsonOf(entry!.content))
     const used = useOf(entry!)
     const { highestId } = api.state.spaces.get(contextOf(used.subject))!
-    return schemaResponse(api, call, used, call.flag('fetchMaxId') ? { maxId: highestId } : {})
+    const shown = isNamed ? used : { ...used, content: qualifyReferences(used) }
+    return schemaResponse(api, call, shown, call.flag('fetchMaxId') ? { maxId: highestId } : {})
   }
   return {
     'GET /schemas': fresh((call) => listSchemas(api, call)),

@@ -106,7 +106,7 @@ function deleteVersions(
   const idRecords = [...new Set(targets.map(({ id }) => space.get(id)!))]
     .filter(({ versions }) => versions.every((version) => deleted.has(version)))
     .flatMap(({ id, content }) => [
-      deletedIdRecord(context, id, state.deepDigestOf(context, content)),
+      deletedIdRecord(context, id, state.describeDeleted(context, content)),
       ...(space.pinned.has(id) ? [pinnedIdRecord(context, id, null)] : []),
     ])
   const keys = targets.map(({ subject, version }) => schemaKey(subject, version))

@@ -27,6 +27,7 @@ import { findReferenced, invalidSchema, REFERENCES_MAX, resolveSource, textOf } 
 
 /** The metadata property in which clients give the version that they expect, and find the one that was assigned. */
 const VERSION_PROPERTY = 'confluent:version'
+const GUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/
 const REFERENCE_LENGTH_MAX = 4096
 
 type Contract = Metadata | RuleSet | undefined
@@ -34,6 +35,8 @@ type Contract = Metadata | RuleSet | undefined
 export interface SchemaRequest extends ContentFields {
   readonly subject: string
   readonly id: number | undefined
+  /** An import keeps the GUID that the schema had in the other registry. */
+  readonly guid: string | undefined
   readonly version: number | undefined
   /** The `normalize` parameter. The subject's config can turn it on too. */
   readonly normalizes: boolean
@@ -77,6 +80,7 @@ export function readSchemaRequest(
     // Some clients send 0 for a number that they have not set.
     id: readNumber('id', 1),
     version: readNumber('version', 1),
+    guid: typeof body['guid'] === 'string' ? GUID.exec(body['guid'])?.[0] : undefined,
     normalizes,
   }
 }

@@ -6,6 +6,7 @@ import { SchemaContent } from '../state/schema-content.ts'
 import { contextOf, DEFAULT_CONTEXT, validateSubject } from '../state/subject-name.ts'
 import { type Conflict, findConflict } from './compatibility.ts'
 import type { CheckingView, Decision, View } from './decision.ts'
+import { withUniqueGuid } from './guids.ts'
 import { describeIdConflict, ensureRewritable, ownsId } from './id-conflicts.ts'
 import { ensureWritable, modeOf } from './modes.ts'
 import {
@@ -67,7 +68,10 @@ export function decideRegister(view: CheckingView, request: SchemaRequest): Regi
     )
   }
   const { id, content } = space?.findByHash(proposed.digest)[0] ??
-    findDeletedTwin(view, proposal, proposed) ?? { id: nextIdOf(view, context), content: proposed }
+    findDeletedTwin(view, proposal, proposed) ?? {
+      id: nextIdOf(view, context),
+      content: withUniqueGuid(state, context, proposed),
+    }
   return addVersion(view, { subject, version, id, content })
 }
 
@@ -146,7 +150,11 @@ function decideImport(view: CheckingView, request: SchemaRequest): Registered {
     throw reject(`Subject ${subject} is in import mode. Send an ID, or set the mode READWRITE.`)
   const proposal = propose(view, request)
   const { schemaType, references, metadata, ruleSet, schema } = proposal
-  const proposed = new SchemaContent({ schemaType, references, metadata, ruleSet, schema })
+  const given = new SchemaContent(
+    { schemaType, references, metadata, ruleSet, schema },
+    request.guid,
+  )
+  const proposed = withUniqueGuid(state, contextOf(subject), given)
   const space = state.spaces.get(contextOf(subject))
   const content = space?.get(id)?.content ?? space?.pinned.get(id) ?? proposed
   if (!matchContractsOf(proposal)(content) || keepSameSchema(view, proposal, [content]).size === 0)

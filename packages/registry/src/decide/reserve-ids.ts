@@ -1,5 +1,6 @@
 import {
   deletedIdRecord,
+  type DeletedSchema,
   highestIdRecord,
   pinnedIdRecord,
   type SchemasRecord,
@@ -40,14 +41,17 @@ export function decideReservations(
   const records: SchemasRecord[] = []
   for (const context of new Set([...state.spaces.keys(), ...uncommitted.spaces.keys()])) {
     const [space, other] = [state.spaces.get(context), uncommitted.spaces.get(context)]
-    const taken = new Map<number, string>()
+    const taken = new Map<number, DeletedSchema>()
     // The references of these schemas may have changed since, so one that has any matches no import.
-    for (const [id, { digest }] of [...(space?.unrecorded ?? []), ...(other?.unrecorded ?? [])])
-      taken.set(id, digest)
+    for (const [id, { digest, guid }] of [
+      ...(space?.unrecorded ?? []),
+      ...(other?.unrecorded ?? []),
+    ])
+      taken.set(id, { digest, guid, resolvedDigest: digest })
     for (const { id, content } of other?.entries() ?? [])
-      taken.set(id, state.deepDigestOf(context, content))
-    for (const [id, digest] of taken) {
-      if (space?.get(id) === undefined) records.push(deletedIdRecord(context, id, digest))
+      taken.set(id, state.describeDeleted(context, content))
+    for (const [id, schema] of taken) {
+      if (space?.get(id) === undefined) records.push(deletedIdRecord(context, id, schema))
     }
     for (const id of space?.contested ?? []) {
       const entry = space!.get(id)

@@ -25,6 +25,8 @@ export class IdSpace {
   highestId = 0
   /** The digest of each permanently deleted schema whose ID has a record of its own. */
   readonly deletedIds: Map<number, string> = new Map()
+  /** The resolved digest of each permanently deleted schema, by its GUID. */
+  readonly deletedGuids: Map<string, string> = new Map()
   /** The permanently deleted schemas that would be forgotten after compaction. */
   readonly unrecorded: Map<number, SchemaContent> = new Map()
   /** The IDs that could name another schema after compaction, because the topic has records with two. */

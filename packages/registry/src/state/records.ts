@@ -48,9 +48,16 @@ export function contextRecord(context: string): SchemasRecord {
   return { key: contextKey(context), value: JSON.stringify({ tenant: 'default', context }) }
 }
 
-/** Keeps an ID taken after compaction has removed its schema. */
-export function deletedIdRecord(context: string, id: number, digest: string): SchemasRecord {
-  return noopRecord(`${prefixOf(context)}samsa.deleted.id.${id}`, { deletedId: id, digest })
+/** What remains of a permanently deleted schema. `RegistryState` computes the digests. */
+export interface DeletedSchema {
+  readonly digest: string
+  readonly guid: string
+  readonly resolvedDigest: string
+}
+
+/** Keeps an ID and a GUID taken after compaction has removed their schema. */
+export function deletedIdRecord(context: string, id: number, schema: DeletedSchema): SchemasRecord {
+  return noopRecord(`${prefixOf(context)}samsa.deleted.id.${id}`, { deletedId: id, ...schema })
 }
 
 /** Keeps an ID at its schema, whichever of its other records compaction removes. Null removes the record. */

@@ -29,6 +29,7 @@ import { readMetadata, readRuleSet } from './data-contract.ts'
 import { IdSpace, type SchemaVersion } from './id-space.ts'
 import {
   contextKey,
+  type DeletedSchema,
   type JsonFields,
   schemaKey,
   type SchemasRecord,
@@ -118,6 +119,27 @@ export class RegistryState {
       ({ subject, version }) => this.versionOf(qualify(subject, context), version)?.id,
     )
     return ids.length === 0 ? digest : digestOf([digest, ...ids].join())
+  }
+
+  /** Returns a digest of the contents of a schema and of all that it references, whatever their IDs and contexts. */
+  resolvedDigestOf(context: string, content: SchemaContent): string {
+    if (content.fields.references.length === 0) return content.digest
+    const digests = [content.digest]
+    // The map grows while it is read.
+    const contexts = new Map([[content, context]])
+    for (const [{ fields }, own] of contexts) {
+      for (const { subject, version } of fields.references) {
+        const found = this.versionOf(qualify(subject, own), version)
+        digests.push(found?.content.digest ?? '')
+        if (found !== undefined) contexts.set(found.content, contextOf(found.subject))
+      }
+    }
+    return digestOf(digests.join())
+  }
+
+  describeDeleted(context: string, content: SchemaContent): DeletedSchema {
+    const resolvedDigest = this.resolvedDigestOf(context, content)
+    return { digest: this.deepDigestOf(context, content), guid: content.guid, resolvedDigest }
   }
 
   /** Returns the records that remove a key, in every spelling that the topic has. */
@@ -230,7 +252,7 @@ export class RegistryState {
   }
 
   #replayCommand(keytype: unknown, scope: string, value: JsonFields): undefined {
-    const { highestId, deletedId, digest, pinnedId, writer } = value
+    const { highestId, deletedId, digest, guid, resolvedDigest, pinnedId, writer } = value
     // Redpanda gives no version.
     const version = value['version'] ?? ID_MAX
     if (keytype === 'DELETE_SUBJECT' && isId(version)) {
@@ -246,7 +268,10 @@ export class RegistryState {
     } else if (keytype === 'NOOP' && isId(highestId)) {
       this.#spaceOf(contextOf(scope)).reserveUpTo(highestId)
     } else if (keytype === 'NOOP' && isId(deletedId) && typeof digest === 'string') {
-      this.#spaceOf(contextOf(scope)).recordDeleted(deletedId, digest)
+      const space = this.#spaceOf(contextOf(scope))
+      space.recordDeleted(deletedId, digest)
+      if (typeof guid === 'string' && typeof resolvedDigest === 'string')
+        space.deletedGuids.set(guid, resolvedDigest)
     } else if (keytype === 'NOOP' && isId(pinnedId)) {
       this.#spaceOf(contextOf(scope)).pin(pinnedId, readStoredContent(value))
     } else if (keytype === 'NOOP' && typeof writer === 'string') {

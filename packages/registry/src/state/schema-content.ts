@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer'
-import { createHash } from 'node:crypto'
+import { createHash, type Hash } from 'node:crypto'
 import { isObject } from '@samsa/base'
 import { RegistryError } from '../registry-error.ts'
 import { type Metadata, type Rule, ruleLists, type RuleSet, withoutEmpty } from './data-contract.ts'
@@ -91,6 +91,14 @@ function computeGuid({ schema, references, metadata = {}, ruleSet = {} }: Conten
   const rules = ruleLists.flatMap((list) => ruleSet[list] ?? [])
   const texts = [Object.entries(tags), Object.entries(properties), sensitive, rules.map(textsOf)]
   for (const text of (texts as unknown[]).flat(4)) if (typeof text === 'string') hash.update(text)
+  return formatGuid(hash)
+}
+
+export function deriveGuid(digest: string): string {
+  return formatGuid(createHash('md5').update(digest))
+}
+
+function formatGuid(hash: Hash): string {
   return hash.digest('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 

@@ -1,4 +1,5 @@
 import { AsyncCache, type Awaitable } from '../async-cache.ts'
+import { BoundedCache } from '../bounded-cache.ts'
 import { isJsonArray, isJsonObject, type JsonObject } from '../json.ts'
 import type {
   RegisteredSchema,
@@ -9,9 +10,14 @@ import type {
 import { SerdeError, type SerdeErrorKind, SubjectError } from '../serde-error.ts'
 import { RegistryHttp, type RegistryResponse } from './http.ts'
 import type { RegistrySettings } from './settings.ts'
+import { contextOf, DEFAULT_CONTEXT, qualify } from './subject-name.ts'
 
 export const CACHED_SCHEMAS_MAX = 1000
+/** A sink can read thousands of topics, which mostly share their schemas. */
+const CACHED_LOOKUPS_MAX = 10_000
 const REFERENCES_MAX = 200
+
+type Registration = Pick<RegisteredSchema, 'id' | 'writeRule'>
 
 export interface SubjectParts {
   readonly topic: string
@@ -24,8 +30,10 @@ export interface SubjectParts {
 export class RegistryClient {
   readonly settings: RegistrySettings
   readonly #http: RegistryHttp
-  readonly #byId = new AsyncCache<number, RegisteredSchema>(CACHED_SCHEMAS_MAX)
-  readonly #ids = new AsyncCache<string, number>(CACHED_SCHEMAS_MAX)
+  readonly #byId = new AsyncCache<string, RegisteredSchema>(CACHED_LOOKUPS_MAX)
+  readonly #byGuid = new AsyncCache<string, SchemaSource>(CACHED_SCHEMAS_MAX)
+  readonly #distinct = new BoundedCache<string, RegisteredSchema>(CACHED_SCHEMAS_MAX)
+  readonly #ids = new AsyncCache<string, Registration>(CACHED_SCHEMAS_MAX)
   readonly #versions = new AsyncCache<string, number>(CACHED_SCHEMAS_MAX)
   readonly #latest: AsyncCache<string, RegisteredSchema>
 
@@ -43,15 +51,35 @@ export class RegistryClient {
     return strategy === 'RecordNameStrategy' ? recordName : `${topic}-${recordName}`
   }
 
-  getById(id: number): Awaitable<RegisteredSchema> {
-    return this.#byId.get(id, async () =>
-      this.#resolve(id, await this.#request('record', `find schema ${id}`, `/schemas/ids/${id}`)),
-    )
+  /** Returns the subject of a topic's keys or values, unless it depends on the record. */
+  findTopicSubject(topic: string, part: 'key' | 'value'): string | undefined {
+    return this.settings.strategies[part] === 'TopicNameStrategy' ? `${topic}-${part}` : undefined
   }
 
-  async getByGuid(guid: string): Promise<SchemaSource> {
-    const body = await this.#request('record', `find schema ${guid}`, `/schemas/guids/${guid}`)
-    return this.#resolveSource(guid, body)
+  /**
+   * Each context has its own IDs, and the subject tells the registry which is meant. Subjects that share a schema get
+   * the same object, so that it is compiled once.
+   */
+  getById(id: number, subject: string = ''): Awaitable<RegisteredSchema> {
+    return this.#byId.get(`${id} ${subject}`, async () => {
+      const path = `/schemas/ids/${id}`
+      if (subject === '')
+        return this.#resolve(id, await this.#request('record', `find schema ${id}`, path))
+      const { status, body } = await this.#http.send(
+        `${path}?subject=${encodeURIComponent(subject)}`,
+      )
+      // Some registries reject a subject that lacks the ID, as that of a dead-letter topic does.
+      return status === 200 ? this.#resolve(id, body) : this.getById(id)
+    })
+  }
+
+  getByGuid(guid: string): Awaitable<SchemaSource> {
+    return this.#byGuid.get(guid, async () =>
+      this.#resolveSource(
+        guid,
+        await this.#request('record', `find schema ${guid}`, `/schemas/guids/${guid}`),
+      ),
+    )
   }
 
   getLatest(subject: string): Awaitable<RegisteredSchema> {
@@ -65,25 +93,35 @@ export class RegistryClient {
           ? new SubjectError(subject, 'missing', problem)
           : new SerdeError('schema', problem)
       }
-      return this.#byId.get(readId(body), () => this.#resolve(readId(body), body))
+      return this.#byId.get(`${readId(body)} ${subject}`, () => this.#resolve(readId(body), body))
     })
   }
 
   /** Registers a schema and its imports or, with `auto.register.schemas=false`, looks them up. */
-  getId(subject: string, source: SchemaSource): Awaitable<number> {
+  #register(subject: string, source: SchemaSource): Awaitable<Registration> {
     const { format, text, references = [] } = source
     return this.#ids.get(JSON.stringify([subject, format, text, ...references]), async () => {
       const body = await this.#describe(source)
-      return readId(await this.#submit(subject, body, this.settings.registersSchemas))
+      const found = await this.#submit(subject, body, this.settings.registersSchemas)
+      return { id: readId(found), writeRule: describeWriteRule(found) }
     })
   }
 
   /** Picks the schema to serialize with. `use.schema.id` and `use.latest.version` override the producer's own. */
   async chooseSchema(subject: string, own: SchemaSource | undefined): Promise<RegisteredSchema> {
     const { schemaId, usesLatest } = this.settings
-    if (schemaId !== undefined) return this.getById(schemaId)
-    if (own === undefined || usesLatest) return this.getLatest(subject)
-    return { ...own, id: await this.getId(subject, own) }
+    if (schemaId !== undefined) return this.checkRules(await this.getById(schemaId, subject))
+    if (own === undefined || usesLatest) return this.checkRules(await this.getLatest(subject))
+    return this.checkRules({ ...own, ...(await this.#register(subject, own)) })
+  }
+
+  /** Throws if writing with a schema would leave out a rule, such as the encryption of a field. */
+  checkRules(schema: RegisteredSchema): RegisteredSchema {
+    if (schema.writeRule === undefined || this.settings.skipsRules) return schema
+    throw new SerdeError(
+      'subject',
+      `Schema ${schema.id} has the ${schema.writeRule}, and Samsa runs no rules. Write with a client that does. If the values may be stored unchecked and unencrypted, set samsa.skip.rules=true.`,
+    )
   }
 
   /** Returns the body of a request with a schema. `versions` keeps a schema that several import from being visited again. */
@@ -133,20 +171,33 @@ export class RegistryClient {
   }
 
   async #resolve(id: number, body: JsonObject): Promise<RegisteredSchema> {
-    return { id, ...(await this.#resolveSource(id, body)) }
+    const source = await this.#resolveSource(id, body)
+    const schema = { id, ...source, writeRule: describeWriteRule(body) }
+    const key = JSON.stringify([
+      id,
+      source.format,
+      source.text,
+      schema.writeRule,
+      ...(source.references ?? []),
+    ])
+    return this.#distinct.get(key) ?? this.#distinct.set(key, schema)
   }
 
   async #resolveSource(id: number | string, body: JsonObject): Promise<SchemaSource> {
     const references = new Map<string, string>()
     const seen = new Set<string>()
-    const visit = async ({ references: listed }: JsonObject): Promise<void> => {
+    const visit = async ({ references: listed, subject: owner }: JsonObject): Promise<void> => {
+      const context = typeof owner === 'string' ? contextOf(owner) : DEFAULT_CONTEXT
       for (const each of isJsonArray(listed) ? listed.filter(isJsonObject) : []) {
         const { name, subject, version } = each
         if (typeof name !== 'string' || typeof subject !== 'string' || seen.has(name)) continue
         if (seen.add(name).size > REFERENCES_MAX)
           throw new SerdeError('schema', `Schema ${id} has more than ${REFERENCES_MAX} references.`)
         const isFixed = typeof version === 'number' && version > 0
-        const referenced = await this.#getVersion(subject, isFixed ? version : 'latest')
+        const referenced = await this.#getVersion(
+          subject.startsWith(':.') ? subject : qualify(subject, context),
+          isFixed ? version : 'latest',
+        )
         await visit(referenced)
         references.set(name, readText(referenced))
       }
@@ -180,6 +231,17 @@ function describeFailure(action: string, { url, body }: RegistryResponse): strin
   const { message, error_code: code } = body
   const reason = `${JSON.stringify(message ?? '').slice(0, 1000)} (error ${Number(code)})`
   return `The schema registry at ${url} cannot ${action}: ${reason}.`
+}
+
+function describeWriteRule({ ruleSet }: JsonObject): string | undefined {
+  const rules = Object.values(isJsonObject(ruleSet) ? ruleSet : {})
+    .filter(isJsonArray)
+    .flat()
+  for (const { name, type, mode, disabled } of rules.filter(isJsonObject)) {
+    if (disabled !== true && (mode === 'WRITE' || mode === 'WRITEREAD'))
+      return [type, 'rule', name].filter((word) => typeof word === 'string').join(' ')
+  }
+  return undefined
 }
 
 function readId({ id }: JsonObject): number {

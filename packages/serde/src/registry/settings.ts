@@ -17,6 +17,7 @@ export interface RegistrySettings {
   readonly latestAgeMsMax: number
   readonly schemaId: number | undefined
   readonly normalizes: boolean
+  readonly skipsRules: boolean
 }
 
 const PREFIX = 'schema.registry.'
@@ -69,6 +70,7 @@ export function readRegistrySettings(given: Iterable<readonly [string, string]>)
     usesLatest: flag('use.latest.version', false),
     latestAgeMsMax: latestAgeS < 0 ? Infinity : latestAgeS * 1000,
     schemaId: schemaId < 0 ? undefined : schemaId,
+    skipsRules: flag('samsa.skip.rules', false),
     normalizes: flag('normalize.schemas', false),
   }
 }

@@ -15,7 +15,7 @@ import type { FilteredRecord } from '@samsa/serde/filter'
 import type { OperationContext } from '../frame/operation.ts'
 import { requireSchemaAccess } from '../services/registry-access.ts'
 import type { ScanWarnings } from './scan-warnings.ts'
-import { describeSchemaFailure } from './schema-decoder.ts'
+import { describeSchemaFailure, type SchemaLookup } from './schema-decoder.ts'
 import type { BatchMatches, PartitionMatches } from './search-task.ts'
 import type { RecordKind, Selection } from './types.ts'
 
@@ -131,8 +131,8 @@ export class BatchScan {
         to,
       })),
     }
-    const authorize = (name: number | string) =>
-      requireSchemaAccess(context, name).then(() => undefined, describeSchemaFailure)
+    const authorize = ({ name, subject }: SchemaLookup) =>
+      requireSchemaAccess(context, name, subject).then(() => undefined, describeSchemaFailure)
     const { slots } = kafka.own(createSearchSlots)
     const { decodingProblem, partitions, records } = await slots.run(() =>
       search.run(task, authorize, signal),

@@ -114,7 +114,7 @@ export const getRecord: Operation<RecordContract['records.get']> = {
   run: (input, context) =>
     withRecord(input, context, (record) => {
       if (input.form !== 'preview') chargeLargeRecord(record, context)
-      return viewRecord(record, input.form, new SchemaCodec(context))
+      return viewRecord(record, input.form, new SchemaCodec(context, input.topic))
     }),
 }
 
@@ -130,7 +130,7 @@ export const draftRecord: Operation<RecordContract['records.draft']> = {
           'invalid',
           'This record is too large to edit here. You can still send it again unchanged.',
         )
-      const codec = new SchemaCodec(context)
+      const codec = new SchemaCodec(context, input.topic)
       return {
         key: await draftPart(record, 'key', codec),
         value: await draftPart(record, 'value', codec),

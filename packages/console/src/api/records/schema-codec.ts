@@ -2,7 +2,7 @@ import type { SerdeError, TextSerde } from '@samsa/serde/text'
 import type { OperationContext } from '../frame/operation.ts'
 import { ProblemError } from '../frame/problem.ts'
 import { openSubject, requireSchemaAccess } from '../services/registry-access.ts'
-import { NO_REGISTRY, type Part, SchemaDecoder, type SchemaName } from './schema-decoder.ts'
+import { NO_REGISTRY, type Part, SchemaDecoder, type SchemaLookup } from './schema-decoder.ts'
 import type { Payload } from './types.ts'
 
 function createSerdeSlot(): { serde?: TextSerde; close(): void } {
@@ -19,9 +19,12 @@ async function openSerde({ config, kafka }: OperationContext): Promise<TextSerde
   ))
 }
 
-async function openSchema(context: OperationContext, name: SchemaName): Promise<TextSerde> {
+async function openSchema(
+  context: OperationContext,
+  { name, subject }: SchemaLookup,
+): Promise<TextSerde> {
   const serde = await openSerde(context)
-  await requireSchemaAccess(context, name)
+  await requireSchemaAccess(context, name, subject)
   return serde
 }
 
@@ -29,8 +32,11 @@ async function openSchema(context: OperationContext, name: SchemaName): Promise<
 export class SchemaCodec extends SchemaDecoder {
   readonly #context: OperationContext
 
-  constructor(context: OperationContext) {
-    super(context.config.urls.registry.length > 0 ? (name) => openSchema(context, name) : undefined)
+  constructor(context: OperationContext, topic?: string) {
+    super(
+      context.config.urls.registry.length > 0 ? (lookup) => openSchema(context, lookup) : undefined,
+      topic,
+    )
     this.#context = context
   }
 
@@ -59,10 +65,9 @@ export class SchemaCodec extends SchemaDecoder {
     }
     if (part === 'headers') throw invalid('cannot have a schema.')
     try {
-      const serde = await (schemaId === undefined
-        ? openSerde(this.#context)
-        : openSchema(this.#context, schemaId))
+      const serde = await openSerde(this.#context)
       if (schemaId === undefined) await openSubject(this.#context, `${topic}-${part}`)
+      else await requireSchemaAccess(this.#context, schemaId, serde.findSubject(topic, part) ?? '')
       const encoder = await serde.createEncoder({ topic, part, format: undefined, schemaId })
       return encoder.encode(text)
     } catch (error) {

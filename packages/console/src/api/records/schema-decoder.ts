@@ -8,6 +8,14 @@ export type Part = 'key' | 'value'
 /** A schema's ID or GUID. */
 export type SchemaName = number | string
 
+/** `subject` chooses among the contexts that have an ID. It is empty if the record's own topic is unknown. */
+export interface SchemaLookup {
+  readonly name: SchemaName
+  readonly subject: string
+}
+
+type OpenSchema = (lookup: SchemaLookup) => Promise<TextSerde>
+
 export interface RecordParts {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
@@ -27,6 +35,9 @@ export const NO_REGISTRY = "Set schema.registry.url in the console's config to u
 /** Binary data can look like any number of schema IDs, and each would cost a request to the registry. */
 const FAILED_SCHEMAS_MAX = 20
 
+const prefixIdOf = (name: SchemaName, header: Uint8Array | undefined): number | undefined =>
+  header === undefined ? (name as number) : undefined
+
 /** Takes a `ProblemError`, a `SerdeError` or a `ClientError`. */
 export function describeSchemaFailure(error: unknown): SchemaFailure {
   const { kind, message } = (error as { problem?: Problem }).problem ?? (error as SchemaFailure)
@@ -35,15 +46,23 @@ export function describeSchemaFailure(error: unknown): SchemaFailure {
 
 /** Decodes keys and values to JSON, for one request. */
 export class SchemaDecoder {
-  readonly #openSchema: ((name: SchemaName) => Promise<TextSerde>) | undefined
+  readonly #openSchema: OpenSchema | undefined
+  readonly #subjects: Readonly<Record<Part, string>>
   readonly #failures = new Map<SchemaName, { count: number; problem: string }>()
   readonly #loaded = new Set<SchemaName>()
-  readonly #permitted = new Map<SchemaName, TextSerde>()
+  readonly #permitted: Readonly<Record<Part, Map<SchemaName, TextSerde>>> = {
+    key: new Map(),
+    value: new Map(),
+  }
   /** Set once no further schema is requested. */
   #outage: string | undefined
 
   /** `openSchema` rejects if the user may not see the schema. It is undefined if the console has no registry. */
-  constructor(openSchema: ((name: SchemaName) => Promise<TextSerde>) | undefined) {
+  constructor(openSchema: OpenSchema | undefined, topic: string | undefined) {
+    this.#subjects =
+      topic === undefined
+        ? { key: '', value: '' }
+        : { key: `${topic}-key`, value: `${topic}-value` }
     this.#openSchema = openSchema
   }
 
@@ -59,25 +78,28 @@ export class SchemaDecoder {
     const name = findSchemaName(bytes, header)
     // No schema has the ID 0, with which small binary numbers start.
     if (name === undefined || (typeof name === 'number' && name <= 0)) return undefined
-    const schemaId = header === undefined ? (name as number) : undefined
     if (bytes.length > bytesMax)
-      return { schemaId, problem: `The ${part} is too large to decode in this view.` }
-    return this.#decodeWith(name, schemaId, bytes, header)
+      return {
+        schemaId: prefixIdOf(name, header),
+        problem: `The ${part} is too large to decode in this view.`,
+      }
+    return this.#decodeWith(name, part, bytes, header)
   }
 
   /** Lets a live tail notice that the registry has recovered, or that the user's ACLs have changed. */
   reset(): void {
-    this.#permitted.clear()
+    for (const permitted of Object.values(this.#permitted)) permitted.clear()
     this.#failures.clear()
     this.#outage = undefined
   }
 
   #decodeWith(
     name: SchemaName,
-    schemaId: number | undefined,
+    part: Part,
     bytes: Uint8Array,
     header: Uint8Array | undefined,
   ): Awaitable<Decoded> {
+    const [schemaId, subject] = [prefixIdOf(name, header), this.#subjects[part]]
     if (this.#openSchema === undefined) return { schemaId, problem: NO_REGISTRY }
     const failure = this.#failures.get(name)
     // The first failure may be the record's own, so a schema gets a second attempt.
@@ -90,10 +112,10 @@ export class SchemaDecoder {
     }
     try {
       const json =
-        this.#permitted.get(name)?.decode(bytes, header) ??
-        this.#openSchema(name).then((serde) => {
-          this.#permitted.set(name, serde)
-          return serde.decode(bytes, header)
+        this.#permitted[part].get(name)?.decode(bytes, header, subject) ??
+        this.#openSchema({ name, subject }).then((serde) => {
+          this.#permitted[part].set(name, serde)
+          return serde.decode(bytes, header, subject)
         })
       if (typeof json === 'string') return succeed(json)
       return json.then(succeed, (error: unknown) => ({

@@ -19,7 +19,7 @@ import {
   type Part,
   SchemaDecoder,
   type SchemaFailure,
-  type SchemaName,
+  type SchemaLookup,
 } from './schema-decoder.ts'
 
 /** A task returns what it has after this long, so that progress is shown and other searches get the thread. */
@@ -74,7 +74,7 @@ export interface SearchResult {
 }
 
 /** Resolves with undefined if the user may see the schema. */
-export type AuthorizeSchema = (name: SchemaName) => Promise<SchemaFailure | undefined>
+export type AuthorizeSchema = (lookup: SchemaLookup) => Promise<SchemaFailure | undefined>
 
 export interface SearchRunner {
   /** Rejects with `ProblemError` if the task exceeds a limit, or if it does not end soon after the signal. */
@@ -136,16 +136,19 @@ export class Searcher {
     return { partitions, records: this.#records, decodingProblem: this.#decodingProblem }
   }
 
-  #createSearch({ searchId, filter, registry }: SearchTask): Search {
+  #createSearch({ searchId, filter, registry, topic }: SearchTask): Search {
     const compiled = compileFilter(filter)
     if (!compiled.ok) throw new Error('the filter of a search task was not validated')
-    const openSchema = async (name: SchemaName): Promise<TextSerde> => {
-      const failure = await this.#authorize(name)
+    const openSchema = async (lookup: SchemaLookup): Promise<TextSerde> => {
+      const failure = await this.#authorize(lookup)
       if (failure !== undefined) throw Object.assign(new Error(), failure)
       const { TextSerde } = await import('@samsa/serde/text')
       return (this.#serde ??= new TextSerde(registry!, 'plain'))
     }
-    const search = { filter: compiled.value, decoder: new SchemaDecoder(registry && openSchema) }
+    const search = {
+      filter: compiled.value,
+      decoder: new SchemaDecoder(registry && openSchema, topic),
+    }
     if (this.#searches.set(searchId, search).size > SEARCHES_KEPT_MAX)
       this.#searches.delete(this.#searches.keys().next().value!)
     return search

@@ -137,7 +137,7 @@ export class TopicScan {
       )
     }
     this.texts = compiled.value.texts
-    this.codec = new SchemaCodec(context)
+    this.codec = new SchemaCodec(context, selection.topic)
     this.batches = new BatchScan(selection, context, this.warnings)
     this.#context = context
     this.#selection = selection

@@ -78,10 +78,15 @@ export async function openSubject(
  * Rejects unless the user may see a subject of the schema with this ID or GUID. Call it before a record is decoded:
  * a user can write any ID into a record, and would otherwise learn the field names of every schema.
  */
-export function requireSchemaAccess(context: OperationContext, id: number | string): Promise<void> {
-  return context.kafka.cached(`schema access ${id}`, PERMISSION_MS_MAX, async () => {
+export function requireSchemaAccess(
+  context: OperationContext,
+  id: number | string,
+  subject: string,
+): Promise<void> {
+  return context.kafka.cached(`schema access ${id} ${subject}`, PERMISSION_MS_MAX, async () => {
     if (await seesAllSubjects(context)) return
-    if ((await filterSubjects(context, await listSubjectsOf(context, id))).length > 0) return
+    if ((await filterSubjects(context, await listSubjectsOf(context, id, subject))).length > 0)
+      return
     throw new ProblemError(
       'forbidden',
       `Schema ${id} does not exist, or you may not describe the topic of any of its subjects.`,
@@ -89,10 +94,17 @@ export function requireSchemaAccess(context: OperationContext, id: number | stri
   })
 }
 
-async function listSubjectsOf(context: OperationContext, id: number | string): Promise<string[]> {
+async function listSubjectsOf(
+  context: OperationContext,
+  id: number | string,
+  subject: string,
+): Promise<string[]> {
   const get = async <Item>(path: string): Promise<Item[]> =>
     ((await sendToRegistry(context, path).catch(ignoreStatuses(404))) ?? []) as Item[]
-  if (typeof id === 'number') return get(`/schemas/ids/${id}/subjects?deleted=true`)
+  if (typeof id === 'number') {
+    const hint = subject && `&subject=${encodeURIComponent(subject)}`
+    return get(`/schemas/ids/${id}/subjects?deleted=true${hint}`)
+  }
   const owners = await get<{ id: number; context: string }>(`/schemas/guids/${encodeName(id)}/ids`)
   const lists = owners.map((owner) => {
     const scope = encodeURIComponent(`:${owner.context}:`)
