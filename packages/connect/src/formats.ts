@@ -7,6 +7,8 @@ import {
 } from './converters/json-writer.ts'
 import { cacheBySchema } from './converters/values.ts'
 
+export { avroLogicalTypeOf, unitNanosOf } from './converters/logical-types.ts'
+export { listChildren } from './registry-converters/names.ts'
 export { formatAsJava } from './converters/value-text.ts'
 export {
   applyDefault,

@@ -2,7 +2,6 @@ import { gunzipSync } from 'node:zlib'
 import {
   type ConnectRecord,
   Decimal,
-  type Field,
   logicalTypes,
   parseConfig,
   type Properties,
@@ -180,23 +179,28 @@ describe('ParquetFormat', () => {
   })
 
   test('a record that Parquet cannot hold is rejected, and leaves the object intact', async () => {
-    const recursive = struct({}) as Schema & { fields: Field[] }
-    recursive.fields.push({ name: 'next', schema: recursive })
     const valueSchema = struct({ a: of('int8'), d: decimal({ scale: '0' }) })
     const { store, rejected } = await write(
       [
         { value: { a: 1 }, valueSchema },
         { value: { a: 1 } },
         { value: 'a', valueSchema: of('string') },
-        { value: {}, valueSchema: recursive },
-        { value: {}, valueSchema: struct({ empty: struct({}) }) },
+        { value: { t: -1 }, valueSchema: struct({ t: of('int32', logicalTypes.time) }) },
+        { value: {}, valueSchema: struct({}) },
         { value: { a: 128 }, valueSchema },
         { value: { a: 1, d: Decimal.parse('1e38') }, valueSchema },
         { value: { a: 2 }, valueSchema },
       ],
       { 'flush.size': '2' },
     )
-    const problems = ['schema', 'HoistField', 'recursive', 'without fields', 'INT8', '38 digits']
+    const problems = [
+      'schema',
+      'HoistField',
+      'field t is not between',
+      'without fields',
+      'INT8',
+      '38 digits',
+    ]
     expect(rejected).toEqual(problems.map((text) => expect.stringContaining(text)))
     expect(await read(store.list()[0]!)).toMatchObject([{ a: 1 }, { a: 2 }])
   })

@@ -2,7 +2,6 @@
  * Passes serialized values through a registry converter into Parquet and PostgreSQL, without Kafka, and reads them back.
  * Each sink must store the converter's value or name a field. The caller checks the converter's value itself.
  */
-import { isDeepStrictEqual } from 'node:util'
 import {
   Decimal,
   type Field,
@@ -162,12 +161,42 @@ async function checkParquet(outcomes: readonly SinkOutcome[]): Promise<void> {
     const rows = tables.splice(0, files.length).flat()
     for (const [index, { value, valueSchema, origin }] of records.entries()) {
       const expected = describeValue(value, valueSchema!)
-      if (!isDeepStrictEqual(rows[index], expected))
+      if (!isInParquet(rows[index], value, valueSchema!))
         outcome.problems.push(
           `parquet ${origin.offset}: ${JSON.stringify(expected)} became ${JSON.stringify(rows[index])}`,
         )
     }
   }
+}
+
+/** Parquet holds recursive and empty structs as JSON text. */
+function isInParquet(cell: unknown, value: Value, schema: Schema): boolean {
+  if (value === null || !['struct', 'array', 'map'].includes(schema.type))
+    return cell === describeValue(value, schema)
+  if (typeof cell === 'string') return isStored(parseJson(cell), value, schema)
+  const matchesAll = <Item>(
+    items: readonly Item[],
+    matches: (part: unknown[], item: Item) => boolean,
+  ) =>
+    Array.isArray(cell) &&
+    cell.length === items.length &&
+    items.every((item, index) => matches(cell[index] as unknown[], item))
+  if (schema.type === 'struct')
+    return matchesAll(
+      schema.fields,
+      ([name, part], field) =>
+        name === field.name && isInParquet(part, readField(value as Struct, field), field.schema),
+    )
+  if (schema.type === 'map')
+    return matchesAll(
+      [...(value as Map<Value, Value>)],
+      (pair, [key, item]) =>
+        isInParquet(pair[0], key, schema.keys) && isInParquet(pair[1], item, schema.values),
+    )
+  return (
+    schema.type === 'array' &&
+    matchesAll(value as Value[], (part, item) => isInParquet(part, item, schema.items))
+  )
 }
 
 /** Opens a session that stays open when a sink stops, because all sinks of a test share it. */

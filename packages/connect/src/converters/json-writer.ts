@@ -70,8 +70,10 @@ function quoteUnlessFinite(value: number, text: string): string {
 export function compileJsonWriter(schema: Schema, options: JsonWriterOptions): JsonWriter {
   // Schemas being compiled are tracked to end recursion, because one from Avro or Protobuf can contain itself.
   const open = new Map<Schema, JsonWriter>()
+  let isRecursive = false
   const compile = (each: Schema, path: string): JsonWriter => {
     const known = open.get(each)
+    isRecursive ||= known !== undefined
     if (known !== undefined) return known
     const writer: JsonWriter = (value) => {
       if (value !== null && value !== undefined) return write(value)
@@ -83,7 +85,8 @@ export function compileJsonWriter(schema: Schema, options: JsonWriterOptions): J
     const compileChild: CompileWriter = (child, name) => compile(child, joinPath(path, name))
     const write =
       options.override?.(each, compileChild) ?? compilePresent(each, path, options, compileChild)
-    open.delete(each)
+    // Each use of a schema is compiled again for the path in its errors. A recursive one has too many paths for that.
+    if (!isRecursive) open.delete(each)
     return writer
   }
   return compile(schema, '')

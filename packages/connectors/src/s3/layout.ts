@@ -1,5 +1,12 @@
 import { ConfigError, DataError, type SinkRecord } from '@samsa/connect/api'
-import { compileDateFormat, DAY_MS, timeMsOf } from '@samsa/connect/formats'
+import {
+  compileDateFormat,
+  DAY_MS,
+  avroLogicalTypeOf,
+  fitsInteger,
+  timeMsOf,
+  unitNanosOf,
+} from '@samsa/connect/formats'
 import { findKeyProblem } from '@samsa/object-store'
 import { BoundedCache } from '@samsa/serde'
 import { findField } from '../sinks/records.ts'
@@ -156,6 +163,9 @@ function compileExtractor(name: string, field: string): Extractor {
 
 function readTime(record: SinkRecord, field: string): number | undefined {
   const { value = null, schema } = findField(record, field) ?? {}
+  const unitNanos = unitNanosOf(schema && avroLogicalTypeOf(schema))
+  if (unitNanos !== undefined && fitsInteger(value, 64))
+    return Number((BigInt(value) * unitNanos) / 1_000_000n)
   if (typeof value !== 'string')
     return timeMsOf(value, schema) ?? (typeof value === 'number' ? value : undefined)
   if (/^-?\d{1,19}$/.test(value)) return Number(value)

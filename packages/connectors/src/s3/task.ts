@@ -3,6 +3,7 @@ import {
   DataError,
   type RecordPosition,
   RetriableError,
+  type Schema,
   type SinkContext,
   type SinkRecord,
   type SinkTask,
@@ -14,9 +15,11 @@ import type { Format } from './format.ts'
 import type { S3Config } from './keys.table.ts'
 import { compileLayout, type Layout } from './layout.ts'
 import { OpenObject } from './open-object.ts'
-import { compileSchemaCheck } from './schema-changes.ts'
+import { compileSchemaCheck, type SchemaCheck } from './schema-changes.ts'
 
 const CONCURRENT_UPLOADS_MAX = 8
+const SPAN_SCHEMAS_MAX = 16
+const WARNED_FIELDS_MAX = 100
 
 /**
  * A span is a run of records of one Kafka partition whose S3 objects are all closed together. Offsets are committed
@@ -27,7 +30,9 @@ interface Span {
   readonly firstTimeMs: number
   /** When the S3 sink's time-based rotation closes the partition's open objects, in wall-clock time, or Infinity. */
   readonly endsAtMs: number
-  /** The S3 objects that are not uploaded yet, by directory. */
+  /** The schemas in which records are written. With `schema.compatibility=NONE`, each object has its own instead. */
+  readonly schemas: (Schema | undefined)[]
+  /** The S3 objects that are not uploaded yet, by the index of their schema and their directory. */
   readonly objects: Map<string, OpenObject>
   recordsCount: number
 }
@@ -41,6 +46,7 @@ interface PartitionState {
 }
 
 const idOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
+const slotOf = (schemaIndex: number, directory: string): string => `${schemaIndex} ${directory}`
 
 export function translateStoreError(error: unknown): never {
   const isRetriable = error instanceof ObjectStoreError && error.isRetriable
@@ -52,7 +58,8 @@ export class S3Task implements SinkTask {
   readonly #store: ObjectWriter
   readonly #format: Format
   readonly #layout: Layout
-  readonly #fits: ReturnType<typeof compileSchemaCheck>
+  readonly #checkSchema: SchemaCheck
+  readonly #warnedFields = new Set<string>()
   readonly #partitions = new Map<string, PartitionState>()
   #hasWarnedOfMemory = false
   /** Set after a failed upload, when the worker redelivers a batch whose records are already buffered. */
@@ -63,7 +70,7 @@ export class S3Task implements SinkTask {
     this.#store = store
     this.#format = format
     this.#layout = compileLayout(context.config, format.extension)
-    this.#fits = compileSchemaCheck(context.config['schema.compatibility'])
+    this.#checkSchema = compileSchemaCheck(context.config['schema.compatibility'])
   }
 
   open(partitions: readonly TopicPartition[]): void {
@@ -141,9 +148,13 @@ export class S3Task implements SinkTask {
     const timeMs = this.#layout.timeOf(record, nowMs)
     const directory = this.#layout.directoryOf(record, timeMs)
     const { open } = state
-    let span = open && this.#belongsTo(open, record, directory, timeMs) ? open : undefined
-    let object = span?.objects.get(directory)
-    const schema = object === undefined ? record.valueSchema : object.schema
+    const { valueSchema } = record
+    const chosen = open && this.#chooseSchema(open, valueSchema, directory)
+    let span =
+      chosen !== undefined && this.#belongsTo(open!, chosen, directory, timeMs) ? open : undefined
+    const index = span === undefined ? 0 : chosen!
+    let object = span?.objects.get(slotOf(index, directory))
+    const schema = object?.schema ?? span?.schemas[index] ?? valueSchema
     const encoded = this.#format.encode(record.value, schema)
     object ??= new OpenObject(this.#layout.keyOf(directory, record), schema, this.#format)
     if (span === undefined) {
@@ -155,22 +166,55 @@ export class S3Task implements SinkTask {
         firstOffset: record.origin.offset,
         firstTimeMs: timeMs,
         endsAtMs: Math.min(expiresAtMs, this.#layout.nextRotationMs(nowMs)),
+        schemas: [],
         objects: new Map(),
         recordsCount: 0,
       }
     }
-    span.objects.set(directory, object)
+    if (config['schema.compatibility'] !== 'NONE') span.schemas[index] = schema
+    for (const field of this.#checkSchema(valueSchema, schema) || []) this.#warnOfDropped(field)
+    span.objects.set(slotOf(index, directory), object)
     object.append(encoded)
     if (++span.recordsCount >= config['flush.size']) seal(state)
   }
 
-  #belongsTo(span: Span, record: SinkRecord, directory: string, timeMs: number): boolean {
+  /** Returns the index of the span's schema for a record, which may be a new one, or undefined if the span must end. */
+  #chooseSchema(
+    { schemas, objects }: Span,
+    given: Schema | undefined,
+    directory: string,
+  ): number | undefined {
+    if (this.#context.config['schema.compatibility'] === 'NONE') {
+      const object = objects.get(slotOf(0, directory))
+      return object === undefined || this.#checkSchema(given, object.schema) ? 0 : undefined
+    }
+    const index = schemas.findIndex((schema) => this.#checkSchema(given, schema))
+    if (index >= 0) return index
+    // Schemas that cannot replace each other get objects side by side, or alternating records would each end a span.
+    const replacesAll = schemas.every((schema) => this.#checkSchema(schema, given))
+    return replacesAll || schemas.length >= SPAN_SCHEMAS_MAX ? undefined : schemas.length
+  }
+
+  #warnOfDropped(field: string): void {
+    if (this.#warnedFields.has(field) || this.#warnedFields.size >= WARNED_FIELDS_MAX) return
+    this.#warnedFields.add(field)
+    this.#context.warn(
+      `Values are dropped from the field ${field}, because their records are written in a schema version that lacks it. Set schema.compatibility=NONE to keep them.`,
+    )
+  }
+
+  #belongsTo(span: Span, schemaIndex: number, directory: string, timeMs: number): boolean {
     const { config } = this.#context
     const { 'rotate.interval.ms': intervalMs, 'partitioner.max.open.files': objectsMax } = config
     if (intervalMs > 0 && timeMs - span.firstTimeMs >= intervalMs) return false
-    const object = span.objects.get(directory)
-    if (object !== undefined) return this.#fits(record.valueSchema, object.schema)
-    if (intervalMs > 0 && this.#layout.isByTime && config['rotate.file.on.partition.change'])
+    if (span.objects.has(slotOf(schemaIndex, directory))) return true
+    const isNewDirectory = !span.objects.has(slotOf(0, directory))
+    if (
+      isNewDirectory &&
+      intervalMs > 0 &&
+      this.#layout.isByTime &&
+      config['rotate.file.on.partition.change']
+    )
       return false
     return objectsMax <= 0 || span.objects.size < objectsMax
   }
@@ -219,11 +263,11 @@ export class S3Task implements SinkTask {
     const states = [...this.#partitions.values()].filter(({ sealed }) => sealed.length > 0)
     const pending = states
       .flatMap(({ sealed }) => sealed)
-      .flatMap(({ objects }) => [...objects.keys()].map((directory) => ({ objects, directory })))
+      .flatMap(({ objects }) => [...objects.keys()].map((slot) => ({ objects, slot })))
     try {
-      await forEachLimited(pending, CONCURRENT_UPLOADS_MAX, async ({ objects, directory }) => {
-        await objects.get(directory)!.complete(this.#store)
-        objects.delete(directory)
+      await forEachLimited(pending, CONCURRENT_UPLOADS_MAX, async ({ objects, slot }) => {
+        await objects.get(slot)!.complete(this.#store)
+        objects.delete(slot)
       })
     } finally {
       for (const state of states)

@@ -17,15 +17,19 @@ import {
 } from '@samsa/connect/api'
 import {
   applyDefault,
+  avroLogicalTypeOf,
+  DAY_MS,
   entriesOf,
   failMismatch,
   fitsInteger,
   integerBits,
   isList,
   joinPath,
+  listChildren,
   scaleOf,
 } from '@samsa/connect/formats'
 import type { ParquetWriter } from 'hyparquet-writer'
+import { formatJson } from '../../sinks/format-json.ts'
 import type { RowReader, RowWriter } from './row-bytes.ts'
 
 type SchemaElement = ParquetWriter['schema'][number]
@@ -47,6 +51,7 @@ export interface Row extends Column {
 
 /** Where a schema is in the record's schema. */
 interface Position {
+  readonly schema: Schema
   readonly name: string
   readonly path: string
   readonly depth: number
@@ -60,8 +65,12 @@ const PRECISION_MAX = 1000
 
 /** `decimalPrecision` applies to decimals whose schema has none. Throws `DataError` if Parquet cannot hold the schema. */
 export function compileRow(schema: StructSchema, decimalPrecision: number): Row {
+  if (schema.fields.length === 0)
+    throw new DataError(
+      'ParquetFormat cannot write a value without fields. Add one with InsertField, or use AvroFormat.',
+    )
   const shared = { decimalPrecision, elementsLeft: ELEMENTS_MAX }
-  const position = { name: schema.name ?? 'record', path: '', depth: 0, shared }
+  const position = { schema, name: schema.name ?? 'record', path: '', depth: 0, shared }
   return { ...compileStruct(schema, position), fieldNames: schema.fields.map(({ name }) => name) }
 }
 
@@ -72,13 +81,14 @@ function compileChild(
   isOptional = schema.isOptional,
 ): Column {
   const path = joinPath(parent.path, name)
-  if (parent.depth >= DEPTH_MAX)
-    throw new DataError(
-      `ParquetFormat cannot write a schema that is recursive or has more than ${DEPTH_MAX} levels, as in field ${path.split('.')[0]}. Use AvroFormat.`,
-    )
   if (--parent.shared.elementsLeft < 0)
-    throw new DataError(`ParquetFormat cannot write a schema of more than ${ELEMENTS_MAX} fields.`)
-  const column = compileValue(schema, { ...parent, name, path, depth: parent.depth + 1 })
+    throw new DataError(
+      `ParquetFormat cannot write a schema of more than ${ELEMENTS_MAX} fields, which field ${path} exceeds. Drop some with ReplaceField, or use AvroFormat.`,
+    )
+  const position = { ...parent, schema, name, path, depth: parent.depth + 1 }
+  const column = needsJsonText(schema, parent)
+    ? compileJsonText(position)
+    : compileValue(schema, position)
   const [own, ...children] = column.elements
   return {
     elements: [{ ...own!, repetition_type: isOptional ? 'OPTIONAL' : 'REQUIRED' }, ...children],
@@ -88,6 +98,33 @@ function compileChild(
       else if (!isOptional) failMismatch(schema, path, value)
     },
     read: (row) => (!isOptional || row.boolean() ? column.read(row) : null),
+  }
+}
+
+/** Parquet has no empty groups and no recursion. A schema is recursive here if it leads back to its parent. */
+function needsJsonText(schema: Schema, parent: Position): boolean {
+  if (listChildren(schema).length === 0) return schema.type === 'struct'
+  if (parent.depth >= DEPTH_MAX) return true
+  // The uses of a recursive struct may be different objects, but they share their fields.
+  const identityOf = (each: Schema): unknown => (each.type === 'struct' ? each.fields : each)
+  const reached = new Map([[identityOf(schema), schema]])
+  for (const each of reached.values())
+    for (const child of listChildren(each)) reached.set(identityOf(child.schema), child.schema)
+  return reached.has(identityOf(parent.schema))
+}
+
+function compileJsonText({ schema, name, path }: Position): Column {
+  const format = (value: Value): string => {
+    try {
+      return formatJson(value, schema)
+    } catch {
+      return failMismatch(schema, path, value)
+    }
+  }
+  return {
+    elements: [{ name, type: 'BYTE_ARRAY', converted_type: 'UTF8' }],
+    write: (value, row) => row.string(format(value)),
+    read: (row) => row.string(),
   }
 }
 
@@ -101,10 +138,6 @@ function compileValue(schema: Schema, position: Position): Column {
 
 function compileStruct(schema: StructSchema, position: Position): Column {
   const { name, path } = position
-  if (schema.fields.length === 0)
-    throw new DataError(
-      `ParquetFormat cannot write a struct without fields${path && `, as in field ${path}`}. Drop it with ReplaceField, or use AvroFormat.`,
-    )
   const fields = schema.fields.map((field) => ({
     ...field,
     column: compileChild(field.schema, position, field.name),
@@ -169,34 +202,52 @@ function compileMap(schema: MapSchema, position: Position): Column {
   }
 }
 
-/** The Parquet annotations of Connect's time types, by Connect type and schema name. */
-const TIME_TYPES = new Map<string, SchemaElement['converted_type']>([
-  [`int32 ${logicalTypes.date}`, 'DATE'],
-  [`int32 ${logicalTypes.time}`, 'TIME_MILLIS'],
-  [`int64 ${logicalTypes.timestamp}`, 'TIMESTAMP_MILLIS'],
+const timestamp = (unit: 'MILLIS' | 'MICROS' | 'NANOS', isAdjustedToUTC: boolean) =>
+  ({ logical_type: { type: 'TIMESTAMP', unit, isAdjustedToUTC } }) as const
+
+/** The Parquet annotations of times, by Connect type and Avro's name of the logical type. */
+const TIME_TYPES = new Map<string, Partial<SchemaElement>>([
+  ['int32 date', { converted_type: 'DATE' }],
+  ['int32 time-millis', { converted_type: 'TIME_MILLIS' }],
+  ['int64 time-micros', { logical_type: { type: 'TIME', unit: 'MICROS', isAdjustedToUTC: false } }],
+  ['int64 timestamp-millis', { converted_type: 'TIMESTAMP_MILLIS' }],
+  ['int64 timestamp-micros', { converted_type: 'TIMESTAMP_MICROS', ...timestamp('MICROS', true) }],
+  ['int64 timestamp-nanos', timestamp('NANOS', true)],
+  ['int64 local-timestamp-millis', timestamp('MILLIS', false)],
+  ['int64 local-timestamp-micros', timestamp('MICROS', false)],
+  ['int64 local-timestamp-nanos', timestamp('NANOS', false)],
 ])
 
-function compilePrimitive(schema: PrimitiveSchema, { name, path }: Position): Column {
+function compileInteger(schema: PrimitiveSchema, bits: number, { name, path }: Position): Column {
+  const logicalType = avroLogicalTypeOf(schema)
+  const annotation = TIME_TYPES.get(`${schema.type} ${logicalType}`)
+  const isTimeOfDay = annotation !== undefined && logicalType!.startsWith('time-')
+  const dayLength = bits === 64 ? DAY_MS * 1000 : DAY_MS
+  return {
+    elements: [{ name, type: bits === 64 ? 'INT64' : 'INT32', ...annotation }],
+    write(value, row) {
+      if (!fitsInteger(value, bits)) failMismatch(schema, path, value)
+      if (isTimeOfDay && (value < 0 || value > dayLength))
+        throw new DataError(
+          `The time in field ${path} is not between 00:00 and 24:00, as Parquet requires. Cast it to int64, or use AvroFormat.`,
+        )
+      if (bits === 64) row.int64(BigInt(value))
+      else row.int32(Number(value))
+    },
+    read: (row) => (bits === 64 ? row.int64() : row.int32()),
+  }
+}
+
+function compilePrimitive(schema: PrimitiveSchema, position: Position): Column {
+  const { name, path } = position
   const fail = (value: Value): never => failMismatch(schema, path, value)
   const { type } = schema
-  const timeType = TIME_TYPES.get(`${type} ${schema.name}`)
-  const annotation = timeType === undefined ? {} : { converted_type: timeType }
   switch (type) {
     case 'int8':
     case 'int16':
     case 'int32':
-      return {
-        elements: [{ name, type: 'INT32', ...annotation }],
-        write: (value, row) =>
-          row.int32(fitsInteger(value, integerBits[type]) ? Number(value) : fail(value)),
-        read: (row) => row.int32(),
-      }
     case 'int64':
-      return {
-        elements: [{ name, type: 'INT64', ...annotation }],
-        write: (value, row) => row.int64(fitsInteger(value, 64) ? BigInt(value) : fail(value)),
-        read: (row) => row.int64(),
-      }
+      return compileInteger(schema, integerBits[type], position)
     case 'float32':
     case 'float64': {
       const round = type === 'float32' ? Math.fround : Number

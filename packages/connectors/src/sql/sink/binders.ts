@@ -1,6 +1,8 @@
 // Converts the values of a record's field to SQL parameters that suit the actual type of the target column.
-import { Decimal, getField, type Schema, type Struct, type Value } from '@samsa/connect/api'
+import { toBuffer } from '@samsa/base'
+import { Decimal, type MapSchema, type Schema, type Struct, type Value } from '@samsa/connect/api'
 import { shortenFloat } from '@samsa/serde'
+import { formatJson } from '../../sinks/format-json.ts'
 import { formatParameter } from '../database/postgres-session.ts'
 import type { Parameter } from '../database/session.ts'
 import type { Binder, BoundColumn } from './bound-column.ts'
@@ -8,9 +10,10 @@ import { timeUnits } from './column-types.table.ts'
 import {
   isProtobufScalar,
   logicalNameOf,
+  readBigDecimal,
   readVariableDecimal,
   VARIABLE_DECIMAL,
-} from './logical-types.ts'
+} from '../../sinks/logical-types.ts'
 import { bindNumber, isNumberType, keepsDigits } from './number-binder.ts'
 import { bindIsoTime, bindTime } from './time-binders.ts'
 
@@ -21,22 +24,44 @@ export function createBinder(column: BoundColumn, schema: Schema): Binder {
   const { dialect, type } = column
   const logical = bindLogical(column, schema)
   if (logical !== undefined) return logical
-  if (schema.type === 'map' && type === 'hstore') return formatHstore
+  if (schema.type === 'map' && type === 'hstore') return (value) => formatHstore(value, schema)
   if (schema.type === 'array' && dialect === 'postgres')
     if (!/^(jsonb?|vector|halfvec)$/.test(type) || schema.items.name?.endsWith('.Json'))
       return bindArray(column, schema.items)
   const bind = bindPlain(column, schema)
-  const isComposite = schema.type === 'array' || schema.type === 'map' || schema.type === 'struct'
-  return isComposite ? (value) => bind(formatJson(value, schema)) : bind
+  return isComposite(schema) ? (value) => bind(formatJson(value, schema)) : bind
+}
+
+function isComposite({ type }: Schema): boolean {
+  return type === 'array' || type === 'map' || type === 'struct'
+}
+
+/** Avro's logical types on bytes stay bytes, unless the column has the matching type. */
+function bindAvroBytes(column: BoundColumn, schema: Schema, name: string): Binder | undefined {
+  if (name === 'avro.uuid' && column.type === 'uuid')
+    return (value) => toBuffer(value as Uint8Array).toString('hex')
+  if (name === 'avro.duration' && column.type === 'interval')
+    return (value) =>
+      ['months', 'days', 'milliseconds']
+        .map((unit, index) => `${toBuffer(value as Uint8Array).readUInt32LE(4 * index)} ${unit}`)
+        .join(' ')
+  if (name !== 'avro.big-decimal' || !isNumberType(column.type)) return undefined
+  const bind = bindNumber(column, schema)
+  return (value) => bind(readBigDecimal(toBuffer(value as Uint8Array)))
 }
 
 function bindLogical(column: BoundColumn, schema: Schema): Binder | undefined {
   const { settings, type } = column
   const name = logicalNameOf(schema)
+  if (schema.type === 'bytes' && name.startsWith('avro.'))
+    return bindAvroBytes(column, schema, name)
   const [isTime, isBits] = [TIME_TYPE.test(type), /^(var)?bit$/.test(type)]
   const isConnectType = name.startsWith('org.apache.')
+  const isInstant = isConnectType
+    ? settings.flavor === 'confluent'
+    : name.startsWith('avro.timestamp')
   if (Object.hasOwn(timeUnits, name) && (isTime || (isConnectType && !isNumberType(type))))
-    return bindTime(column, name, isConnectType && settings.flavor === 'confluent')
+    return bindTime(column, name, isInstant)
   if (isTime && /^io\.debezium\.time\.(Zoned|Iso)/.test(name)) return bindIsoTime(column, name)
   // Debezium writes MySQL's year 0000 as 1900, which a YEAR column cannot hold, so the sink turns it back into 0.
   if (name === 'io.debezium.time.Year' && type === 'year')
@@ -134,41 +159,17 @@ function bindArray(column: BoundColumn, items: Schema): Binder {
   const bind = createBinder(column, items)
   const format = (item: Value): string => {
     if (item === null) return 'NULL'
-    return items.type === 'array' ? (bind(item) as string) : quoteItem(bind(item))
+    if (items.type !== 'array') return quoteItem(bind(item))
+    if ((item as Value[]).length === 0)
+      column.reportChange("PostgreSQL's arrays cannot contain an empty array")
+    return bind(item) as string
   }
   return (value) => `{${(value as readonly Value[]).map(format).join(',')}}`
 }
 
-function formatHstore(value: Value): string {
-  const entries = [...(value as ReadonlyMap<Parameter, Parameter>)]
-  return entries.map(([key, item]) => `${quoteItem(key)}=>${quoteItem(item)}`).join(',')
-}
-
-/** Formats a Connect value as JSON, with all digits of int64s and decimals, and with NaN and infinity as strings. */
-function formatJson(value: Value | undefined, schema: Schema): string {
-  if (value === null || value === undefined) return 'null'
-  if (typeof value === 'bigint' || value instanceof Decimal) return value.toString()
-  if (typeof value === 'number' && !Number.isFinite(value)) return `"${value}"`
-  if (value instanceof Uint8Array) return `"${Buffer.from(value).toString('base64')}"`
-  if (schema.type === 'float32') return String(shortenFloat(value as number))
-  if (schema.type === 'array')
-    return `[${(value as readonly Value[]).map((item) => formatJson(item, schema.items)).join(',')}]`
-  if (schema.type === 'map') {
-    const entries: [Value, Value][] = value instanceof Map ? [...value] : Object.entries(value)
-    const members = entries.map(([key, item]) => {
-      const name = typeof key === 'string' ? key : formatJson(key, schema.keys)
-      return `${JSON.stringify(name)}:${formatJson(item, schema.values)}`
-    })
-    return `{${members.join(',')}}`
-  }
-  if (schema.type !== 'struct') return JSON.stringify(value)
-  if (logicalNameOf(schema) === VARIABLE_DECIMAL)
-    return readVariableDecimal(value as Struct).toString()
-  const members = schema.fields.flatMap((field) => {
-    const member = getField(value as Struct, field.name)
-    return member === undefined
-      ? []
-      : `${JSON.stringify(field.name)}:${formatJson(member, field.schema)}`
-  })
-  return `{${members.join(',')}}`
+function formatHstore(value: Value, { keys, values }: MapSchema): string {
+  const quote = (item: Value, schema: Schema): string =>
+    quoteItem(item !== null && isComposite(schema) ? formatJson(item, schema) : (item as Parameter))
+  const entries = [...(value as ReadonlyMap<Value, Value>)]
+  return entries.map(([key, item]) => `${quote(key, keys)}=>${quote(item, values)}`).join(',')
 }

@@ -6,7 +6,7 @@ import { formatParameter } from '../database/postgres-session.ts'
 import { type MySqlTraits, parseColumnType } from '../database/session.ts'
 import { createBinder } from './binders.ts'
 import { confluentTypes, debeziumTypes, propagatedTypes } from './column-types.table.ts'
-import { logicalNameOf } from './logical-types.ts'
+import { logicalNameOf } from '../../sinks/logical-types.ts'
 import type { SinkSettings } from './settings.ts'
 
 /** The most characters in a MySQL primary key: InnoDB indexes at most 3,072 bytes, and counts four per character. */

@@ -1,6 +1,9 @@
 /** Maps a Connect type or logical type to the column type that the sink creates in PostgreSQL and in MySQL. */
 export type ColumnTypes = Readonly<Record<string, readonly [postgres: string, mysql: string]>>
 
+const time = ['time(6)', 'time(6)'] as const
+const timestamp = ['timestamp(6)', 'datetime(6)'] as const
+
 const plainTypes: ColumnTypes = {
   int8: ['smallint', 'tinyint'],
   int16: ['smallint', 'smallint'],
@@ -11,6 +14,11 @@ const plainTypes: ColumnTypes = {
   string: ['text', 'longtext'],
   bytes: ['bytea', 'longblob'],
   'org.apache.kafka.connect.data.Date': ['date', 'date'],
+  // Avro's timestamps in nanoseconds stay integers, because the databases' timestamps end at microseconds.
+  'avro.time-micros': time,
+  'avro.timestamp-micros': timestamp,
+  'avro.local-timestamp-millis': timestamp,
+  'avro.local-timestamp-micros': timestamp,
   'io.debezium.data.VariableScaleDecimal': ['numeric', 'decimal(65,30)'],
   'io.debezium.data.SparseDoubleVector': ['json', 'json'],
   'io.debezium.data.geometry.Point': ['point', 'point'],
@@ -25,9 +33,6 @@ export const confluentTypes: ColumnTypes = {
   'org.apache.kafka.connect.data.Time': ['time', 'time(3)'],
   'org.apache.kafka.connect.data.Timestamp': ['timestamp', 'datetime(3)'],
 }
-
-const time = ['time(6)', 'time(6)'] as const
-const timestamp = ['timestamp(6)', 'datetime(6)'] as const
 
 export const debeziumTypes: ColumnTypes = {
   ...plainTypes,
@@ -78,4 +83,10 @@ export const timeUnits: Readonly<
   'io.debezium.time.MicroTimestamp': ['timestamp', 1e6],
   'io.debezium.time.NanoTimestamp': ['timestamp', 1e9],
   'io.debezium.time.MicroDuration': ['duration', 1e6],
+  'avro.time-micros': ['time', 1e6],
+  'avro.timestamp-micros': ['timestamp', 1e6],
+  'avro.timestamp-nanos': ['timestamp', 1e9],
+  'avro.local-timestamp-millis': ['timestamp', 1e3],
+  'avro.local-timestamp-micros': ['timestamp', 1e6],
+  'avro.local-timestamp-nanos': ['timestamp', 1e9],
 }

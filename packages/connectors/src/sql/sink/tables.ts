@@ -98,8 +98,11 @@ export class Tables {
       )
     }
     const resolved = fields.map((field) => this.#find(session, columns, field)!)
-    if (new Set(resolved).size === resolved.length) return resolved
-    throw new DataError(`Two fields of the record belong to the same column of ${quoted}.`)
+    const shared = resolved.find((column, index) => resolved.indexOf(column) !== index)
+    if (shared === undefined) return resolved
+    throw new DataError(
+      `Two fields of the record belong to the column ${shared.name} of ${quoted}.`,
+    )
   }
 
   #requireDistinct(session: Session, quoted: string, fields: readonly RecordField[]): void {

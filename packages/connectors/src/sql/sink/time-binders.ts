@@ -13,15 +13,30 @@ import { timeUnits } from './column-types.table.ts'
 /** Debezium encodes PostgreSQL's `infinity` and `-infinity` as timestamps or dates beyond these magnitudes. */
 const INFINITE = 9_223_372_036_000_000_000n
 const INFINITE_DAYS = 2 ** 31 - 2
+/** The exact values that stand for infinity in Connect's Date and Timestamp, which other sources use too. */
+const CONNECT_INFINITIES: ReadonlySet<unknown> = new Set([
+  2 ** 31 - 1,
+  -(2 ** 31),
+  9_223_372_036_825_200_000n,
+  -9_223_372_036_832_400_000n,
+])
+/** PostgreSQL's timestamps reach from 4714 BC to the end of 294276. */
+const POSTGRES_SECONDS_MIN = -210_866_803_200
+const POSTGRES_SECONDS_MAX = 9_224_318_015_999
 
 /** Converts a numeric date or time to SQL text. `isInstant` says that it is in UTC, not a local time without a zone. */
 export function bindTime(column: BoundColumn, name: string, isInstant: boolean): Binder {
   const [kind, perSecond] = timeUnits[name]!
   const { dialect, settings } = column
   const finiteMax = kind === 'date' ? INFINITE_DAYS : kind === 'timestamp' ? INFINITE : Infinity
+  const hasInfinity = !name.startsWith('avro.')
   return (given) => {
     const value = given as number | bigint
-    if (value > finiteMax || value < -finiteMax) return formatInfinity(column, value > 0)
+    if (hasInfinity && (value > finiteMax || value < -finiteMax)) {
+      if (name.startsWith('org.apache.') && !CONNECT_INFINITIES.has(value))
+        column.reportChange('a time beyond its range becomes infinity')
+      return formatInfinity(column, value > 0)
+    }
     if (kind === 'date')
       return formatTimestamp(dialect, Number(value) * DAY_SECONDS, 0).replace(/ [\d:.]+/, '')
     if (perSecond === 1e9 && BigInt(value) % 1000n !== 0n)
@@ -96,6 +111,13 @@ function formatMoment(
   }
   if (column.type === 'date' && wrapDay(stored) + micros > 0)
     column.reportChange('the column has no time of day')
+  if (/^time(tz)?$/.test(column.type) && wrapDay(stored) !== stored)
+    column.reportChange('the column has no date')
+  if (
+    column.type.startsWith('timestamp') &&
+    (stored < POSTGRES_SECONDS_MIN || stored > POSTGRES_SECONDS_MAX)
+  )
+    throw new RangeError('the year is out of range')
   return formatTimestamp(column.dialect, stored, micros)
 }
 

@@ -1,4 +1,6 @@
 import { Decimal, type Schema, type Struct } from '@samsa/connect/api'
+import { avroLogicalTypeOf } from '@samsa/connect/formats'
+import { VarintReader } from '@samsa/serde/wire'
 
 export const VARIABLE_DECIMAL = 'io.debezium.data.VariableScaleDecimal'
 
@@ -12,9 +14,15 @@ const structNames: ReadonlyMap<string, string> = new Map([
   ['Geography wkb,srid', 'io.debezium.data.geometry.Geography'],
 ])
 
-/** Returns a schema's logical type name, restoring one that ProtobufConverter shortened, or '' if it has none. */
+/**
+ * Returns a schema's logical type name, restoring one that ProtobufConverter shortened, or '' if it has none. A logical
+ * type that only Avro has is named like `avro.timestamp-micros`.
+ */
 export function logicalNameOf(schema: Schema): string {
   const { name = '' } = schema
+  const avroName = avroLogicalTypeOf(schema)
+  if (avroName !== undefined && !/^(org\.apache\.kafka|io\.debezium)\./.test(name))
+    return `avro.${avroName}`
   if (schema.type !== 'struct') return name
   const fields = schema.fields.map((field) => field.name).join()
   return structNames.get(`${name.slice(name.lastIndexOf('.') + 1)} ${fields}`) ?? name
@@ -31,4 +39,15 @@ export function isProtobufScalar({ name, parameters }: Schema): boolean {
 export function readVariableDecimal({ value, scale }: Struct): Decimal {
   if (Math.abs(scale as number) > 200_000) throw new RangeError('the scale is out of range')
   return Decimal.fromBytes(value as Uint8Array, scale as number)
+}
+
+/** Avro's `big-decimal` holds the unscaled value as Avro bytes, followed by the scale as an Avro int. */
+export function readBigDecimal(bytes: Buffer): Decimal {
+  const reader = new VarintReader(bytes)
+  const length = reader.read()
+  reader.skip(length)
+  return readVariableDecimal({
+    value: bytes.subarray(reader.at - length, reader.at),
+    scale: reader.read(),
+  })
 }
