@@ -1,51 +1,43 @@
 import { parseSchema, StepBudget } from '@samsa/registry/formats'
 import { parseJson, stringifyJson } from '@samsa/serde'
-import { avroFromJson, type AvroNode, AvroSchema, avroToJson } from '@samsa/serde/avro'
+import { avroFromJson, AvroSchema, avroToJson } from '@samsa/serde/avro'
+import { type AvroType, branchNameOf, isNamed } from '@samsa/serde/avro-schema'
 import { expect, test } from 'vitest'
 import { generatePairs, type SchemaPair } from './avro-pairs.ts'
 
 const PROMOTION = /^(int long|(int|long) float|(int|long|float) double|string bytes|bytes string)$/
 
-function listAliases({ attributes }: Pick<AvroNode, 'attributes'>): readonly string[] {
-  return (attributes['aliases'] ?? []) as string[]
-}
-
-function matchesName(reader: AvroNode, writer: AvroNode): boolean {
-  const namespace = reader.name.slice(0, reader.name.lastIndexOf('.') + 1)
-  return (
-    reader.name.split('.').at(-1) === writer.name.split('.').at(-1) ||
-    listAliases(reader).some(
-      (alias) => writer.name === (alias.includes('.') ? alias : namespace + alias),
-    )
-  )
+function matchesName(reader: AvroType, writer: AvroType): boolean {
+  if (!isNamed(reader) || !isNamed(writer)) return true
+  return reader.name.simple === writer.name.simple || reader.aliases.has(writer.name.full)
 }
 
 /** Applies the specification's "Schema Resolution" to one value. avsc decides by the schemas alone, so any value fails. */
-function canRead(reader: AvroNode, writer: AvroNode, value: unknown): boolean {
+function canRead(reader: AvroType, writer: AvroType, value: unknown): boolean {
   const members = value as Record<string, unknown>
-  if (writer.type === 'union') {
+  if (writer.kind === 'union') {
     const [name, inner] = value === null ? ['null', null] : Object.entries(members)[0]!
     return canRead(
       reader,
-      writer.branches.find((branch) => branch.name === name)!,
+      writer.branches.find((branch) => branchNameOf(branch) === name)!,
       inner,
     )
   }
-  if (reader.type === 'union') return reader.branches.some((each) => canRead(each, writer, value))
-  if (reader.type !== writer.type) return PROMOTION.test(`${writer.type} ${reader.type}`)
+  if (reader.kind === 'union') return reader.branches.some((each) => canRead(each, writer, value))
+  if (reader.kind !== writer.kind) return PROMOTION.test(`${writer.kind} ${reader.kind}`)
   if (!matchesName(reader, writer)) return false
-  if ('items' in reader && 'items' in writer)
-    return Object.values(members).every((item) => canRead(reader.items, writer.items, item))
-  if (reader.type === 'fixed') return reader.size === (value as Buffer).length
-  if (reader.type === 'enum')
-    return reader.symbols.includes(value as string) || 'default' in reader.attributes
-  if (reader.type !== 'record' || writer.type !== 'record') return true
-  return reader.fields.every((field) => {
-    const [written] = [field.name, ...listAliases(field)].flatMap((name) =>
-      writer.fields.filter((each) => each.name === name),
+  if ('element' in reader && 'element' in writer)
+    return Object.values(members).every((item) => canRead(reader.element, writer.element, item))
+  if (reader.kind === 'fixed') return reader.size === (value as Buffer).length
+  if (reader.kind === 'enum')
+    return reader.symbols.has(value as string) || reader.default !== undefined
+  if (reader.kind !== 'record' || writer.kind !== 'record') return true
+  return reader.fields.values().every((field) => {
+    const [written] = [field.name, ...field.aliases].flatMap(
+      (name) => writer.fields.get(name) ?? [],
     )
-    if (written === undefined) return 'default' in field.attributes
-    return canRead(field.node, written.node, members[written.name])
+    if (written === undefined) return field.default !== undefined
+    return canRead(field.type, written.type, members[written.name])
   })
 }
 

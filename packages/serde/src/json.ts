@@ -43,10 +43,7 @@ function keepDigits(text: string): number | JsonNumber {
 
 /** Parses JSON without rounding numbers. Throws `SyntaxError`, whose message never quotes the input. */
 export function parseJson(text: string, readFraction: ReadFraction = keepDigits): Json {
-  const parser = new JsonParser(text, 0, readFraction)
-  const value = parser.readValue(0)
-  if (!Number.isNaN(parser.peek())) parser.fail('the end of the text')
-  return value
+  return new JsonParser(text, 0, readFraction).readDocument() as Json
 }
 
 /** Returns the position after the JSON value that begins at `start`. */
@@ -56,30 +53,44 @@ export function findJsonEnd(text: string, start: number): number {
   return parser.at
 }
 
-class JsonParser {
-  readonly #text: string
+/** Builds `Json` values. A subclass can skip more than whitespace, and build other numbers and objects. */
+export class JsonParser {
+  protected readonly text: string
   readonly #readFraction: ReadFraction
   at: number
 
   constructor(text: string, at: number, readFraction: ReadFraction) {
-    this.#text = text
+    this.text = text
     this.at = at
     this.#readFraction = readFraction
   }
 
-  fail(expected: string): never {
+  readDocument(): unknown {
+    const value = this.readValue(0)
+    return Number.isNaN(this.peek()) ? value : this.fail('the end of the text')
+  }
+
+  protected createObject(): object {
+    return {}
+  }
+
+  protected addMember(object: object, key: string, value: unknown): void {
+    setMember(object as Record<string, unknown>, key, value)
+  }
+
+  protected fail(expected: string): never {
     throw new SyntaxError(`expected ${expected} at character ${this.at + 1}`)
   }
 
   /** Skips whitespace and returns the next character's code, or NaN at the end. */
-  peek(): number {
-    let code = this.#text.charCodeAt(this.at)
+  protected peek(): number {
+    let code = this.text.charCodeAt(this.at)
     while (code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09)
-      code = this.#text.charCodeAt(++this.at)
+      code = this.text.charCodeAt(++this.at)
     return code
   }
 
-  readValue(depth: number): Json {
+  readValue(depth: number): unknown {
     if (depth > DEPTH_MAX) this.fail(`at most ${DEPTH_MAX} levels of nesting`)
     switch (this.peek()) {
       case 0x22:
@@ -95,7 +106,7 @@ class JsonParser {
       case 0x66:
         return this.#readWord('false', false)
       default:
-        return this.#readNumber()
+        return this.readNumber()
     }
   }
 
@@ -106,14 +117,14 @@ class JsonParser {
   }
 
   #readWord(word: string, value: Json): Json {
-    if (!this.#text.startsWith(word, this.at)) this.fail('a value')
+    if (!this.text.startsWith(word, this.at)) this.fail('a value')
     this.at += word.length
     return value
   }
 
   /** Parses a JSON number, with a fast path that creates no string for the common case of an unsigned safe integer. */
-  #readNumber(): Json {
-    const text = this.#text
+  protected readNumber(): unknown {
+    const text = this.text
     let end = this.at
     let value = 0
     let code = text.charCodeAt(end)
@@ -128,8 +139,8 @@ class JsonParser {
 
   #readAnyNumber(): Json {
     NUMBER.lastIndex = this.at
-    if (!NUMBER.test(this.#text)) this.fail('a value')
-    const text = this.#text.slice(this.at, NUMBER.lastIndex)
+    if (!NUMBER.test(this.text)) this.fail('a value')
+    const text = this.text.slice(this.at, NUMBER.lastIndex)
     if (text.length > NUMBER_LENGTH_MAX) this.fail(`at most ${NUMBER_LENGTH_MAX} digits`)
     this.at += text.length
     if (/[.eE]/.test(text)) return this.#readFraction(text)
@@ -138,7 +149,7 @@ class JsonParser {
   }
 
   #readString(): string {
-    const text = this.#text
+    const text = this.text
     const start = this.at
     let hasEscapes = false
     let end = start + 1
@@ -159,8 +170,8 @@ class JsonParser {
     }
   }
 
-  #readArray(depth: number): Json {
-    const items: Json[] = []
+  #readArray(depth: number): unknown {
+    const items: unknown[] = []
     this.at++
     if (this.#skip(0x5d)) return items
     do items.push(this.readValue(depth + 1))
@@ -168,15 +179,15 @@ class JsonParser {
     return this.#skip(0x5d) ? items : this.fail("',' or ']'")
   }
 
-  #readObject(depth: number): Json {
-    const object: Record<string, Json> = {}
+  #readObject(depth: number): unknown {
+    const object = this.createObject()
     this.at++
     if (this.#skip(0x7d)) return object
     do {
       if (this.peek() !== 0x22) this.fail('a name in double quotes')
       const key = this.#readString()
       if (!this.#skip(0x3a)) this.fail("':'")
-      setMember(object, key, this.readValue(depth + 1))
+      this.addMember(object, key, this.readValue(depth + 1))
     } while (this.#skip(0x2c))
     return this.#skip(0x7d) ? object : this.fail("',' or '}'")
   }

@@ -41,6 +41,9 @@ export function translateErrors<T>(kind: SerdeErrorKind, what: string, run: () =
     return run()
   } catch (error) {
     if (error instanceof SerdeError) throw error
-    throw new SerdeError(kind, `${what}: ${(error as Error).message.slice(0, 300)}.`)
+    throw new SerdeError(
+      kind,
+      `${what}: ${(error as Error).message.slice(0, 300).replace(/\.$/, '')}.`,
+    )
   }
 }

@@ -68,6 +68,48 @@ test.for<[string, unknown, string, string]>([
     '{"a":{"map":{"k":{"a":{"E":"y"}}}}}',
     '0202026b060200',
   ],
+  [
+    'a name that Java resolves to the earlier type without a namespace',
+    record('n.R', {
+      a: { type: 'fixed', name: '.F', size: 1 },
+      b: 'F',
+      c: { type: 'fixed', name: 'F', size: 0 },
+    }),
+    '{"a":"a","b":"b","c":""}',
+    '6162',
+  ],
+  [
+    'a later definition without a namespace',
+    record('n.R', { a: 'S', b: record('.S', { x: 'int' }) }),
+    '{"a":{"x":1},"b":{"x":2}}',
+    '0204',
+  ],
+  [
+    'two definitions of a name',
+    record('R', { a: record('S', {}), b: record('S', { x: 'int' }) }),
+    '{"a":{},"b":{"x":1}}',
+    '02',
+  ],
+  ['a type inside a type', { type: { type: ['null', 'int'] } }, '1', '0202'],
+  [
+    'invalid attributes',
+    {
+      ...record('int', {}, { aliases: 1 }),
+      fields: [
+        { name: 'a', type: 'float', default: '', order: 1 },
+        { name: 'e', type: { type: 'enum', name: 'E', symbols: ['A'], default: 'B' } },
+      ],
+    },
+    '{"a":0,"e":"A"}',
+    '0000000000',
+  ],
+  ['a size with a fraction', '{"type":"fixed","name":"F","size":01.0} /*', '"a"', '61'],
+  [
+    'an optional map with the key null',
+    ['null', { type: 'map', values: 'null' }],
+    '{"null":null}',
+    '0202086e756c6c00',
+  ],
   ['a long in a union', ['int', 'long'], '{"long":1}', '0202'],
   ['an empty union', { type: 'array', items: [] }, '[]', '00'],
   ['the smallest long', '"long"', '-9223372036854775808', 'ffffffffffffffffff01'],
@@ -80,6 +122,23 @@ test.for<[string, unknown, string, string]>([
     json,
   )
   expect(schema.encode(avroFromJson(schema.root, parseJson(json), true)).toString('hex')).toBe(hex)
+})
+
+test('references may come in any order, and an unused one may have undefined types', () => {
+  const all = [record('A', { b: 'B' }), record('B', { x: 'int' }), record('C', { d: 'D' })]
+  const references = new Map(all.map((each) => [each.name, JSON.stringify(each)]))
+  expect(new AvroSchema({ format: 'AVRO', text: '"A"', references }).decode(Buffer.of(2))).toEqual({
+    b: { x: 1 },
+  })
+  expect(() => new AvroSchema({ format: 'AVRO', text: '"C"', references })).toThrow('field C.d')
+})
+
+test('a union takes a number as a double if its float branch would round it', () => {
+  const { root } = compile(['float', 'double'])
+  expect([0.5, Math.PI].map((json) => avroFromJson(root, json, true))).toEqual([
+    { float: 0.5 },
+    { double: Math.PI },
+  ])
 })
 
 test('zeros after a value are ignored, and other bytes are an error', () => {

@@ -75,9 +75,13 @@ export function fitsInteger(value: unknown, bits: number): value is number | big
 /** Limits a decimal's scale, so that a short record cannot encode a huge number. PostgreSQL's maximum is 16,383. */
 const SCALE_MAX = 20_000
 
+export function isValidScale(scale: number): boolean {
+  return Number.isInteger(scale) && Math.abs(scale) <= SCALE_MAX
+}
+
 export function scaleOf(schema: Schema): number {
   const scale = Number(schema.parameters?.['scale'])
-  if (Number.isInteger(scale) && Math.abs(scale) <= SCALE_MAX) return scale
+  if (isValidScale(scale)) return scale
   throw new DataError(`A Decimal schema needs a "scale" parameter of at most ${SCALE_MAX}.`)
 }
 

@@ -7,7 +7,17 @@ import {
   stringifyJson,
   translateErrors,
 } from '@samsa/serde'
-import { type AvroField, avroFromJson, type AvroNode } from '@samsa/serde/avro'
+import {
+  type AvroType,
+  branchNameOf,
+  type Field as AvroField,
+  isNamed,
+  type JsonNode,
+  logicalTypeOf,
+  readAvroDefault,
+  toPlainJson,
+  type UnionType,
+} from '@samsa/serde/avro-schema'
 import {
   DataError,
   Decimal,
@@ -20,9 +30,14 @@ import {
   type Value,
 } from '../api/index.ts'
 import { readParameters, textOf } from '../converters/json-reader.ts'
+import {
+  avroLogicalTypeOf,
+  CONNECT_LOGICAL_TYPES,
+  LOGICAL_TYPE_PARAMETER,
+} from '../converters/logical-types.ts'
 import { formatNumber } from '../converters/value-text.ts'
-import { encodeDecimal, entriesOf, isList, scaleOf } from '../converters/values.ts'
-import { AVRO_UNION, isMapEntry, readAvroValue, unionFieldName } from './avro-values.ts'
+import { encodeDecimal, entriesOf, isList, isValidScale, scaleOf } from '../converters/values.ts'
+import { AVRO_UNION, isMapEntry, readAvroValue } from './avro-values.ts'
 import {
   chooseTypeName,
   listChildren,
@@ -63,12 +78,6 @@ const AVRO_TYPES = {
   string: 'string',
   bytes: 'bytes',
 } as const
-const LOGICAL_TYPES: ReadonlyMap<string | undefined, string> = new Map([
-  [logicalTypes.decimal, 'decimal'],
-  [logicalTypes.date, 'date'],
-  [logicalTypes.time, 'time-millis'],
-  [logicalTypes.timestamp, 'timestamp-millis'],
-])
 
 /** Returns the text of the Avro schema for a Connect schema. */
 export function toAvroSchema(schema: Schema, options: AvroMappingOptions): string {
@@ -86,19 +95,28 @@ class AvroSchemaWriter {
 
   write(schema: Schema, namespace: string): Json {
     if (schema.type === 'struct' && schema.name === AVRO_UNION) {
-      const branches = schema.fields.map((field) => this.#writeRequired(field.schema, namespace))
+      // A union can have only one string, so further ones must stay the enums that they were.
+      const keepsEnum =
+        this.#options.isEnhanced ||
+        schema.fields.filter((field) => field.schema.type === 'string').length > 1
+      const branches = schema.fields.map((field) =>
+        this.#writeRequired(field.schema, namespace, keepsEnum),
+      )
       return schema.isOptional ? ['null', ...branches] : branches
     }
-    const type = this.#writeRequired(schema, namespace)
+    const type = this.#writeRequired(schema, namespace, this.#options.isEnhanced)
     if (!schema.isOptional) return type
     // Avro requires a field's default to match its union's first branch, so null comes last if there is a default.
     return (schema.defaultValue ?? null) === null ? ['null', type] : [type, 'null']
   }
 
-  #writeRequired(schema: Schema, namespace: string): Json {
-    const shape = this.#writeShape(schema, namespace)
+  #writeRequired(schema: Schema, namespace: string, keepsEnum: boolean): Json {
+    const shape = this.#writeShape(schema, namespace, keepsEnum)
     if (typeof shape === 'string') return shape
-    const parameters = Object.entries(schema.parameters ?? {})
+    const logicalType = avroLogicalTypeOf(schema)
+    const parameters = Object.entries(schema.parameters ?? {}).filter(
+      ([key, value]) => key !== LOGICAL_TYPE_PARAMETER || value !== logicalType,
+    )
     const kept = parameters.filter(([key]) => key !== FIELD_DEFAULT)
     const hasDefault = (schema.defaultValue ?? null) !== null && kept.length === parameters.length
     const metadata = {
@@ -116,14 +134,14 @@ class AvroSchemaWriter {
         precision: choosePrecision(schema),
       }),
       ...(this.#options.hasMetadata && metadata),
-      logicalType: LOGICAL_TYPES.get(schema.name),
+      logicalType,
     }
     return Object.values(json).filter((each) => each !== undefined).length > 1
       ? json
       : shape['type']!
   }
 
-  #writeShape(schema: Schema, outer: string): JsonObject | string {
+  #writeShape(schema: Schema, outer: string, keepsEnum: boolean): JsonObject | string {
     const { parameters = {} } = schema
     if (schema.type === 'array') return { type: 'array', items: this.write(schema.items, outer) }
     if (schema.type === 'struct')
@@ -142,7 +160,7 @@ class AvroSchemaWriter {
       }))
       return { type: 'array', items }
     }
-    if (schema.type === 'string' && this.#options.isEnhanced && parameters[ENUM] !== undefined)
+    if (schema.type === 'string' && keepsEnum && parameters[ENUM] !== undefined)
       return this.#define(schema, parameters[ENUM], outer, () => ({
         symbols: listSymbols(parameters, ENUM).map(([symbol]) => symbol),
         default: parameters[`${NAMESPACE}.enum.default.${simpleNameOf(parameters[ENUM]!)}`],
@@ -269,79 +287,83 @@ const CONNECT_TYPES = {
 } as const
 
 /** Returns the Connect schema for an Avro schema. A record that contains itself becomes a struct that does. */
-export function fromAvroSchema(root: AvroNode, options: AvroMappingOptions): Schema {
-  const fieldsByRecord = new Map<AvroNode, Field[]>()
-  const readField = ({ name, node, attributes }: AvroField): Field => {
-    const schema = read(node, false)
-    const json = attributes['default']
+export function fromAvroSchema(root: AvroType, options: AvroMappingOptions): Schema {
+  const fieldsByRecord = new Map<AvroType, Field[]>()
+  const readField = ({ name, type, default: json }: AvroField): Field => {
+    const schema = read(type, false)
     if (json === undefined || json === null || schema.defaultValue !== undefined)
       return { name, schema }
     const marked = options.hasMetadata
       ? { ...schema.parameters, [FIELD_DEFAULT]: 'true' }
       : schema.parameters
-    return { name, schema: addDefault({ ...schema, parameters: marked }, node, json) }
+    return { name, schema: addDefault({ ...schema, parameters: marked }, type, json) }
   }
-  const readShape = (node: AvroNode): Schema => {
+  const readShape = (type: AvroType): Schema => {
     const isOptional = false
     // Avro's null type becomes a string, because Connect has no type for a value that is always null.
-    if (node.type === 'null' || node.type === 'union') return { type: 'string', isOptional }
-    if (node.type === 'record') {
-      const known = fieldsByRecord.get(node)
+    if (type.kind === 'null' || type.kind === 'union') return { type: 'string', isOptional }
+    if (type.kind === 'record') {
+      const known = fieldsByRecord.get(type)
       const fields = known ?? []
-      fieldsByRecord.set(node, fields)
-      if (known === undefined) for (const field of node.fields) fields.push(readField(field))
+      fieldsByRecord.set(type, fields)
+      if (known === undefined)
+        for (const field of type.fields.values()) fields.push(readField(field))
       return { type: 'struct', isOptional, fields }
     }
-    if (node.type === 'map')
+    if (type.kind === 'map')
       return {
         type: 'map',
         isOptional,
         keys: { type: 'string', isOptional },
-        values: read(node.items, false),
+        values: read(type.element, false),
       }
-    if (node.type === 'array') {
-      if (!isMapEntry(node.items))
-        return { type: 'array', isOptional, items: read(node.items, false) }
-      const [keys, values] = node.items.fields.map((field) => read(field.node, false))
+    if (type.kind === 'array') {
+      if (!isMapEntry(type.element))
+        return { type: 'array', isOptional, items: read(type.element, false) }
+      const [keys, values] = type.element.fields.values().map((field) => read(field.type, false))
       return { type: 'map', isOptional, keys: keys!, values: values! }
     }
-    const narrow = node.type === 'int' ? node.attributes['connect.type'] : undefined
+    const narrow = type.kind === 'int' ? type.properties.get('connect.type') : undefined
     return {
       type:
-        (['int8', 'int16'] as const).find((each) => each === narrow) ?? CONNECT_TYPES[node.type],
+        (['int8', 'int16'] as const).find((each) => each === narrow) ?? CONNECT_TYPES[type.kind],
       isOptional,
     }
   }
-  const read = (node: AvroNode, isOptional: boolean): Schema => {
-    if (node.type !== 'union') {
+  const read = (type: AvroType, isOptional: boolean): Schema => {
+    if (type.kind !== 'union') {
       const schema = {
-        ...readShape(node),
-        ...readMetadata(node, options),
-        isOptional: isOptional || node.type === 'null',
+        ...readShape(type),
+        ...readMetadata(type, options),
+        isOptional: isOptional || type.kind === 'null',
       }
-      return addDefault(schema, node, node.attributes['connect.default'])
+      return addDefault(schema, type, type.properties.get('connect.default'))
     }
-    const branches = node.branches.filter(({ type }) => type !== 'null')
-    const hasNull = branches.length < node.branches.length
+    const branches = type.branches.filter(({ kind }) => kind !== 'null')
+    const hasNull = branches.length < type.branches.length
     if (branches.length === 0) return { type: 'string', isOptional: true }
     if (branches.length === 1) return read(branches[0]!, hasNull)
-    const fields = branches.map((branch) => ({
-      name: unionFieldName(branch, options.isEnhanced),
+    const names = nameUnionFields(branches, options.isEnhanced)
+    const fields = branches.map((branch, index) => ({
+      name: names[index]!,
       schema: read(branch, true),
     }))
-    if (new Set(fields.map(({ name }) => name)).size < fields.length)
-      throw new DataError(
-        'Two branches of a union have one name. Set enhanced.avro.schema.support=true.',
-      )
     return { type: 'struct', name: AVRO_UNION, isOptional: hasNull, fields }
   }
   return translateErrors('schema', 'The Avro schema has no Connect schema', () => read(root, false))
 }
 
-function addDefault(schema: Schema, node: AvroNode, json: Json | undefined): Schema {
+/** Simple names are used only if they tell the branches apart. */
+function nameUnionFields(branches: readonly AvroType[], isEnhanced: boolean): string[] {
+  const fullNames = branches.map(branchNameOf)
+  const simpleNames = new Set(fullNames.map(simpleNameOf))
+  return isEnhanced || simpleNames.size < fullNames.length ? fullNames : [...simpleNames]
+}
+
+function addDefault(schema: Schema, type: AvroType, json: JsonNode | undefined): Schema {
   if (json === undefined || json === null) return schema
   try {
-    return { ...schema, defaultValue: readAvroValue(node, schema, avroFromJson(node, json, false)) }
+    return { ...schema, defaultValue: readAvroValue(type, schema, readAvroDefault(type, json)) }
   } catch {
     // An invalid default is dropped: registries hold such Avro schemas, and their records are still readable.
     return schema
@@ -349,40 +371,42 @@ function addDefault(schema: Schema, node: AvroNode, json: Json | undefined): Sch
 }
 
 function readMetadata(
-  node: AvroNode,
+  type: Exclude<AvroType, UnionType>,
   { hasMetadata }: AvroMappingOptions,
 ): Pick<Schema, 'name' | 'version' | 'doc' | 'parameters'> {
-  const { logicalType, scale = 0, precision, doc, 'connect.version': version } = node.attributes
-  const isDecimal = logicalType === 'decimal' && (node.type === 'bytes' || node.type === 'fixed')
-  const isTime =
-    node.type === (logicalType === 'timestamp-millis' ? 'long' : 'int') && logicalType !== 'decimal'
-  const logical =
-    isDecimal || isTime
-      ? [...LOGICAL_TYPES].find(([, each]) => each === logicalType)?.[0]
-      : undefined
+  const properties = toPlainJson(type.properties) as JsonObject
+  const { scale = 0, precision, 'connect.version': version } = properties
+  const scaleText = textOf(scale) ?? stringifyJson(scale)
+  const declared = logicalTypeOf(type)
+  const isDecimal = declared === 'decimal' && isValidScale(Number(scaleText))
+  // The specification says to read a value of an invalid logical type as its underlying type.
+  const logicalType = declared === 'decimal' && !isDecimal ? undefined : declared
+  const logical = [...CONNECT_LOGICAL_TYPES].find(([, each]) => each === logicalType)?.[0]
   const parameters: Record<string, string> = {}
-  if (isDecimal) parameters['scale'] = textOf(scale) ?? stringifyJson(scale)
+  if (logicalType !== undefined && logical === undefined)
+    parameters[LOGICAL_TYPE_PARAMETER] = logicalType
+  if (isDecimal) parameters['scale'] = scaleText
   if (isDecimal && typeof precision === 'number' && precision !== defaultPrecisionOf(Number(scale)))
     parameters[PRECISION] = String(precision)
-  if (node.type === 'fixed') parameters[FIXED_SIZE] = String(node.size)
-  if (node.type === 'enum') {
-    const fallback = textOf(node.attributes['default'])
-    if (fallback !== undefined)
-      parameters[`${NAMESPACE}.enum.default.${simpleNameOf(node.name)}`] = fallback
-    parameters[ENUM] = node.name
-    for (const symbol of node.symbols) parameters[`${ENUM}.${symbol}`] = symbol
+  if (type.kind === 'fixed') parameters[FIXED_SIZE] = String(type.size)
+  if (type.kind === 'enum') {
+    if (type.default !== undefined)
+      parameters[`${NAMESPACE}.enum.default.${type.name.simple}`] = type.default
+    parameters[ENUM] = type.name.full
+    for (const symbol of type.symbols) parameters[`${ENUM}.${symbol}`] = symbol
   }
-  if (node.type === 'record' && hasMetadata) {
-    if (typeof doc === 'string') parameters[RECORD_DOC] = doc
-    for (const { name, attributes } of node.fields)
-      if (typeof attributes['doc'] === 'string') parameters[FIELD_DOC + name] = attributes['doc']
+  if (type.kind === 'record' && hasMetadata) {
+    if (type.doc !== undefined) parameters[RECORD_DOC] = type.doc
+    for (const { name, doc } of type.fields.values())
+      if (doc !== undefined) parameters[FIELD_DOC + name] = doc
   }
-  const all = { ...parameters, ...readParameters(node.attributes['connect.parameters']) }
-  const isNamed = node.name !== node.type && !node.name.startsWith(DEFAULT_NAME)
+  const all = { ...parameters, ...readParameters(properties['connect.parameters']) }
+  const ownName =
+    isNamed(type) && !type.name.full.startsWith(DEFAULT_NAME) ? type.name.full : undefined
   return {
-    name: logical ?? textOf(node.attributes['connect.name']) ?? (isNamed ? node.name : undefined),
+    name: logical ?? textOf(properties['connect.name']) ?? ownName,
     version: typeof version === 'number' ? version : logical === undefined ? undefined : 1,
-    doc: hasMetadata ? textOf(node.attributes['connect.doc']) : undefined,
+    doc: hasMetadata ? textOf(properties['connect.doc']) : undefined,
     parameters: Object.keys(all).length === 0 ? undefined : all,
   }
 }

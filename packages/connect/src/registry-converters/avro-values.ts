@@ -1,7 +1,14 @@
 // Converts values between Connect's data model and the objects that the Avro codec encodes and decodes.
 import { toBuffer } from '@samsa/base'
 import { setMember } from '@samsa/serde'
-import { avroFromJson, type AvroNode } from '@samsa/serde/avro'
+import {
+  type AvroType,
+  branchNameOf,
+  logicalTypeOf,
+  readAvroDefault,
+  type RecordType,
+  roundsNumber,
+} from '@samsa/serde/avro-schema'
 import {
   DataError,
   Decimal,
@@ -14,6 +21,7 @@ import {
   type StructSchema,
   type Value,
 } from '../api/index.ts'
+import { avroLogicalTypeOf, unitNanosOf } from '../converters/logical-types.ts'
 import {
   applyDefault,
   describeType,
@@ -23,77 +31,73 @@ import {
   isList,
   joinPath,
   scaleOf,
-  timeMsOf,
 } from '../converters/values.ts'
 import { scrubName, simpleNameOf } from './names.ts'
 
 /** The name of a struct that stands for a union, with one optional field for each branch. */
 export const AVRO_UNION = 'io.confluent.connect.avro.Union'
 
-type AvroRecord = AvroNode & { readonly type: 'record' }
-
-export function unionFieldName(branch: AvroNode, isEnhanced: boolean): string {
-  return isEnhanced ? branch.name : simpleNameOf(branch.name)
-}
-
 /**
  * Whether an Avro record represents one entry of a Connect map. Avro maps allow only non-null strings as keys, so a map
  * with any other key type is written as an array of key-value records.
  */
-export function isMapEntry(node: AvroNode): node is AvroRecord {
+export function isMapEntry(type: AvroType): type is RecordType {
+  if (type.kind !== 'record') return false
   const isMarked =
-    node.name === 'io.confluent.connect.avro.MapEntry' ||
-    node.attributes['connect.internal.type'] === 'MapEntry'
-  return (
-    isMarked && node.type === 'record' && node.fields.map(({ name }) => name).join() === 'key,value'
-  )
+    type.name.full === 'io.confluent.connect.avro.MapEntry' ||
+    type.properties.get('connect.internal.type') === 'MapEntry'
+  return isMarked && [...type.fields.keys()].join() === 'key,value'
 }
 
 /** Converts a decoded Avro value to a Connect value. The Connect schema must come from `fromAvroSchema`. */
-export function readAvroValue(node: AvroNode, schema: Schema, datum: unknown): Value {
+export function readAvroValue(type: AvroType, schema: Schema, datum: unknown): Value {
   if (datum === null) return null
   const members = datum as Record<string, unknown>
-  if (node.type === 'union') {
-    const branches = node.branches.filter(({ type }) => type !== 'null')
+  if (type.kind === 'union') {
+    const branches = type.branches.filter(({ kind }) => kind !== 'null')
     if (branches.length === 1)
-      return readAvroValue(branches[0]!, schema, members[branches[0]!.name])
+      return readAvroValue(branches[0]!, schema, members[branchNameOf(branches[0]!)])
     const entries = (schema as StructSchema).fields.map((field, index) => {
       const branch = branches[index]!
-      const isChosen = Object.hasOwn(members, branch.name)
+      const isChosen = Object.hasOwn(members, branchNameOf(branch))
       return [
         field.name,
-        isChosen ? readAvroValue(branch, field.schema, members[branch.name]) : null,
+        isChosen ? readAvroValue(branch, field.schema, members[branchNameOf(branch)]) : null,
       ]
     })
     return Object.fromEntries(entries) as Struct
   }
-  if (node.type === 'record' && schema.type === 'struct') {
+  if (type.kind === 'record' && schema.type === 'struct') {
     const struct: Record<string, Value> = {}
-    for (const [index, { name, node: child }] of node.fields.entries())
-      setField(struct, name, readAvroValue(child, schema.fields[index]!.schema, members[name]))
+    let index = 0
+    for (const { name, type: child } of type.fields.values())
+      setField(struct, name, readAvroValue(child, schema.fields[index++]!.schema, members[name]))
     return struct
   }
-  if (node.type === 'map' && schema.type === 'map')
+  if (type.kind === 'map' && schema.type === 'map')
     return new Map(
       Object.entries(members).map(([key, item]) => [
         key,
-        readAvroValue(node.items, schema.values, item),
+        readAvroValue(type.element, schema.values, item),
       ]),
     )
-  if (node.type === 'array' && schema.type === 'array')
-    return (datum as unknown[]).map((item) => readAvroValue(node.items, schema.items, item))
-  if (node.type === 'array' && schema.type === 'map') {
-    const [keys, values] = (node.items as AvroRecord).fields
+  if (type.kind === 'array' && schema.type === 'array')
+    return (datum as unknown[]).map((item) => readAvroValue(type.element, schema.items, item))
+  if (type.kind === 'array' && schema.type === 'map') {
+    const [keys, values] = (type.element as RecordType).fields.values()
     return new Map(
       (datum as { key: unknown; value: unknown }[]).map(({ key, value }) => [
-        readAvroValue(keys!.node, schema.keys, key),
-        readAvroValue(values!.node, schema.values, value),
+        readAvroValue(keys!.type, schema.keys, key),
+        readAvroValue(values!.type, schema.values, value),
       ]),
     )
   }
   const isDecimal = schema.name === logicalTypes.decimal && datum instanceof Uint8Array
   return isDecimal ? Decimal.fromBytes(datum, scaleOf(schema)) : (datum as Value)
 }
+
+/** Reports a field that the Avro schema lacks, or whose number it rounds. */
+export type OnAvroLoss = (loss: 'field' | 'digits', field: string) => void
 
 export type AvroWriter = (value: Value | undefined) => unknown
 
@@ -102,56 +106,70 @@ export type AvroWriter = (value: Value | undefined) => unknown
  * may be another version than the one that the Connect schema maps to.
  */
 export function compileAvroWriter(
-  root: AvroNode,
+  root: AvroType,
   rootSchema: Schema | undefined,
   replacesNull: boolean,
-  onLostField?: (field: string) => void,
+  onLoss?: OnAvroLoss,
 ): AvroWriter {
-  const compile = (node: AvroNode, schema: Schema | undefined, path: string): AvroWriter => {
+  const compile = (type: AvroType, schema: Schema | undefined, path: string): AvroWriter => {
     // Each Avro type's writer is compiled on first use, because compiling a recursive schema up front would never end.
     let write: ((value: Value) => unknown) | undefined
-    const isNullable = node.type === 'union' && node.branches.some(({ type }) => type === 'null')
+    const isNullable = type.kind === 'union' && type.branches.some(({ kind }) => kind === 'null')
     return (given) => {
       const value =
         schema === undefined ? (given ?? null) : applyDefault(given, schema, replacesNull)
-      if (value === null && (isNullable || node.type === 'null')) return null
+      if (value === null && (isNullable || type.kind === 'null')) return null
       write ??=
-        node.type === 'record'
-          ? compileRecord(node, schema, path, compile, onLostField)
-          : compilePresent(node, schema, path, compile)
+        type.kind === 'record'
+          ? compileRecord(type, schema, path, compile, onLoss)
+          : compilePresent(type, schema, path, compile)
       const datum = value === null ? undefined : write(value)
+      if (isRounded(type, datum, schema)) onLoss?.('digits', path || 'the value')
       if (datum !== undefined) return datum
       const where = path === '' ? 'The value' : `Field ${path}`
       throw new DataError(
-        `${where} is ${describeType(value)}, which is not valid for the Avro type ${node.name}.`,
+        `${where} is ${describeType(value)}, which is not valid for the Avro type ${logicalTypeOf(type) ?? branchNameOf(type)}.`,
       )
     }
   }
   return compile(root, rootSchema, '')
 }
 
-type Compile = (node: AvroNode, schema: Schema | undefined, path: string) => AvroWriter
+function isRounded(type: AvroType, value: unknown, schema: Schema | undefined): boolean {
+  return (
+    type.kind === 'float' &&
+    schema?.type !== 'float32' &&
+    typeof value === 'number' &&
+    roundsNumber(type, value)
+  )
+}
+
+type Compile = (type: AvroType, schema: Schema | undefined, path: string) => AvroWriter
 /** Converts a non-null Connect value for Avro. Returns undefined if it does not fit the Avro type. */
 type WritePresent = (value: Value) => unknown
 
 function compilePresent(
-  node: AvroNode,
+  type: AvroType,
   schema: Schema | undefined,
   path: string,
   compile: Compile,
 ): WritePresent {
-  if (node.type === 'union') return compileUnion(node.branches, schema, path, compile)
-  if (node.type !== 'array' && node.type !== 'map')
-    return (value) => writeScalar(node, value, schema, path)
+  if (type.kind === 'union') return compileUnion(type.branches, schema, path, compile)
+  if (type.kind !== 'array' && type.kind !== 'map')
+    return (value) => writeScalar(type, value, schema, path)
   const map = schema?.type === 'map' ? schema : undefined
-  if (node.type === 'array' && isMapEntry(node.items)) {
-    const writeKey = compile(node.items.fields[0]!.node, map?.keys, path)
-    const writeValue = compile(node.items.fields[1]!.node, map?.values, path)
+  if (type.kind === 'array' && isMapEntry(type.element)) {
+    const writeKey = compile(type.element.fields.get('key')!.type, map?.keys, path)
+    const writeValue = compile(type.element.fields.get('value')!.type, map?.values, path)
     return (value) =>
       entriesOf(value)?.map(([key, item]) => ({ key: writeKey(key), value: writeValue(item) }))
   }
-  const writeItem = compile(node.items, schema?.type === 'array' ? schema.items : map?.values, path)
-  if (node.type === 'array') return (value) => (isList(value) ? value.map(writeItem) : undefined)
+  const writeItem = compile(
+    type.element,
+    schema?.type === 'array' ? schema.items : map?.values,
+    path,
+  )
+  if (type.kind === 'array') return (value) => (isList(value) ? value.map(writeItem) : undefined)
   return (value) => {
     const entries = entriesOf(value)
     if (entries === undefined || entries.some(([key]) => typeof key !== 'string')) return undefined
@@ -160,19 +178,19 @@ function compilePresent(
 }
 
 function compileRecord(
-  node: AvroRecord,
+  type: RecordType,
   schema: Schema | undefined,
   path: string,
   compile: Compile,
-  onLostField: ((field: string) => void) | undefined,
+  onLoss: OnAvroLoss | undefined,
 ): WritePresent {
   const sources = schema?.type === 'struct' ? schema.fields : []
-  const fields = node.fields.map(({ name, node: child, attributes }) => {
+  const fields = [...type.fields.values()].map(({ name, type: child, default: written }) => {
     const source =
       sources.find((each) => each.name === name) ??
       sources.find((each) => scrubName(each.name) === name)
     const write = compile(child, source?.schema, joinPath(path, name))
-    const fallback = source === undefined ? attributes['default'] : undefined
+    const fallback = source === undefined ? written : undefined
     return { name, child, sourceName: source?.name ?? name, write, fallback }
   })
   const kept = new Set(fields.map(({ sourceName }) => sourceName))
@@ -181,32 +199,38 @@ function compileRecord(
     if (!isStruct(value)) return undefined
     if (mayDrop)
       for (const name of Object.keys(value))
-        if (!kept.has(name) && (value[name] ?? null) !== null) onLostField?.(name)
+        if (!kept.has(name) && (value[name] ?? null) !== null)
+          onLoss?.('field', joinPath(path, name))
     const datum: Record<string, unknown> = {}
     for (const { name, child, sourceName, write, fallback } of fields) {
       const member = getField(value, sourceName)
       const isMissing = member === undefined && fallback !== undefined
-      setMember(datum, name, isMissing ? avroFromJson(child, fallback, false) : write(member))
+      setMember(
+        datum,
+        name,
+        isMissing ? readAvroDefault(child, fallback, `.${joinPath(path, name)}`) : write(member),
+      )
     }
     return datum
   }
 }
 
 function compileUnion(
-  all: readonly AvroNode[],
+  all: readonly AvroType[],
   schema: Schema | undefined,
   path: string,
   compile: Compile,
 ): WritePresent {
-  const branches = all.filter(({ type }) => type !== 'null')
-  const wrap = (branch: AvroNode, branchSchema: Schema | undefined): WritePresent => {
+  const branches = all.filter(({ kind }) => kind !== 'null')
+  const wrap = (branch: AvroType, branchSchema: Schema | undefined): WritePresent => {
     const write = compile(branch, branchSchema, path)
-    return (value) => ({ [branch.name]: write(value) })
+    return (value) => ({ [branchNameOf(branch)]: write(value) })
   }
   if (schema?.type === 'struct' && schema.name === AVRO_UNION) {
     const choices = schema.fields.map((field, index) => {
       const branch =
-        branches.find(({ name }) => [name, simpleNameOf(name)].includes(field.name)) ??
+        branches.find((each) => branchNameOf(each) === field.name) ??
+        branches.find((each) => simpleNameOf(branchNameOf(each)) === field.name) ??
         branches[index]
       return { name: field.name, write: branch && wrap(branch, field.schema) }
     })
@@ -218,41 +242,67 @@ function compileUnion(
     }
   }
   const named =
-    branches.length === 1 ? branches[0] : branches.find(({ name }) => name === schema?.name)
+    branches.length === 1
+      ? branches[0]
+      : branches.find((each) => branchNameOf(each) === schema?.name)
   if (named !== undefined) return wrap(named, schema)
   const choices = branches.map((branch) => ({ branch, write: wrap(branch, schema) }))
-  const fits = (branch: AvroNode, value: Value): boolean => {
-    if (branch.type === 'array') return isList(value)
-    if (branch.type === 'map' || branch.type === 'record') return entriesOf(value) !== undefined
+  const fits = (branch: AvroType, value: Value): boolean => {
+    if (branch.kind === 'array') return isList(value)
+    if (branch.kind === 'map' || branch.kind === 'record') return entriesOf(value) !== undefined
     return writeScalar(branch, value, schema, path) !== undefined
   }
-  return (value) => choices.find(({ branch }) => fits(branch, value))?.write(value)
+  return (value) => {
+    const exact = choices.find(
+      ({ branch }) => fits(branch, value) && !isRounded(branch, value, schema),
+    )
+    return (exact ?? choices.find(({ branch }) => fits(branch, value)))?.write(value)
+  }
+}
+
+/** Converts a time to the unit of its Avro type, or returns undefined if that would round it. Other values stay. */
+function convertTimeUnit(
+  type: AvroType,
+  value: Value,
+  schema: Schema | undefined,
+): Value | undefined {
+  const isDate = value instanceof Date
+  const given = isDate ? value.getTime() : value
+  const to = unitNanosOf(logicalTypeOf(type))
+  if (to === undefined) return given
+  const from = unitNanosOf(isDate ? 'timestamp-millis' : schema && avroLogicalTypeOf(schema))
+  if (from === undefined || from === to || !fitsInteger(given, 64)) return given
+  const nanos = BigInt(given) * from
+  return nanos % to === 0n ? nanos / to : undefined
 }
 
 function writeScalar(
-  node: AvroNode,
+  type: AvroType,
   value: Value,
   schema: Schema | undefined,
   path: string,
 ): unknown {
-  const { type } = node
-  if (type === 'string' || type === 'boolean') return typeof value === type ? value : undefined
-  if (type === 'enum') return node.symbols.find((symbol) => symbol === value)
-  if (type === 'int') return fitsInteger(value, 32) ? Number(value) : undefined
-  if (type === 'long') return fitsInteger(value, 64) ? value : timeMsOf(value, undefined)
-  if (type === 'float' || type === 'double') return typeof value === 'number' ? value : undefined
-  if (type !== 'bytes' && type !== 'fixed') return undefined
+  const { kind } = type
+  if (kind === 'string' || kind === 'boolean') return typeof value === kind ? value : undefined
+  if (kind === 'enum') return type.symbols.has(value as string) ? value : undefined
+  if (kind === 'int' || kind === 'long') {
+    const integer = convertTimeUnit(type, value, schema)
+    if (!fitsInteger(integer, kind === 'int' ? 32 : 64)) return undefined
+    return kind === 'int' ? Number(integer) : integer
+  }
+  if (kind === 'float' || kind === 'double') return typeof value === 'number' ? value : undefined
+  if (kind !== 'bytes' && kind !== 'fixed') return undefined
   if (value instanceof Uint8Array)
-    return node.type !== 'fixed' || value.length === node.size ? toBuffer(value) : undefined
+    return type.kind !== 'fixed' || value.length === type.size ? toBuffer(value) : undefined
   if (!(value instanceof Decimal)) return undefined
-  const { logicalType, scale = 0 } = node.attributes
+  const scale = type.properties.get('scale') ?? 0
   const bytes = encodeDecimal(
     value,
-    logicalType === 'decimal' || !schema ? Number(scale) : scaleOf(schema),
+    logicalTypeOf(type) === 'decimal' || !schema ? Number(scale) : scaleOf(schema),
     path,
   )
-  if (node.type !== 'fixed') return bytes
-  const padding = node.size - bytes.length
+  if (type.kind !== 'fixed') return bytes
+  const padding = type.size - bytes.length
   return padding < 0
     ? undefined
     : Buffer.concat([Buffer.alloc(padding, value.unscaled < 0n ? 0xff : 0), bytes])

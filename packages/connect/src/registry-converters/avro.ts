@@ -3,15 +3,14 @@
 import { AvroSchema } from '@samsa/serde/avro'
 import type { Schema, Value } from '../api/index.ts'
 import { type AvroMappingOptions, fromAvroSchema, toAvroSchema } from './avro-schemas.ts'
-import { compileAvroWriter, readAvroValue } from './avro-values.ts'
+import { compileAvroWriter, type OnAvroLoss, readAvroValue } from './avro-values.ts'
 import type { Mapping } from './mapping.ts'
 
 export type { AvroMappingOptions }
 
 export interface AvroOptions extends AvroMappingOptions {
   readonly replacesNull: boolean
-  /** Called if a value is dropped, because the registered schema has no field for it. */
-  readonly onLostField?: (field: string) => void
+  readonly onLoss?: OnAvroLoss
 }
 
 export interface AvroEncoder {
@@ -37,7 +36,7 @@ export function createAvroMapping(options: AvroOptions): Mapping {
     },
     createWriter(source, schema) {
       const avro = new AvroSchema(source)
-      const write = compileAvroWriter(avro.root, schema, options.replacesNull, options.onLostField)
+      const write = compileAvroWriter(avro.root, schema, options.replacesNull, options.onLoss)
       return (value) => avro.encode(write(value))
     },
     createReader(source) {

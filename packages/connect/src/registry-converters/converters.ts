@@ -155,7 +155,7 @@ export const avroConverter: ConverterPlugin = defineConverter({
         isEnhanced: config['enhanced.avro.schema.support'],
         scrubsNames: config['scrub.invalid.names'],
         replacesNull: !config['ignore.default.for.nullables'],
-        onLostField: (field) => lost.add('field', field),
+        onLoss: (loss, field) => lost.add(loss, field),
       }),
     )
   },

@@ -7,12 +7,14 @@ const NAMES_CHARS_MAX = 250
 const describeLoss = {
   null: (names: string) =>
     `A null is written as zero or empty in Protobuf fields that are repeated or not optional: ${names}. Use AvroConverter or JsonConverter to keep it.`,
+  digits: (names: string) =>
+    `Numbers are rounded in fields that are floats in the registered schema: ${names}. Use a schema with doubles to keep them.`,
   field: (names: string) =>
     `Values are dropped from fields that the registered schema lacks: ${names}. Use a schema with these fields to keep them.`,
   undeclared: (names: string) =>
     `Values are dropped from fields that the record's schema does not declare: ${names}. Declare them in the producer's schema to keep them.`,
 }
-type Loss = 'null' | 'field' | 'undeclared'
+type Loss = 'null' | 'digits' | 'field' | 'undeclared'
 
 /** Names the fields whose values a converter could not keep, each once in the log, and together in the task's status. */
 export class LostValues {

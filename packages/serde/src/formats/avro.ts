@@ -1,25 +1,25 @@
+import { AvroBinary } from '../avro/binary.ts'
+import type { AvroType } from '../avro/model.ts'
+import { parseAvroLeniently } from '../avro/parse.ts'
 import type { SchemaSource } from '../schema-source.ts'
 import { translateErrors } from '../serde-error.ts'
-import { AvroBinary } from './avro-binary.ts'
-import { type AvroNode, parseAvroTree } from './avro-tree.ts'
 
-export { avroFromJson, avroToJson } from './avro-json.ts'
-export type { AvroField, AvroNode } from './avro-tree.ts'
+export { avroFromJson, avroToJson } from '../avro/value-json.ts'
 
 /**
  * A compiled Avro schema. In its values a long is a number or a bigint, bytes are a Buffer, and a union is null or
  * an object whose only key is the name of the branch.
  */
 export class AvroSchema {
-  readonly root: AvroNode
+  readonly root: AvroType
   readonly recordName: string | undefined
   readonly #binary: AvroBinary
 
   constructor(source: SchemaSource) {
-    const root = translateErrors('schema', 'Invalid Avro schema', () => parseAvroTree(source))
+    const root = translateErrors('schema', 'Invalid Avro schema', () => parseAvroLeniently(source))
     this.root = root
-    const main = root.type === 'union' ? root.branches.find(({ type }) => type !== 'null') : root
-    this.recordName = main?.type === 'record' ? main.name : undefined
+    const main = root.kind === 'union' ? root.branches.find(({ kind }) => kind !== 'null') : root
+    this.recordName = main?.kind === 'record' ? main.name.full : undefined
     this.#binary = translateErrors('schema', 'Invalid Avro schema', () => new AvroBinary(root))
   }
 
@@ -32,11 +32,11 @@ export class AvroSchema {
 
   /** Encodes a Kafka key or value in Avro. As in Confluent's serializer, top-level `bytes` get no length prefix. */
   encode(value: unknown): Buffer {
-    return this.root.type === 'bytes' ? (value as Buffer) : this.encodeDatum(value)
+    return this.root.kind === 'bytes' ? (value as Buffer) : this.encodeDatum(value)
   }
 
   decode(payload: Buffer): unknown {
-    if (this.root.type === 'bytes') return payload
+    if (this.root.kind === 'bytes') return payload
     return translateErrors('record', 'Invalid Avro data', () => this.#binary.decode(payload))
   }
 }

@@ -1,5 +1,5 @@
 import { isObject, tryParseJson } from '@samsa/base'
-import { listAvroNames } from '../formats/avro-tree.ts'
+import { listAvroNames } from '../avro/parse.ts'
 import type { SchemaFormat } from '../schema-source.ts'
 
 /** The names by which a schema is tied to others. */

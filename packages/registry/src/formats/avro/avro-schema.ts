@@ -1,4 +1,5 @@
 /** Avro schemas, with the texts and answers of Avro 1.12 for Java, which Confluent's registry uses. */
+import { AvroParser, type AvroType, shorten } from '@samsa/serde/avro-schema'
 import {
   type CompareOptions,
   type Incompatibility,
@@ -10,24 +11,31 @@ import {
 import { findDifferences } from './compare.ts'
 import { ExampleWriter } from './examples.ts'
 import { explain } from './explain.ts'
-import { type AvroType, shorten } from './model.ts'
-import { AvroParser } from './parse.ts'
 import { writeTypeScript } from './to-typescript.ts'
-import { NO_REFERENCES, type Referenced, writeText } from './write-text.ts'
+import { NO_REFERENCES, type Referenced, writeSignature, writeText } from './write-text.ts'
 
 export const parseAvro: ParseSchema = (source, budget) => {
-  const parser = new AvroParser(budget)
+  const parser = new AvroParser(budget, true)
+  const parse = (text: string): AvroType => {
+    const root = parser.parse(text)
+    for (const [first, later] of parser.redefinitions.splice(0))
+      if (writeSignature(later, budget) !== writeSignature(first, budget))
+        throw new InvalidSchemaError(
+          `the type "${shorten(later.name.full)}" has two different definitions. Rename one, or use the first by its name.`,
+        )
+    return root
+  }
   const roots: AvroType[] = []
   for (const [name, text] of source.references ?? []) {
     try {
-      roots.push(parser.parse(text))
+      roots.push(parse(text))
     } catch (error) {
       if (!(error instanceof InvalidSchemaError)) throw error
       throw new InvalidSchemaError(`in the reference "${shorten(name)}": ${error.message}`)
     }
   }
   const referenced = { roots, namedTypes: parser.listNamedTypes() }
-  return new ParsedAvroSchema(parser.parse(source.text), referenced, budget)
+  return new ParsedAvroSchema(parse(source.text), referenced, budget)
 }
 
 class ParsedAvroSchema implements ParsedSchema {

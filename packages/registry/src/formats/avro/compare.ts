@@ -3,7 +3,6 @@
  * Avro for Java. Java compares each pair of types once, assumes that a pair is compatible while it is being compared,
  * and restarts paths inside a reader's union. All three show in its results, so the order of visits here is Java's.
  */
-import { SCHEMA_DEPTH_MAX, SchemaTooComplexError, type StepBudget } from '../parsed-schema.ts'
 import {
   type AvroType,
   branchNameOf,
@@ -17,7 +16,8 @@ import {
   type NamedType,
   type RecordType,
   type UnionType,
-} from './model.ts'
+} from '@samsa/serde/avro-schema'
+import { SCHEMA_DEPTH_MAX, SchemaTooComplexError, type StepBudget } from '../parsed-schema.ts'
 
 /** A type that is used twice is reported twice, so the number of differences can be exponential in a schema's size. */
 const DIFFERENCES_MAX = 1000

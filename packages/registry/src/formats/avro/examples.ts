@@ -1,6 +1,4 @@
 /** Writes values that a writer's schema allows and a reader fails on, in the JSON that `samsa consume` prints. */
-import { SCHEMA_DEPTH_MAX, type StepBudget } from '../parsed-schema.ts'
-import type { Cause, Difference, Step } from './compare.ts'
 import {
   type AvroType,
   branchNameOf,
@@ -10,7 +8,9 @@ import {
   printedScaleOf,
   type RecordType,
   type UnionType,
-} from './model.ts'
+} from '@samsa/serde/avro-schema'
+import { SCHEMA_DEPTH_MAX, type StepBudget } from '../parsed-schema.ts'
+import type { Cause, Difference, Step } from './compare.ts'
 
 const EXAMPLE_LENGTH_MAX = 65_536
 /** The examples of one comparison have a limit of their own, so that they leave most of a request's steps to others. */

@@ -1,7 +1,7 @@
 /** Says in a user's terms where two Avro schemas differ, what has changed, and how to fix the proposed schema. */
+import { type AvroType, isCollection, isNamed, shorten } from '@samsa/serde/avro-schema'
 import type { Incompatibility } from '../parsed-schema.ts'
 import { canAlias, type Cause, type Difference } from './compare.ts'
-import { type AvroType, isCollection, isNamed, shorten } from './model.ts'
 
 const LISTED_MAX = 8
 const FIELD_LENGTH_MAX = 400

@@ -1,23 +1,13 @@
 /** The order and spelling of properties and defaults in Confluent's normalized form of an Avro schema. */
+import {
+  type AvroType,
+  type FixedType,
+  type JsonMembers,
+  type JsonNode,
+  logicalTypeOf,
+  type PrimitiveType,
+} from '@samsa/serde/avro-schema'
 import { shortenFloat } from '@samsa/serde'
-import type { JsonMembers, JsonNode } from './jackson.ts'
-import type { AvroType, FixedType, PrimitiveType } from './model.ts'
-
-/** The types that each logical type other than `decimal` may annotate. A fixed is followed by its size. */
-const LOGICAL_TYPES: ReadonlyMap<JsonNode | undefined, readonly string[]> = new Map([
-  ['big-decimal', ['bytes']],
-  ['uuid', ['string', 'fixed 16']],
-  ['duration', ['fixed 12']],
-  ['date', ['int']],
-  ['time-millis', ['int']],
-  ['time-micros', ['long']],
-  ['timestamp-millis', ['long']],
-  ['timestamp-micros', ['long']],
-  ['timestamp-nanos', ['long']],
-  ['local-timestamp-millis', ['long']],
-  ['local-timestamp-micros', ['long']],
-  ['local-timestamp-nanos', ['long']],
-])
 
 /** Sorts properties by name, after those that define a valid logical type of `type`. */
 export function normalizeProperties(properties: JsonMembers, type?: AvroType): JsonMembers {
@@ -30,12 +20,9 @@ export function normalizeProperties(properties: JsonMembers, type?: AvroType): J
 }
 
 function listLogicalKeys(type: AvroType): string[] {
-  if (type.kind === 'union') return []
-  const name = type.properties.get('logicalType')
-  if (name === 'decimal')
-    return type.kind === 'bytes' || type.kind === 'fixed' ? listDecimalKeys(type) : []
-  const base = type.kind === 'fixed' ? `fixed ${type.size}` : type.kind
-  return LOGICAL_TYPES.get(name)?.includes(base) ? ['logicalType'] : []
+  const name = logicalTypeOf(type)
+  if (name === 'decimal') return listDecimalKeys(type as PrimitiveType | FixedType)
+  return name === undefined ? [] : ['logicalType']
 }
 
 function listDecimalKeys(type: PrimitiveType | FixedType): string[] {

@@ -1,5 +1,4 @@
 /** Writes TypeScript declarations for the JSON that `samsa consume` prints for an Avro schema. */
-import { TypeNames, writeDocComment, writePropertyName, writeStringLiteral } from '../typescript.ts'
 import {
   type AvroType,
   branchNameOf,
@@ -10,7 +9,8 @@ import {
   type PrimitiveType,
   printedScaleOf,
   type UnionType,
-} from './model.ts'
+} from '@samsa/serde/avro-schema'
+import { TypeNames, writeDocComment, writePropertyName, writeStringLiteral } from '../typescript.ts'
 
 const FLOAT = "number | 'NaN' | 'Infinity' | '-Infinity'"
 

@@ -1,16 +1,19 @@
 /** Writes an Avro schema as `Schema.toString` of Avro for Java does, which is the text that Confluent's registry stores. */
-import { InvalidSchemaError, SCHEMA_DEPTH_MAX, type StepBudget } from '../parsed-schema.ts'
-import { type JsonMembers, type JsonNode, writeJson } from './jackson.ts'
 import {
   type AvroType,
   elementKeyOf,
+  failTooDeep,
   type Field,
   isCollection,
   isNamed,
+  type JsonMembers,
+  type JsonNode,
   type Name,
   type NamedType,
   PRIMITIVES,
-} from './model.ts'
+  writeJson,
+} from '@samsa/serde/avro-schema'
+import { SCHEMA_DEPTH_MAX, type StepBudget } from '../parsed-schema.ts'
 import { normalizeProperties, normalizeValue } from './normalize.ts'
 
 /** A type with one of these names is always written with its namespace. */
@@ -43,12 +46,6 @@ export function writeText(
 /** Returns a text that is equal for two definitions of a name if Java accepts the second. Docs and aliases may differ. */
 export function writeSignature(type: NamedType, budget: StepBudget): string {
   return writeJson(new SchemaWriter('signature', NO_REFERENCES, budget).build(type, '', 1))
-}
-
-export function failTooDeep(): never {
-  throw new InvalidSchemaError(
-    `the schema is nested more than ${SCHEMA_DEPTH_MAX} levels deep, counting its references. Flatten it.`,
-  )
 }
 
 class SchemaWriter {

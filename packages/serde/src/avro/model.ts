@@ -1,5 +1,5 @@
 /** A parsed Avro schema. All uses of a named type share one object, so a recursive type forms a cycle. */
-import type { JsonMembers, JsonNode } from './jackson.ts'
+import type { JsonMembers, JsonNode } from './schema-json.ts'
 
 export const PRIMITIVES = [
   'null',
@@ -97,14 +97,45 @@ export function namesBranches({ branches }: UnionType): boolean {
   return branches.length > 2 || branches.filter(({ kind }) => kind !== 'null').length > 1
 }
 
+/** The types that each logical type other than `decimal` may annotate. A fixed is followed by its size. */
+const LOGICAL_TYPES: ReadonlyMap<JsonNode | undefined, readonly string[]> = new Map([
+  ['big-decimal', ['bytes']],
+  ['uuid', ['string', 'fixed 16']],
+  ['duration', ['fixed 12']],
+  ['date', ['int']],
+  ['time-millis', ['int']],
+  ['time-micros', ['long']],
+  ['timestamp-millis', ['long']],
+  ['timestamp-micros', ['long']],
+  ['timestamp-nanos', ['long']],
+  ['local-timestamp-millis', ['long']],
+  ['local-timestamp-micros', ['long']],
+  ['local-timestamp-nanos', ['long']],
+])
+
+/** Returns a type's logical type, unless it is unknown or on the wrong type. A decimal's digits are not checked. */
+export function logicalTypeOf(type: AvroType): string | undefined {
+  if (type.kind === 'union') return undefined
+  const name = type.properties.get('logicalType')
+  if (name === 'decimal') return type.kind === 'bytes' || type.kind === 'fixed' ? name : undefined
+  const base = type.kind === 'fixed' ? `fixed ${type.size}` : type.kind
+  return LOGICAL_TYPES.get(name)?.includes(base) ? (name as string) : undefined
+}
+
 const PRINTED_SCALE_MAX = 20_000
 
 /** The number of decimal places if `samsa consume` prints bytes or a fixed as a number. */
-export function printedScaleOf({ properties }: PrimitiveType | FixedType): number | undefined {
-  if (properties.get('logicalType') !== 'decimal') return undefined
+export function printedScaleOf(type: AvroType): number | undefined {
+  if (type.kind === 'union' || logicalTypeOf(type) !== 'decimal') return undefined
+  const { properties } = type
   const written = properties.has('scale') ? properties.get('scale') : 0
   const scale = typeof written === 'bigint' || typeof written === 'number' ? Number(written) : -1
   return Number.isInteger(scale) && scale >= 0 && scale <= PRINTED_SCALE_MAX ? scale : undefined
+}
+
+/** A decimal's number of digits, or NaN if it declares none. */
+export function precisionOf(type: AvroType): number {
+  return type.kind === 'union' ? NaN : Number(type.properties.get('precision'))
 }
 
 /** Shortens text from a schema for a message. */

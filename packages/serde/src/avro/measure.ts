@@ -1,6 +1,6 @@
 import { SerdeError } from '../serde-error.ts'
 import { VarintReader } from '../wire.ts'
-import type { AvroNode } from './avro-tree.ts'
+import type { AvroType } from './model.ts'
 
 const DEPTH_MAX = 500
 /** Limits the Avro nulls and empty records in a payload. They take no bytes, so its length does not limit them. */
@@ -16,33 +16,33 @@ function fail(problem: string): never {
  * Validates Avro binary data without allocating, and returns its length. The avsc library trusts an array's item count,
  * so six malicious bytes could otherwise exhaust the heap.
  */
-export function measureAvro(root: AvroNode, payload: Buffer): number {
+export function measureAvro(root: AvroType, payload: Buffer): number {
   const reader = new VarintReader(payload)
   let valuesLeft = payload.length * VALUES_PER_BYTE_MAX + EMPTY_VALUES_MAX
-  const skip = (node: AvroNode, depth: number): void => {
+  const skip = (type: AvroType, depth: number): void => {
     if (--valuesLeft < 0) fail('it has too many empty values')
     if (depth > DEPTH_MAX) fail(`it is nested more than ${DEPTH_MAX} deep`)
-    switch (node.type) {
+    switch (type.kind) {
       case 'null':
       case 'boolean':
       case 'float':
       case 'double':
-        return reader.skip(FIXED_SIZES[node.type])
+        return reader.skip(FIXED_SIZES[type.kind])
       case 'int':
         return skipInt(reader)
       case 'long':
         return skipLong(reader)
       case 'enum':
-        return void (node.symbols[reader.read()] ?? fail('an enum has no such symbol'))
+        return skipSymbol(reader, type.symbols.size)
       case 'bytes':
       case 'string':
         return reader.skip(reader.read())
       case 'fixed':
-        return reader.skip(node.size)
+        return reader.skip(type.size)
       case 'union':
-        return skip(node.branches[reader.read()] ?? fail('a union has no such branch'), depth + 1)
+        return skip(type.branches[reader.read()] ?? fail('a union has no such branch'), depth + 1)
       case 'record':
-        for (const field of node.fields) skip(field.node, depth + 1)
+        for (const field of type.fields.values()) skip(field.type, depth + 1)
         return
       case 'array':
       case 'map':
@@ -51,8 +51,8 @@ export function measureAvro(root: AvroNode, payload: Buffer): number {
           if (count < 0) reader.read()
           if (Math.abs(count) > valuesLeft) fail('an array or map has too many items for its size')
           for (let left = Math.abs(count); left > 0; left--) {
-            if (node.type === 'map') reader.skip(reader.read())
-            skip(node.items, depth + 1)
+            if (type.kind === 'map') reader.skip(reader.read())
+            skip(type.element, depth + 1)
           }
         }
     }
@@ -63,6 +63,11 @@ export function measureAvro(root: AvroNode, payload: Buffer): number {
   if (reader.remaining > 0 && payload.subarray(reader.at).some((byte) => byte !== 0))
     fail('it has trailing data, so it was written with another schema')
   return reader.at
+}
+
+function skipSymbol(reader: VarintReader, symbolsCount: number): void {
+  const index = reader.read()
+  if (index < 0 || index >= symbolsCount) fail('an enum has no such symbol')
 }
 
 function skipInt(reader: VarintReader): void {

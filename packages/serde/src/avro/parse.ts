@@ -1,9 +1,10 @@
 /**
- * Parses Avro schemas with the rules of Confluent's registry in its default configuration. Those are the rules of Avro
- * 1.12 for Java, except that namespaces and the defaults of fields are not validated.
+ * The parser of Avro schemas. Its strict rules are those of Confluent's registry in its default configuration: the rules
+ * of Avro 1.12 for Java, except that namespaces and the defaults of fields are not validated. Records are read with
+ * lenient rules, because other registries accept more. A schema that passes the strict rules means the same under both.
  */
-import { InvalidSchemaError, SCHEMA_DEPTH_MAX, type StepBudget } from '../parsed-schema.ts'
-import { type JsonMembers, type JsonNode, readJson, writeJson } from './jackson.ts'
+import { InvalidSchemaError, SCHEMA_DEPTH_MAX, StepBudget } from '../schema-limits.ts'
+import type { SchemaSource } from '../schema-source.ts'
 import {
   type AvroType,
   branchNameOf,
@@ -11,13 +12,14 @@ import {
   type EnumType,
   type Field,
   type FixedType,
+  isCollection,
   type Name,
   type Named,
   type NamedType,
   PRIMITIVES,
   shorten,
 } from './model.ts'
-import { failTooDeep, writeSignature } from './write-text.ts'
+import { type JsonMembers, type JsonNode, readJson, writeJson } from './schema-json.ts'
 
 const NAME_LENGTH_MAX = 4096
 /** The largest array that Java allocates. */
@@ -37,45 +39,113 @@ interface Scope {
   /** The location for messages, such as `the field Order.price`. */
   readonly where: string
   readonly depth: number
+  readonly isStrict: boolean
+}
+
+/** A type that was used before its definition. */
+interface ForwardUse {
+  /** The object that the definition fills in. */
+  readonly type: NamedType
+  readonly writtenName: string
+  readonly scope: Scope
 }
 
 function fail({ where }: Scope, problem: string): never {
   throw new InvalidSchemaError(`${shorten(where, 200)} ${problem}`)
 }
 
+/** Reports a problem that does not affect how values are encoded. */
+function failIfStrict(scope: Scope, problem: string): void {
+  if (scope.isStrict) fail(scope, problem)
+}
+
+function failUndefined({ type, scope }: ForwardUse): never {
+  fail(
+    scope,
+    `has the undefined type ${quote(type.name.full)}. Define it, or add a reference to the schema that does.`,
+  )
+}
+
+export function failTooDeep(): never {
+  throw new InvalidSchemaError(
+    `the schema is nested more than ${SCHEMA_DEPTH_MAX} levels deep, counting its references. Flatten it.`,
+  )
+}
+
 function quote(value: JsonNode): string {
   return shorten(writeJson(value))
 }
 
+/** Parses a schema for reading and writing records. Its references may come in any order. */
+export function parseAvroLeniently({ text, references }: SchemaSource): AvroType {
+  const parser = new AvroParser(new StepBudget(Infinity), false)
+  for (const reference of references?.values() ?? []) parser.parse(reference)
+  const root = parser.parse(text)
+  const missing = new Map<AvroType, ForwardUse>(
+    parser.resolveForwardUses().map((use) => [use.type, use]),
+  )
+  // An undefined type in an unused part of a reference does no harm.
+  const used = new Set([root])
+  for (const type of used) {
+    if (missing.has(type)) failUndefined(missing.get(type)!)
+    if (isCollection(type)) used.add(type.element)
+    if (type.kind === 'union') for (const branch of type.branches) used.add(branch)
+    if (type.kind === 'record') for (const field of type.fields.values()) used.add(field.type)
+  }
+  return root
+}
+
+/**
+ * Lists the full names that a schema defines, outermost first, and those that it uses without defining them. The lists
+ * of an invalid schema end at its first error.
+ */
+export function listAvroNames(text: string): {
+  readonly defined: readonly string[]
+  readonly missing: readonly string[]
+} {
+  const parser = new AvroParser(new StepBudget(Infinity), false)
+  try {
+    parser.parse(text)
+  } catch (error) {
+    if (!(error instanceof InvalidSchemaError)) throw error
+  }
+  return {
+    defined: [...parser.listNamedTypes()].map(({ name }) => name.full),
+    missing: parser.resolveForwardUses().map(({ type }) => type.name.full),
+  }
+}
+
 /** Parses a schema's references and then the schema. Each may use the named types of those before it. */
 export class AvroParser {
+  /** Under the strict rules, the definitions of one name. The caller must check that they are equivalent. */
+  readonly redefinitions: [first: NamedType, later: NamedType][] = []
   readonly #budget: StepBudget
+  readonly #isStrict: boolean
   readonly #defined = new Map<string, NamedType>()
-  /** Types that were used before their definition. Each is an object that the definition fills in. */
-  readonly #awaited = new Map<string, { readonly type: NamedType; readonly scope: Scope }>()
-  #redefinitions: NamedType[] = []
+  readonly #awaited = new Map<string, ForwardUse>()
 
-  constructor(budget: StepBudget) {
+  constructor(budget: StepBudget, isStrict: boolean) {
     this.#budget = budget
+    this.#isStrict = isStrict
   }
 
   parse(text: string): AvroType {
-    const json = readJson(text, this.#budget)
-    const root = this.#parseType(json, { namespace: '', where: 'the schema', depth: 1 })
-    for (const [name, { scope }] of this.#awaited)
-      fail(
-        scope,
-        `has the undefined type ${quote(name)}. Define it, or add a reference to the schema that does.`,
-      )
-    for (const type of this.#redefinitions) {
-      const first = this.#defined.get(type.name.full)!
-      if (writeSignature(type, this.#budget) === writeSignature(first, this.#budget)) continue
-      throw new InvalidSchemaError(
-        `the type ${quote(type.name.full)} has two different definitions. Rename one, or use the first by its name.`,
-      )
-    }
-    this.#redefinitions = []
+    const isStrict = this.#isStrict
+    const json = readJson(text, this.#budget, isStrict)
+    const root = this.#parseType(json, { namespace: '', where: 'the schema', depth: 1, isStrict })
+    if (isStrict) for (const use of this.#awaited.values()) failUndefined(use)
     return root
+  }
+
+  /** Lets a name that its namespace never defined stand for a type without a namespace. Returns the undefined rest. */
+  resolveForwardUses(): ForwardUse[] {
+    const missing = []
+    for (const use of this.#awaited.values()) {
+      const definition = this.#defined.get(use.writtenName)
+      if (definition === undefined) missing.push(use)
+      else Object.assign(use.type, definition)
+    }
+    return missing
   }
 
   listNamedTypes(): Set<NamedType> {
@@ -84,13 +154,14 @@ export class AvroParser {
 
   #parseType(json: JsonNode, scope: Scope): AvroType {
     this.#budget.spend()
-    if (scope.depth > SCHEMA_DEPTH_MAX) failTooDeep()
+    if (scope.isStrict && scope.depth > SCHEMA_DEPTH_MAX) failTooDeep()
     if (typeof json === 'string') return this.#findType(json, scope)
     const inner = { ...scope, depth: scope.depth + 1 }
     if (Array.isArray(json)) return this.#parseUnion(json, inner)
     if (!(json instanceof Map))
       fail(scope, `has the type ${quote(json)}. A type is a name in quotes, an object or an array.`)
     const kind = json.get('type')
+    if (!scope.isStrict && typeof kind === 'object') return this.#parseType(kind, inner)
     if (typeof kind !== 'string')
       fail(scope, 'needs a "type" that is a string, such as "record", "array" or "int"')
     if (kind === 'record' || kind === 'error') return this.#parseRecord(json, inner)
@@ -115,14 +186,15 @@ export class AvroParser {
       this.#defined.get(name.full) ?? this.#defined.get(text) ?? this.#awaited.get(name.full)?.type
     if (known !== undefined) return known
     const type = { kind: 'record', name } as NamedType
-    this.#awaited.set(name.full, { type, scope })
+    this.#awaited.set(name.full, { type, writtenName: text, scope })
     return type
   }
 
-  /** Returns the object that stands for a named type. If the name is defined twice, that is the first definition. */
+  /** Returns the object that stands for a named type. A second definition replaces the first only if lenient. */
   #define(type: NamedType): NamedType {
     const { full } = type.name
-    if (this.#defined.has(full)) this.#redefinitions.push(type)
+    const first = this.#defined.get(full)
+    if (first !== undefined && this.#isStrict) this.redefinitions.push([first, type])
     else this.#defined.set(full, Object.assign(this.#awaited.get(full)?.type ?? type, type))
     this.#awaited.delete(full)
     return this.#defined.get(full)!
@@ -157,7 +229,10 @@ export class AvroParser {
     const name = this.#qualify(text, getText(json, 'namespace') ?? scope.namespace, scope)
     requireName(name.simple, 'type name', scope)
     if (PRIMITIVES.some((each) => each === name.full))
-      fail(scope, `defines a type with the name of the primitive type "${name.full}". Rename it.`)
+      failIfStrict(
+        scope,
+        `defines a type with the name of the primitive type "${name.full}". Rename it.`,
+      )
     const own = { ...scope, where: `the type ${name.simple}` }
     const aliases = new Map<string, Name>()
     for (const written of parseAliases(json, own)) {
@@ -172,7 +247,7 @@ export class AvroParser {
   #parseRecord(json: JsonMembers, outer: Scope): AvroType {
     const named = this.#parseNamed(json, outer)
     const { simple, namespace } = named.name
-    const scope = { namespace, where: `the record ${simple}`, depth: outer.depth }
+    const scope = { ...outer, namespace, where: `the record ${simple}` }
     const listed = json.get('fields')
     if (!Array.isArray(listed)) fail(scope, 'needs "fields", an array')
     const fields = new Map<string, Field>()
@@ -198,13 +273,13 @@ export class AvroParser {
     const type = this.#parseType(json.get('type')!, scope)
     const order = json.has('order') ? getText(json, 'order')?.toLowerCase() : 'ascending'
     if (order === undefined || !ORDERS.includes(order))
-      fail(scope, `has an invalid "order". Use one of ${ORDERS.join(', ')}.`)
+      failIfStrict(scope, `has an invalid "order". Use one of ${ORDERS.join(', ')}.`)
     return {
       name,
       type,
       doc: getText(json, 'doc'),
       default: parseDefault(json.get('default'), type, scope),
-      order,
+      order: order ?? 'ascending',
       aliases: parseAliases(json, scope),
       properties: omit(json, FIELD_KEYS),
     }
@@ -225,12 +300,12 @@ function omit(json: JsonMembers, keys: readonly string[]): JsonMembers {
 
 function requireShortName(name: string, scope: Scope): void {
   if (name.length > NAME_LENGTH_MAX)
-    fail(scope, `has a name of more than ${NAME_LENGTH_MAX} characters. Shorten it.`)
+    failIfStrict(scope, `has a name of more than ${NAME_LENGTH_MAX} characters. Shorten it.`)
 }
 
 function requireName(name: string, role: string, scope: Scope): void {
   requireShortName(name, scope)
-  if (NAME.test(name)) return
+  if (!scope.isStrict || NAME.test(name)) return
   fail(
     scope,
     `has the invalid ${role} ${quote(name)}. Use letters, digits and underscores, and do not begin with a digit.`,
@@ -240,9 +315,10 @@ function requireName(name: string, role: string, scope: Scope): void {
 function parseAliases(json: JsonMembers, scope: Scope): string[] {
   const aliases = json.get('aliases')
   if (aliases === undefined) return []
-  if (!Array.isArray(aliases) || !aliases.every((alias) => typeof alias === 'string'))
-    fail(scope, 'has "aliases" that are not an array of strings')
-  return [...new Set(aliases)]
+  if (Array.isArray(aliases) && aliases.every((alias) => typeof alias === 'string'))
+    return [...new Set(aliases)]
+  failIfStrict(scope, 'has "aliases" that are not an array of strings')
+  return []
 }
 
 /** JSON has no number for NaN and infinity, so Java reads a string as the default of a float or a double. */
@@ -252,9 +328,9 @@ function parseDefault(
   scope: Scope,
 ): JsonNode | undefined {
   if (typeof json !== 'string' || (kind !== 'float' && kind !== 'double')) return json
-  if (!JAVA_DOUBLE.test(json.trim()))
-    fail(scope, `is a ${kind} with the default ${quote(json)}. Use a number.`)
-  return Number.parseFloat(json)
+  if (JAVA_DOUBLE.test(json.trim())) return Number.parseFloat(json)
+  failIfStrict(scope, `is a ${kind} with the default ${quote(json)}. Use a number.`)
+  return json
 }
 
 function parseEnum(json: JsonMembers, named: Named, outer: Scope): EnumType {
@@ -270,12 +346,13 @@ function parseEnum(json: JsonMembers, named: Named, outer: Scope): EnumType {
   }
   const fallback = getText(json, 'default')
   if (fallback !== undefined && !symbols.has(fallback))
-    fail(scope, `has the default ${quote(fallback)}, which is not one of its symbols`)
+    failIfStrict(scope, `has the default ${quote(fallback)}, which is not one of its symbols`)
   return { kind: 'enum', ...named, symbols, default: fallback }
 }
 
 function parseFixed(json: JsonMembers, named: Named, outer: Scope): FixedType {
-  const size = json.get('size')
+  const written = json.get('size')
+  const size = !outer.isStrict && Number.isInteger(written) ? BigInt(written as number) : written
   const scope = { ...outer, where: `the fixed type ${named.name.simple}` }
   if (typeof size !== 'bigint' || size < 0 || size > FIXED_BYTES_MAX)
     fail(scope, `needs a "size", an integer from 0 to ${FIXED_BYTES_MAX}`)

@@ -1,10 +1,15 @@
 import avro from 'avsc'
 import { type Json, narrowInteger, setMember } from '../json.ts'
-import { measureAvro } from './avro-measure.ts'
-import type { AvroNode } from './avro-tree.ts'
+import { measureAvro } from './measure.ts'
+import {
+  type AvroType,
+  branchNameOf,
+  type EnumType,
+  type RecordType,
+  type UnionType,
+} from './model.ts'
 
 type Members = Record<string, unknown>
-type NodeOf<Type> = Extract<AvroNode, { type: Type }>
 
 /** An Avro type as rewritten for the avsc library, with functions that convert values to and from that form. */
 interface Adapter {
@@ -20,26 +25,26 @@ interface Adapter {
  * gets a copy of the schema with generated ones.
  */
 export class AvroBinary {
-  readonly #root: AvroNode
+  readonly #root: AvroType
   readonly #adapter: Adapter
-  readonly #type: avro.Type
+  readonly #codec: avro.Type
 
-  constructor(root: AvroNode) {
+  constructor(root: AvroType) {
     this.#root = root
     this.#adapter = new AdapterBuilder().build(root)
-    this.#type = avro.Type.forSchema(this.#adapter.schema as avro.Schema, {
+    this.#codec = avro.Type.forSchema(this.#adapter.schema as avro.Schema, {
       wrapUnions: true,
       registry: { long: createExactLong() },
     })
   }
 
   encode(value: unknown): Buffer {
-    return this.#type.toBuffer(this.#adapter.toAvsc(value))
+    return this.#codec.toBuffer(this.#adapter.toAvsc(value))
   }
 
   decode(payload: Buffer): unknown {
     const bytes = payload.subarray(0, measureAvro(this.#root, payload))
-    return this.#adapter.fromAvsc(this.#type.fromBuffer(bytes))
+    return this.#adapter.fromAvsc(this.#codec.fromBuffer(bytes))
   }
 }
 
@@ -68,41 +73,41 @@ function toWellFormed(value: unknown): unknown {
 }
 
 class AdapterBuilder {
-  readonly #named = new Map<AvroNode, Adapter>()
+  readonly #named = new Map<AvroType, Adapter>()
 
-  build(node: AvroNode): Adapter {
-    const known = this.#named.get(node)
+  build(type: AvroType): Adapter {
+    const known = this.#named.get(type)
     if (known !== undefined) return { ...known, schema: known.name }
-    const { type } = node
-    if (type === 'record') return this.#buildRecord(node)
-    if (type === 'enum') return this.#buildEnum(node)
-    if (type === 'fixed') return this.#define(node, { type, size: node.size }, UNCHANGED)
-    if (type === 'union') return this.#buildUnion(node)
-    if (type === 'map') return this.#buildMap(node, this.build(node.items))
-    if (type === 'string') return { name: type, schema: type, ...UNCHANGED, toAvsc: toWellFormed }
-    if (type !== 'array') return { name: type, schema: type, ...UNCHANGED }
-    const items = this.build(node.items)
+    const { kind } = type
+    if (kind === 'record') return this.#buildRecord(type)
+    if (kind === 'enum') return this.#buildEnum(type)
+    if (kind === 'fixed') return this.#define(type, { type: kind, size: type.size }, UNCHANGED)
+    if (kind === 'union') return this.#buildUnion(type)
+    if (kind === 'map') return this.#buildMap(type, this.build(type.element))
+    if (kind === 'string') return { name: kind, schema: kind, ...UNCHANGED, toAvsc: toWellFormed }
+    if (kind !== 'array') return { name: kind, schema: kind, ...UNCHANGED }
+    const items = this.build(type.element)
     return {
-      name: type,
-      schema: { type, items: items.schema },
+      name: kind,
+      schema: { type: kind, items: items.schema },
       toAvsc: (value) => (value as unknown[]).map((item) => items.toAvsc(item)),
       fromAvsc: (value) => (value as unknown[]).map((item) => items.fromAvsc(item)),
     }
   }
 
-  #define(node: AvroNode, schema: Record<string, Json>, conversions: typeof UNCHANGED): Adapter {
+  #define(type: AvroType, schema: Record<string, Json>, conversions: typeof UNCHANGED): Adapter {
     const name = `T${this.#named.size}`
     const adapter = { name, schema: { ...schema, name }, ...conversions }
-    this.#named.set(node, adapter)
+    this.#named.set(type, adapter)
     return adapter
   }
 
-  #buildRecord(node: NodeOf<'record'>): Adapter {
+  #buildRecord(type: RecordType): Adapter {
     const fields: Json[] = []
     const members: { name: string; alias: string; adapter: Adapter }[] = []
     // An Avro record can be recursive, so its type is registered before its fields are built.
     const record = this.#define(
-      node,
+      type,
       { type: 'record', fields },
       {
         toAvsc(value) {
@@ -119,8 +124,8 @@ class AdapterBuilder {
         },
       },
     )
-    for (const [index, field] of node.fields.entries()) {
-      const [alias, adapter] = [`f${index}`, this.build(field.node)]
+    for (const [index, field] of [...type.fields.values()].entries()) {
+      const [alias, adapter] = [`f${index}`, this.build(field.type)]
       fields.push({ name: alias, type: adapter.schema })
       members.push({ name: field.name, alias, adapter })
     }
@@ -128,24 +133,25 @@ class AdapterBuilder {
   }
 
   /** Maps an Avro enum to a record with one int. The bytes are the same, and avsc has no symbol names to reject. */
-  #buildEnum(node: NodeOf<'enum'>): Adapter {
-    const indexes = new Map(node.symbols.map((symbol, index) => [symbol, index]))
+  #buildEnum(type: EnumType): Adapter {
+    const symbols = [...type.symbols]
+    const indexes = new Map(symbols.map((symbol, index) => [symbol, index]))
     const schema = { type: 'record', fields: [{ name: 'index', type: 'int' }] }
-    return this.#define(node, schema, {
+    return this.#define(type, schema, {
       toAvsc: (value) => ({ index: indexes.get(value as string) }),
-      fromAvsc: (value) => node.symbols[(value as { index: number }).index],
+      fromAvsc: (value) => symbols[(value as { index: number }).index],
     })
   }
 
   /** Encodes an Avro map as an array of entries, which has the same bytes, since avsc loses the key `__proto__`. */
-  #buildMap(node: AvroNode, values: Adapter): Adapter {
+  #buildMap(type: AvroType, values: Adapter): Adapter {
     const fields = [
       { name: 'key', type: 'string' },
       { name: 'item', type: values.schema },
     ]
     const items = { type: 'record', name: `Entry${this.#named.size}`, fields }
     const schema = { type: 'record', fields: [{ name: 'entries', type: { type: 'array', items } }] }
-    return this.#define(node, schema, {
+    return this.#define(type, schema, {
       toAvsc: (value) => ({
         entries: Object.entries(value as Members).map(([key, item]) => ({
           key: toWellFormed(key),
@@ -162,8 +168,11 @@ class AdapterBuilder {
     })
   }
 
-  #buildUnion(node: NodeOf<'union'>): Adapter {
-    const branches = node.branches.map((each) => ({ name: each.name, adapter: this.build(each) }))
+  #buildUnion(type: UnionType): Adapter {
+    const branches = type.branches.map((each) => ({
+      name: branchNameOf(each),
+      adapter: this.build(each),
+    }))
     return {
       name: 'union',
       // The avsc library rejects an empty Avro union, so it gets a dummy int branch that no value uses.

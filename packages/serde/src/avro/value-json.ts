@@ -1,0 +1,203 @@
+// Converts between Avro values and two styles of JSON. Avro's standard JSON encoding wraps a union's value in its type
+// name, as in `{"string":"a"}`, and writes a decimal as bytes. The plain style wraps a value only if its union has
+// several non-null types, and writes a decimal as a number.
+import {
+  getMember,
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  numberTextOf,
+  readFloat,
+  shortenFloat,
+} from '../json.ts'
+import { SerdeError } from '../serde-error.ts'
+import {
+  type AvroType,
+  branchNameOf,
+  namesBranches,
+  precisionOf,
+  printedScaleOf,
+  type UnionType,
+} from './model.ts'
+import { type JsonNode, toPlainJson } from './schema-json.ts'
+
+export function avroToJson(type: AvroType, value: unknown, isPlain: boolean): Json {
+  const members = value as Record<string, unknown>
+  if (value === null) return null
+  if (type.kind === 'union') {
+    const branch = type.branches.find((each) => Object.hasOwn(members, branchNameOf(each)))!
+    const json = avroToJson(branch, members[branchNameOf(branch)], isPlain)
+    return isPlain && !namesBranches(type) ? json : { [branchNameOf(branch)]: json }
+  }
+  if (type.kind === 'record')
+    return Object.fromEntries(
+      [...type.fields.values()].map((field) => [
+        field.name,
+        avroToJson(field.type, members[field.name], isPlain),
+      ]),
+    )
+  if (type.kind === 'array')
+    return (value as unknown[]).map((item) => avroToJson(type.element, item, isPlain))
+  if (type.kind === 'map')
+    return Object.fromEntries(
+      Object.entries(members).map(([key, item]) => [key, avroToJson(type.element, item, isPlain)]),
+    )
+  if (Buffer.isBuffer(value)) {
+    const scale = isPlain ? printedScaleOf(type) : undefined
+    return scale === undefined ? value.toString('latin1') : formatDecimal(value, scale)
+  }
+  if (typeof value === 'number' && !Number.isFinite(value)) return String(value)
+  if (Object.is(value, -0)) return new JsonNumber('-0.0')
+  return type.kind === 'float' ? shortenFloat(value as number) : (value as Json)
+}
+
+function formatDecimal(bytes: Buffer, scale: number): JsonNumber {
+  const unscaled = BigInt.asIntN(bytes.length * 8, BigInt(`0x0${bytes.toString('hex')}`))
+  const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0')
+  const text = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+  return new JsonNumber(unscaled < 0n ? `-${text}` : text)
+}
+
+/** Converts text to the bytes of an Avro decimal; undefined unless it is a number within the scale and precision. */
+function parseDecimal(text: string, type: AvroType, scale: number): Buffer | undefined {
+  const [, whole, fraction = '', exponent = '0'] =
+    /^(-?\d+)(?:\.(\d+))?(?:e([+-]?\d{1,4}))?$/i.exec(text) ?? []
+  if (whole === undefined) return undefined
+  const shift = scale - fraction.length + Number(exponent)
+  const digits = BigInt(whole + fraction)
+  const factor = 10n ** BigInt(Math.abs(shift))
+  if (shift < 0 && digits % factor !== 0n) return undefined
+  const unscaled = shift < 0 ? digits / factor : digits * factor
+  if (String(unscaled).replace('-', '').length > precisionOf(type)) return undefined
+  const needed = ((unscaled < 0n ? ~unscaled : unscaled).toString(2).length >> 3) + 1
+  const size = type.kind === 'fixed' ? type.size : needed
+  if (size < needed) return undefined
+  return Buffer.from(
+    BigInt.asUintN(size * 8, unscaled)
+      .toString(16)
+      .padStart(size * 2, '0'),
+    'hex',
+  )
+}
+
+/** Converts JSON to an Avro primitive, enum or fixed value; undefined on a mismatch and for other types. */
+function readScalar(type: AvroType, json: Json, isPlain: boolean): unknown {
+  const { kind } = type
+  if (kind === 'null') return json === null ? null : undefined
+  if (kind === 'boolean' || kind === 'string') return typeof json === kind ? json : undefined
+  if (kind === 'enum') return type.symbols.has(json as string) ? json : undefined
+  if (kind === 'int') return typeof json === 'number' && json === (json | 0) ? json : undefined
+  if (kind === 'long') {
+    const fits =
+      typeof json === 'bigint' ? BigInt.asIntN(64, json) === json : Number.isSafeInteger(json)
+    return fits ? json : undefined
+  }
+  if (kind === 'float' || kind === 'double') return readFloat(json, kind === 'float' ? 32 : 64)
+  if (kind !== 'bytes' && kind !== 'fixed') return undefined
+  const scale = printedScaleOf(type)
+  if (scale !== undefined && (isPlain || typeof json !== 'string'))
+    return parseDecimal(typeof json === 'string' ? json : (numberTextOf(json) ?? ''), type, scale)
+  if (typeof json !== 'string' || /[^\x00-\xff]/.test(json)) return undefined
+  return kind === 'fixed' && json.length !== type.size ? undefined : Buffer.from(json, 'latin1')
+}
+
+/** Whether JSON could be a value of an Avro type. Checks one level, so choosing a union branch never backtracks. */
+function resembles(type: AvroType, json: Json, isPlain: boolean): boolean {
+  if (type.kind === 'array') return isJsonArray(json)
+  if (type.kind === 'map') return isJsonObject(json)
+  if (type.kind !== 'record') return readScalar(type, json, isPlain) !== undefined
+  return (
+    isJsonObject(json) &&
+    Object.keys(json).every((key) => type.fields.has(key)) &&
+    type.fields
+      .values()
+      .every((field) => Object.hasOwn(json, field.name) || field.default !== undefined)
+  )
+}
+
+/** Whether a float or a double would lose digits of a number that a long or a double keeps. */
+export function roundsNumber({ kind }: AvroType, json: Json): boolean {
+  const text = kind === 'float' || kind === 'double' ? numberTextOf(json) : undefined
+  if (text === undefined) return false
+  const double = Number(text)
+  const stored = kind === 'float' ? Math.fround(double) : double
+  if (typeof json === 'bigint' || Number.isSafeInteger(json))
+    return !Number.isFinite(stored) || BigInt(stored) !== BigInt(text)
+  return !Object.is(stored, double) && shortenFloat(stored) !== double
+}
+
+/** Returns the branch of a union that JSON names or resembles, with the JSON of its value. */
+function chooseBranch(
+  { branches }: UnionType,
+  json: Json,
+  isPlain: boolean,
+): [AvroType | undefined, Json] {
+  const entries = isJsonObject(json) ? Object.entries(json) : []
+  const [name, inner = null] = entries.length === 1 ? entries[0]! : []
+  const named = branches.find(
+    (each) => branchNameOf(each) === name && resembles(each, inner, isPlain),
+  )
+  // Avro never wraps a null, so `{"null":null}` is a map or a record if it can be.
+  if (named !== undefined && named.kind !== 'null') return [named, inner]
+  const fitting = branches.filter((each) => resembles(each, json, isPlain))
+  const branch =
+    fitting.find((each) => !roundsNumber(each, json)) ??
+    fitting[0] ??
+    named ??
+    branches.find(({ kind }) => kind === 'record' && isJsonObject(json))
+  return [branch, json]
+}
+
+/** Converts a default in a schema to an Avro value. Throws `SerdeError` if it does not match its type. */
+export function readAvroDefault(type: AvroType, written: JsonNode, path: string = ''): unknown {
+  return avroFromJson(type, toPlainJson(written), false, path)
+}
+
+/** Converts JSON to an Avro value. A union's branch name is optional, and a missing field gets its default. */
+export function avroFromJson(
+  type: AvroType,
+  json: Json,
+  isPlain: boolean,
+  path: string = '',
+): unknown {
+  const read = (child: AvroType, member: Json, name: string): unknown =>
+    avroFromJson(child, member, isPlain, `${path}.${name}`)
+  const fail = (problem: string): never => {
+    const where = path === '' ? 'The value' : `Field ${path.slice(1, 200)}`
+    throw new SerdeError('record', `${where} ${problem}.`)
+  }
+  if (type.kind === 'union') {
+    const [branch, inner] = chooseBranch(type, json, isPlain)
+    if (branch === undefined)
+      return fail(`must be one of ${type.branches.map(branchNameOf).join(', ')}`)
+    if (branch.kind === 'null') return null
+    return { [branchNameOf(branch)]: avroFromJson(branch, inner, isPlain, path) }
+  }
+  if (type.kind === 'array' && isJsonArray(json))
+    return json.map((item, index) => read(type.element, item, String(index)))
+  if (type.kind === 'map' && isJsonObject(json))
+    return Object.fromEntries(
+      Object.entries(json).map(([key, item]) => [key, read(type.element, item!, key)]),
+    )
+  if (type.kind === 'record' && isJsonObject(json)) {
+    const unknown = Object.keys(json).find((key) => !type.fields.has(key))
+    if (unknown !== undefined)
+      fail(`has the field ${unknown.slice(0, 100)}, which its schema lacks`)
+    const entries = [...type.fields.values()].map(({ name, type: child, default: fallback }) => {
+      const member = getMember(json, name)
+      if (member !== undefined) return [name, read(child, member, name)]
+      if (fallback === undefined) fail(`lacks the field ${name}`)
+      return [name, readAvroDefault(child, fallback!, `${path}.${name}`)]
+    })
+    return Object.fromEntries(entries)
+  }
+  const value = readScalar(type, json, isPlain)
+  if (value !== undefined) return value
+  const scale = printedScaleOf(type)
+  return fail(
+    scale === undefined
+      ? `is not a valid ${branchNameOf(type)}`
+      : `is not a decimal of ${precisionOf(type)} digits with ${scale} places`,
+  )
+}
