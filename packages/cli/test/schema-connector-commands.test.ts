@@ -268,6 +268,18 @@ describe('samsa schema', () => {
     })
   })
 
+  test('two JSON schemas under one relative name stay apart in the registry and its clients', async () => {
+    await write('twins/in/t.json', { type: 'string' })
+    await write('twins/t.json', { definitions: { n: { type: 'integer' } } })
+    await write('twins/b.json', { $ref: 't.json#/definitions/n' })
+    await write('twins/in/main.json', { items: [{ $ref: 't.json' }, { $ref: '../b.json' }] })
+    expect((await samsa('schema register twins-value ~/twins/in/main.json')).code).toBe(0)
+    const serde = new TextSerde([['schema.registry.url', registryUrl]], 'plain')
+    const encoder = await serde.createEncoder({ topic: 'twins', part: 'value', format: 'JSON' })
+    expect(await serde.decode(encoder.encode('["a",1]'))).toBe('["a",1]')
+    expect(() => encoder.encode('["a","b"]')).toThrow('Field 1 must be integer')
+  })
+
   test('takes Avro with comments under any name, and $refs that are file URLs', async () => {
     await write('gen.avro', `// Users\n${JSON.stringify(order(ID))}`)
     expect((await samsa('schema check ~/gen.avro')).code).toBe(0)

@@ -44,7 +44,7 @@ function applyConfluentRules(schema: Schema): Schema {
   return relaxed
 }
 
-function compileWithAjv(schema: Schema): (value: string) => boolean {
+function compileValidator(schema: Schema): (value: string) => boolean {
   const compiled = new JsonSchema({ format: 'JSON', text: JSON.stringify(schema) })
   return (value) => {
     try {
@@ -58,22 +58,33 @@ function compileWithAjv(schema: Schema): (value: string) => boolean {
   }
 }
 
-function compare(writer: Schema, reader: Schema): readonly Incompatibility[] {
+function compare(
+  writer: Schema,
+  reader: Schema,
+  method: 'compare' | 'listWarnings' = 'compare',
+): readonly Incompatibility[] {
   const budget = new StepBudget()
   const parse = (schema: Schema) =>
     parseJsonSchema({ format: 'JSON', text: JSON.stringify(schema) }, budget)
-  return parse(reader).compare(parse(writer), { policy: 'STRICT', isReaderNew: true, budget })
+  return parse(reader)[method]!(parse(writer), { policy: 'STRICT', isReaderNew: true, budget })
 }
 
 /** Compares each pair in both directions, and counts the outcomes. */
 function checkPairs(numRuns: number, valueCount: number) {
   const values = sampleValues(valueCount)
-  const counts = { compatible: 0, withExample: 0, breakingWithoutExample: 0 }
+  const counts = {
+    compatible: 0,
+    withExample: 0,
+    breakingWithoutExample: 0,
+    withWarning: 0,
+    breakingWithoutWarning: 0,
+  }
   const property = fc.property(schemaPairs, (pair) => {
-    const validators = pair.map(compileWithAjv)
+    const validators = pair.map(compileValidator)
     for (const [w, r] of [[0, 1] as const, [1, 0] as const]) {
       const [writerAccepts, readerAccepts] = [validators[w]!, validators[r]!]
       expect(compare(pair[w], pair[w])).toEqual([])
+      expect(compare(pair[w], pair[w], 'listWarnings')).toEqual([])
       const found = compare(pair[w], pair[r])
       const examples = found.flatMap(({ example }) => example ?? [])
       expect(examples.filter((value) => !writerAccepts(value) || readerAccepts(value))).toEqual([])
@@ -83,8 +94,16 @@ function checkPairs(numRuns: number, valueCount: number) {
       }
       const broken = values.filter((value) => writerAccepts(value) && !readerAccepts(value))
       if (found.length === 0) counts.compatible++
+      const warnings = compare(pair[w], pair[r], 'listWarnings')
+      for (const { type, example } of warnings)
+        expect([writerAccepts(example!), readerAccepts(example!)]).toEqual([
+          true,
+          type === 'DEFAULT_CHANGED',
+        ])
       if (broken.length === 0) continue
-      const relaxedAccepts = compileWithAjv(applyConfluentRules(pair[r]))
+      if (found.length === 0)
+        counts[warnings.length > 0 ? 'withWarning' : 'breakingWithoutWarning']++
+      const relaxedAccepts = compileValidator(applyConfluentRules(pair[r]))
       const unexplained = broken.filter((value) => !relaxedAccepts(value))
       if (found.length === 0) expect(unexplained).toEqual([])
       else if (unexplained.length > 0) counts.breakingWithoutExample++
@@ -94,15 +113,16 @@ function checkPairs(numRuns: number, valueCount: number) {
   return counts
 }
 
-test('ajv agrees with every example, and with every compatible pair except by Confluent’s rules', () => {
+test('validation agrees with every example, and with every compatible pair except by Confluent’s rules', () => {
   const counts = checkPairs(15, 50)
   expect(counts.compatible).toBeGreaterThan(5)
   expect(counts.withExample).toBeGreaterThan(0)
 })
 
-test('ajv agrees on 1,000 generated pairs', { tags: 'thorough', timeout: 300_000 }, () => {
+test('validation agrees on 1,000 generated pairs', { tags: 'thorough', timeout: 300_000 }, () => {
   const counts = checkPairs(1000, 300)
   expect(counts.compatible).toBeGreaterThan(1000)
   expect(counts.withExample).toBeGreaterThan(400)
   expect(counts.breakingWithoutExample).toBeLessThan(counts.withExample / 30)
+  expect(counts.breakingWithoutWarning).toBeLessThan(counts.withWarning / 5)
 })

@@ -269,15 +269,18 @@ describe('compatibility', () => {
     ['NOT_TYPE_EXTENDED', '#/not', { not: { const: 1 } }, { not: { enum: [1, 2] } }],
   ]
 
-  test.each(changes)('%s at %s has an example that ajv confirms', (type, path, wider, narrower) => {
-    expect(compare(narrower, wider)).toEqual([])
-    const found = compare(wider, narrower)
-    expect(found).toMatchObject([{ type, path, example: expect.any(String) }])
-    const validate = (schema: object) => () =>
-      new JsonSchema({ format: 'JSON', text: textOf(schema) }).validate(found[0]!.example!)
-    expect(validate(wider)).not.toThrow()
-    expect(validate(narrower)).toThrow(/^(The value|Field)/)
-  })
+  test.each(changes)(
+    '%s at %s has an example that validation confirms',
+    (type, path, wider, narrower) => {
+      expect(compare(narrower, wider)).toEqual([])
+      const found = compare(wider, narrower)
+      expect(found).toMatchObject([{ type, path, example: expect.any(String) }])
+      const validate = (schema: object) => () =>
+        new JsonSchema({ format: 'JSON', text: textOf(schema) }).validate(found[0]!.example!)
+      expect(validate(wider)).not.toThrow()
+      expect(validate(narrower)).toThrow(/^(The value|Field)/)
+    },
+  )
 
   test('a property added to an open object is explained with both ways out', () => {
     const order = (item: object) =>
@@ -370,6 +373,77 @@ describe('compatibility', () => {
     expect(compare(schema, schema)).toEqual([])
     const slow = { ...string, pattern: '^(a+)+$' }
     expect(compare({ ...slow, enum: [`${'a'.repeat(100)}!`, 'a'] }, { const: 'a' })).toEqual([])
+  })
+})
+
+describe('warnings', () => {
+  /** Puts a schema behind a reference, in an optional array. */
+  const wrap = (schema: object) =>
+    parse(open({ list: { oneOf: [{ type: 'null' }, array({ items: { $ref: 'item' } })] } }), {
+      item: schema,
+    })
+  const warn = (writer: object, reader: object, policy: CompareOptions['policy'] = 'STRICT') =>
+    wrap(reader).listWarnings!(wrap(writer), {
+      policy,
+      isReaderNew: true,
+      budget: new StepBudget(),
+    })
+  const decimal = (scale: string, type = 'string') => ({
+    type,
+    title: 'org.apache.kafka.connect.data.Decimal',
+    'connect.parameters': { scale },
+  })
+  const time = (name: string) => ({ ...integer, title: `io.debezium.time.${name}` })
+  const withDefault = (value: number, rest = {}) => open({ a: { default: value } }, rest)
+  const needs = (...required: string[]) => ({ type: 'object', required })
+
+  test.each<[string, object, object, string, CompareOptions['policy']?]>([
+    ['a required property with a default', withDefault(1), withDefault(1, needs('a')), '{}'],
+    ['a required name without a property', withDefault(1), withDefault(1, needs('b')), '{}'],
+    ['another default', withDefault(1), withDefault(2), '{}'],
+    ['a new branch that overlaps', integer, { oneOf: [integer, number] }, '1'],
+    [
+      'a branch that grows into another',
+      { oneOf: [needs('a'), needs('b')] },
+      { oneOf: [needs('a'), needs()] },
+      '{"a":"a"}',
+    ],
+    ['the loss of nullable', { ...string, nullable: true }, string, 'null'],
+    ['another scale', decimal('2'), decimal('4'), '"BNI="'],
+    ['another unit', time('Timestamp'), time('MicroTimestamp'), '1234'],
+    [
+      'a property that leaves a closed object',
+      closed({ a: integer }),
+      closed({}),
+      '{"a":1}',
+      'LENIENT',
+    ],
+    ['a property that joins an open object', open({}), open({ a: string }), '{"a":1}', 'LENIENT'],
+  ])('%s passes with a warning', (_, writer, reader, example, policy = 'STRICT') => {
+    expect(compareParsed(wrap(writer), wrap(reader), { policy })).toEqual([])
+    expect(warn(writer, reader, policy)).toMatchObject([
+      {
+        field: expect.stringContaining('list[]'),
+        example: `{"list":[${example}]}`,
+        fix: expect.not.stringContaining('LENIENT'),
+      },
+    ])
+  })
+
+  test.each<[string, object, object]>([
+    ['a new property of a closed object', closed({}), closed({ a: string })],
+    ['a new variant', { oneOf: [variant(1, {})] }, { oneOf: [variant(2, {}), variant(1, {})] }],
+    [
+      'an overlap that was there before',
+      { oneOf: [integer, number] },
+      { oneOf: [number, integer] },
+    ],
+    ['the default of a required property', withDefault(1, needs('a')), withDefault(2, needs('a'))],
+    ['another spelling of nullable', { ...string, nullable: true }, { type: ['string', 'null'] }],
+    ['the scale of a decimal that is a number', decimal('2', 'number'), decimal('4', 'number')],
+    ['a change that is refused', number, integer],
+  ])('%s has no warning', (_, writer, reader) => {
+    expect([...warn(writer, reader), ...warn(writer, reader, 'LENIENT')]).toEqual([])
   })
 })
 

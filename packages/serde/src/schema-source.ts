@@ -7,7 +7,7 @@ export interface SchemaSource {
   readonly text: string
   /** The texts of all schemas that this schema references, by name and with dependencies first. */
   readonly references?: ReadonlyMap<string, string>
-  /** The schemas that this one uses directly. Registering the schema needs them, and parsing it needs `references`. */
+  /** The schemas that this one uses directly. A JSON schema's names are resolved by them, if they are given. */
   readonly imports?: readonly SchemaImport[]
 }
 
@@ -30,17 +30,25 @@ export interface SchemaImport {
   readonly imports: readonly SchemaImport[]
 }
 
-/** Returns a schema with the `references` that follow from its imports. Throws `SerdeError` if two have one name. */
+/** Returns a schema with the `references` that follow from its imports. Throws `SerdeError` if a name is ambiguous. */
 export function withImports(
   format: SchemaFormat,
   text: string,
   imports: readonly SchemaImport[],
 ): SchemaSource {
   const found = new Map<string, SchemaImport>()
+  const visited = new Set<SchemaImport>()
   const visit = (imported: SchemaImport): void => {
+    if (visited.has(imported)) return
+    visited.add(imported)
     const { name, path } = imported
     const known = found.get(name)
-    if (known === undefined) {
+    if (format === 'JSON') {
+      // A `$ref` is relative to its file, so names repeat. Caches tell schemas apart by `references`, which has all texts.
+      imported.imports.forEach(visit)
+      const isTaken = (found.get(name) ?? imported).text !== imported.text
+      found.set(isTaken ? `${name} (${found.size})` : name, imported)
+    } else if (known === undefined) {
       imported.imports.forEach(visit)
       found.set(name, imported)
     } else if (path !== undefined && known.path !== undefined && known.text !== imported.text) {

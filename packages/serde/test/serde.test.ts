@@ -188,7 +188,7 @@ test('patternProperties beside a union that has evaluated no property validates'
   const schema = new JsonSchema({ format: 'JSON', text })
   schema.validate('{"ab":1}')
   expect(() => schema.validate('{"ab":"1"}')).toThrow('Field ab must be integer')
-  expect(() => schema.validate('{"ab":1,"b":1}')).toThrow('unevaluated properties')
+  expect(() => schema.validate('{"ab":1,"b":1}')).toThrow('Field b is not allowed')
 })
 
 test.for([
@@ -205,5 +205,8 @@ test.for([
     '{"type":"record","name":"p","fields":[{"name":"no","type":["int","p",{"type":"map","values":"a"}]}]}',
   ],
 ] as const)('only the real imports of a %s schema are listed', ([format, text]) => {
-  expect(outlineSchema(format, text)).toEqual({ name: 'p', uses: ['a'] })
+  expect(outlineSchema(format, text)).toMatchObject({
+    name: expect.stringMatching(/^(.*\/)?p$/),
+    uses: ['a'],
+  })
 })

@@ -32,12 +32,10 @@ import {
 } from './values.ts'
 
 export type JsonReader = (json: Json | undefined) => Value
-export type CompileReader = (schema: Schema, name: string) => JsonReader
+type CompileReader = (schema: Schema, name: string) => JsonReader
 
 export interface JsonReaderOptions {
   readonly replacesNull: boolean
-  /** Lets the JSON Schema converter read some types, such as unions, differently from JsonConverter. */
-  readonly override?: (schema: Schema, compile: CompileReader) => JsonReader | undefined
 }
 
 type ReadPresent = (json: Json) => Value
@@ -59,7 +57,7 @@ export function compileJsonReader(schema: Schema, options: JsonReaderOptions): J
     }
     open.set(each, reader)
     const compileChild: CompileReader = (child, name) => compile(child, joinPath(path, name))
-    const read = options.override?.(each, compileChild) ?? compilePresent(each, compileChild, fail)
+    const read = compilePresent(each, compileChild, fail)
     open.delete(each)
     return reader
   }

@@ -183,15 +183,19 @@ const jsonSchemaConverter = defineConverter({
     },
   },
   unsupported,
-  create: ({ config, properties }, part) =>
-    createConverter('JSON', properties, part, async () =>
+  create(context, part) {
+    const { config, properties } = context
+    const lost = new LostValues(context)
+    return createConverter('JSON', properties, part, async () =>
       (await import('./json-schema.ts')).createJsonSchemaMapping({
         decimalFormat: config['decimal.format'],
         allowsAdditionalProperties: config['object.additional.properties'],
         validates: config['json.fail.invalid.schema'],
         replacesNull: !config['ignore.default.for.nullables'],
+        onLoss: (kind, field) => lost.add(kind, field),
       }),
-    ),
+    )
+  },
 })
 
 /**

@@ -1,16 +1,6 @@
 // Maps between Connect and JSON Schema as Confluent's converter does.
-import {
-  getMember,
-  isJsonArray,
-  isJsonObject,
-  type Json,
-  JsonNumber,
-  type JsonObject,
-  numberTextOf,
-  parseJson,
-  stringifyJson,
-  translateErrors,
-} from '@samsa/serde'
+import { isUtf8 } from 'node:buffer'
+import { JsonNumber, type JsonObject, stringifyJson, translateErrors } from '@samsa/serde'
 import { JsonSchema } from '@samsa/serde/json-schema'
 import {
   DataError,
@@ -18,35 +8,24 @@ import {
   getField,
   isStruct,
   logicalTypes,
-  type PrimitiveSchema,
   type Schema,
-  type Value,
 } from '../api/index.ts'
-import {
-  compileJsonReader,
-  type JsonReaderOptions,
-  readParameters,
-  textOf,
-} from '../converters/json-reader.ts'
 import {
   compileJsonWriter,
   type JsonWriterOptions,
   writeSchemaless,
 } from '../converters/json-writer.ts'
 import { entriesOf, failMismatch } from '../converters/values.ts'
+import { ENUM, hasEntryObjects, mapJsonSchema, NAMESPACE, ONE_OF } from './json-schema-types.ts'
+import { ValueReader, type ValueReaderOptions } from './json-schema-values.ts'
 import type { Mapping } from './mapping.ts'
 import { listSymbols } from './names.ts'
 
-export interface JsonSchemaOptions {
+export interface JsonSchemaOptions extends ValueReaderOptions {
   readonly decimalFormat: 'BASE64' | 'NUMERIC'
-  readonly replacesNull: boolean
   readonly allowsAdditionalProperties: boolean
   readonly validates: boolean
 }
-
-const NAMESPACE = 'io.confluent.connect.json'
-const ONE_OF = `${NAMESPACE}.OneOf`
-const ENUM = `${NAMESPACE}.Enum`
 
 export function createJsonSchemaMapping(options: JsonSchemaOptions): Mapping {
   const writing = { ...options, override: overrideWriter }
@@ -66,24 +45,18 @@ export function createJsonSchemaMapping(options: JsonSchemaOptions): Mapping {
     },
     createReader(source) {
       const compiled = new JsonSchema(source)
-      const schema = translateErrors('schema', 'The JSON schema has no Connect schema', () =>
-        fromJsonSchema(compiled),
+      const mapped = translateErrors('schema', 'The JSON schema has no Connect schema', () =>
+        mapJsonSchema(source),
       )
-      const read = compileJsonReader(schema, { ...options, override: overrideReader })
+      const reader = new ValueReader(mapped, options)
       return (payload) => {
+        if (!isUtf8(payload)) throw new DataError('Invalid JSON: it is not UTF-8.')
         const text = payload.toString()
         if (options.validates) compiled.validate(text)
-        return {
-          value: read(translateErrors('record', 'Invalid JSON', () => parseJson(text))),
-          schema,
-        }
+        return { value: reader.read(text), schema: mapped.schema }
       }
     },
   }
-}
-
-function hasEntryObjects(schema: Schema): boolean {
-  return schema.type === 'map' && (schema.keys.type !== 'string' || schema.keys.isOptional)
 }
 
 const overrideWriter: NonNullable<JsonWriterOptions['override']> = (schema, compile) => {
@@ -101,48 +74,12 @@ const overrideWriter: NonNullable<JsonWriterOptions['override']> = (schema, comp
   }))
   return (value) => {
     if (!isStruct(value)) return failMismatch(schema, '', value)
-    const chosen = choices.find(({ name }) => (getField(value, name) ?? null) !== null)
+    const [chosen, other] = choices.filter(({ name }) => (getField(value, name) ?? null) !== null)
+    if (other !== undefined)
+      throw new DataError(
+        `A oneOf holds one value, so field ${other.name} cannot be written beside ${chosen!.name}.`,
+      )
     return chosen?.write(value[chosen.name]) ?? 'null'
-  }
-}
-
-/** Rates how well a JSON value's top level fits a branch of `oneOf` or `anyOf`. Zero means not at all. */
-function rateBranch(schema: Schema, json: Json): number {
-  if (schema.type === 'struct')
-    return isJsonObject(json) &&
-      schema.fields.every((field) => field.schema.isOptional || Object.hasOwn(json, field.name))
-      ? 1 + schema.fields.filter(({ name }) => Object.hasOwn(json, name)).length
-      : 0
-  if (schema.type === 'array' || hasEntryObjects(schema)) return Number(isJsonArray(json))
-  if (schema.type === 'map') return Number(isJsonObject(json))
-  if (schema.type.startsWith('int'))
-    return typeof json === 'bigint' || Number.isInteger(json) ? 2 : 0
-  if (numberTextOf(json) !== undefined)
-    return Number(schema.type.startsWith('float') || schema.name === logicalTypes.decimal)
-  return Number(typeof json === (schema.type === 'bytes' ? 'string' : schema.type))
-}
-
-const overrideReader: NonNullable<JsonReaderOptions['override']> = (schema, compile) => {
-  if (schema.type === 'map' && hasEntryObjects(schema)) {
-    const [readKey, readItem] = [compile(schema.keys, 'key'), compile(schema.values, 'value')]
-    return (json) =>
-      isJsonArray(json) && json.every(isJsonObject)
-        ? new Map(json.map((entry) => [readKey(entry['key']), readItem(entry['value'])]))
-        : failMismatch(schema, '', json)
-  }
-  if (schema.type !== 'struct' || schema.name !== ONE_OF) return undefined
-  const choices = schema.fields.map((field) => ({
-    ...field,
-    read: compile(field.schema, field.name),
-  }))
-  return (json = null) => {
-    const ratings = choices.map((choice) => rateBranch(choice.schema, json))
-    const best = Math.max(...ratings)
-    if (best <= 0) throw new DataError('A value matches no branch of its oneOf or anyOf.')
-    const chosen = choices[ratings.indexOf(best)]
-    return Object.fromEntries(
-      choices.map((each): [string, Value] => [each.name, each === chosen ? each.read(json) : null]),
-    )
   }
 }
 
@@ -210,148 +147,4 @@ function toJsonSchema(
     return schema.isOptional ? { oneOf: [...nulls, json] } : json
   }
   return write(root)
-}
-
-const SCALARS: ReadonlyMap<Json | undefined, readonly PrimitiveSchema['type'][]> = new Map([
-  ['integer', ['int64', 'int8', 'int16', 'int32']],
-  ['number', ['float64', 'float32', 'int8', 'int16', 'int32', 'int64', 'bytes']],
-  ['string', ['string', 'bytes']],
-  ['boolean', ['boolean']],
-])
-
-/** A schema and the document in which its references are resolved. */
-interface Located {
-  readonly json: JsonObject
-  readonly document: Json
-}
-
-function fromJsonSchema({ root, references }: JsonSchema): Schema {
-  const fieldsByObject = new Map<Json | undefined, Field[]>()
-  const resolve = (json: Json | undefined, document: Json): Located => {
-    if (!isJsonObject(json)) throw new Error('a value has no type')
-    if (typeof json['$ref'] !== 'string') return { json, document }
-    const [name = '', pointer = ''] = json['$ref'].split('#')
-    const target = name === '' ? document : references.get(name)
-    if (target === undefined) throw new Error(`${name} is not a registered reference`)
-    const steps = decodeURIComponent(pointer).split('/').slice(1)
-    const found = steps.reduce<Json | undefined>(
-      (parent, step) =>
-        getMember(parent as JsonObject, step.replaceAll('~1', '/').replaceAll('~0', '~')),
-      target,
-    )
-    return resolve(found, target)
-  }
-  const readFields = (parts: readonly Located[], identity: Json | undefined): Field[] => {
-    const known = fieldsByObject.get(identity)
-    if (known !== undefined) return known
-    const fields: Field[] = []
-    fieldsByObject.set(identity, fields)
-    const required = parts.flatMap(({ json }) =>
-      isJsonArray(json['required']) ? json['required'] : [],
-    )
-    const properties = new Map(
-      parts.flatMap(({ json, document }) =>
-        Object.entries(isJsonObject(json['properties']) ? json['properties'] : {}).map(
-          ([name, property]) => [name, { property, document }] as const,
-        ),
-      ),
-    )
-    const indexOf = ({ property }: { property: Json | undefined }): number =>
-      Number((isJsonObject(property) ? property['connect.index'] : undefined) ?? properties.size)
-    for (const [name, each] of [...properties].sort(([, a], [, b]) => indexOf(a) - indexOf(b))) {
-      // A property that the JSON schema does not list in `required` becomes an optional field, unless it has a
-      // `connect.index`. That keyword shows that the data comes from a Connect converter, which writes every field.
-      const mayBeMissing = !required.includes(name) && indexOf(each) === properties.size
-      fields.push({ name, schema: read(each.property, each.document, mayBeMissing) })
-    }
-    return fields
-  }
-  const read = (given: Json | undefined, outer: Json, isOptional: boolean): Schema => {
-    const { json, document } = resolve(given, outer)
-    const { type, allOf } = json
-    const listed = isJsonArray(type)
-      ? type.map((each) => ({ ...json, type: each }))
-      : (json['oneOf'] ?? json['anyOf'])
-    if (isJsonArray(listed) && (isJsonArray(type) || json['properties'] === undefined))
-      return readUnion(listed, isOptional, (branch, flag) => read(branch, document, flag))
-    const parts = [
-      { json, document },
-      ...(isJsonArray(allOf) ? allOf.map((each) => resolve(each, document)) : []),
-    ]
-    const isStructure =
-      json['connect.type'] !== 'map' && parts.some((part) => part.json['properties'] !== undefined)
-    if (!isStructure && type === undefined && parts.length > 1)
-      return read(parts[1]!.json, parts[1]!.document, isOptional)
-    const shape: Schema = isStructure
-      ? { type: 'struct', isOptional, fields: readFields(parts, json['properties'] ?? allOf) }
-      : readShape(json, isOptional, (child) => read(child, document, false))
-    return addMetadata(shape, json)
-  }
-  return read(root, root, false)
-}
-
-function readUnion(
-  listed: readonly Json[],
-  mayBeMissing: boolean,
-  read: (json: Json, isOptional: boolean) => Schema,
-): Schema {
-  const branches = listed.filter((each) => !isJsonObject(each) || each['type'] !== 'null')
-  const isOptional = mayBeMissing || branches.length < listed.length
-  if (branches.length === 1) return read(branches[0]!, isOptional)
-  const fields = branches.map((each, index) => ({
-    name: `${ONE_OF}.field.${index}`,
-    schema: read(each, true),
-  }))
-  return { type: 'struct', name: ONE_OF, isOptional, fields }
-}
-
-function readShape(
-  json: JsonObject,
-  isOptional: boolean,
-  read: (json: Json | undefined) => Schema,
-): Schema {
-  const { type, items, additionalProperties: values, 'connect.type': connectType } = json
-  const symbols = json['const'] === undefined ? json['enum'] : [json['const']]
-  if (isJsonArray(symbols) && symbols.every((each) => each === null || typeof each === 'string')) {
-    const listed = symbols.flatMap((symbol) =>
-      symbol === null ? [] : [[`${ENUM}.${symbol}`, symbol]],
-    )
-    const parameters = { [ENUM]: '', ...(Object.fromEntries(listed) as Record<string, string>) }
-    return { type: 'string', isOptional: isOptional || symbols.includes(null), parameters }
-  }
-  if (type === 'array' && connectType === 'map') {
-    const entry = (items as { readonly properties: JsonObject }).properties
-    return { type: 'map', isOptional, keys: read(entry['key']), values: read(entry['value']) }
-  }
-  if (type === 'array') return { type, isOptional, items: read(items) }
-  if (type === 'object' && isJsonObject(values))
-    return {
-      type: 'map',
-      isOptional,
-      keys: { type: 'string', isOptional: false },
-      values: read(values),
-    }
-  const types = SCALARS.get(type)
-  if (types === undefined)
-    throw new Error('a value has no type, or is an object without properties')
-  return { type: types.find((each) => each === connectType) ?? types[0]!, isOptional }
-}
-
-function addMetadata(shape: Schema, json: JsonObject): Schema {
-  const { title, description, 'connect.version': version, default: fallback = null } = json
-  const schema: Schema = {
-    ...shape,
-    name: textOf(title),
-    version: typeof version === 'number' ? version : undefined,
-    doc: textOf(description),
-    parameters: shape.parameters ?? readParameters(json['connect.parameters']),
-  }
-  if (fallback === null) return schema
-  try {
-    const read = compileJsonReader(schema, { replacesNull: false, override: overrideReader })
-    return { ...schema, defaultValue: read(fallback) }
-  } catch {
-    // An invalid default is dropped, because JSON Schema does not require a default to be valid.
-    return schema
-  }
 }

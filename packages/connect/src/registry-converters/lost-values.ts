@@ -13,8 +13,10 @@ const describeLoss = {
     `Values are dropped from fields that the registered schema lacks: ${names}. Use a schema with these fields to keep them.`,
   undeclared: (names: string) =>
     `Values are dropped from fields that the record's schema does not declare: ${names}. Declare them in the producer's schema to keep them.`,
+  rounded: (names: string) =>
+    `Numbers have more digits than a floating-point field keeps, and are rounded in: ${names}. Send them as strings to keep them.`,
 }
-type Loss = 'null' | 'digits' | 'field' | 'undeclared'
+type Loss = 'null' | 'digits' | 'field' | 'undeclared' | 'rounded'
 
 /** Names the fields whose values a converter could not keep, each once in the log, and together in the task's status. */
 export class LostValues {

@@ -1,5 +1,5 @@
 /** Resolves a schema's references to their texts. They come only from the registry, never from the network. */
-import type { SchemaFormat } from '@samsa/serde'
+import { type SchemaFormat, type SchemaImport, withImports } from '@samsa/serde'
 import type { KeyedSource, SchemaTask } from '../checks/schema-task.ts'
 import { RegistryError } from '../registry-error.ts'
 import type { SchemaVersion } from '../state/id-space.ts'
@@ -45,30 +45,34 @@ export function resolveSource(
   const { schemaType, schema } = content.fields
   if (!SCHEMA_FORMATS.includes(schemaType))
     throw invalidSchema(`the schema type must be one of ${SCHEMA_FORMATS.join(', ')}.`)
-  const references = new Map<string, string>()
-  const names = new Set<string>()
+  const found = new Map<string, SchemaImport>()
   const path = new Set<SchemaVersion>()
   const digests = [content.digest]
   let characters = 0
-  const visit = (parentContext: string, parent: SchemaContent): void => {
-    for (const reference of parent.fields.references) {
+  const visit = (parentContext: string, parent: SchemaContent): SchemaImport[] =>
+    parent.fields.references.map((reference) => {
       const target = findReferenced(state, parentContext, reference)
       if (path.has(target))
         throw invalidSchema(`the references form a cycle through subject ${target.subject}.`)
-      if (names.has(reference.name)) continue
-      names.add(reference.name)
-      characters += target.content.fields.schema.length
-      ensureWithinLimits(names.size, path.size, characters)
+      const { name } = reference
+      const { subject, version } = target
+      // A `$ref` is relative to the schema that has it, so one name can mean several schemas.
+      const identity = schemaType === 'JSON' ? JSON.stringify([name, subject, version]) : name
+      const known = found.get(identity)
+      if (known !== undefined) return known
+      const text = target.content.fields.schema
+      const imported = { name, subject, version, text, imports: [] as SchemaImport[] }
+      characters += text.length
+      ensureWithinLimits(found.set(identity, imported).size, path.size, characters)
       path.add(target)
-      visit(contextOf(target.subject), target.content)
+      imported.imports = visit(contextOf(subject), target.content)
       path.delete(target)
-      references.set(reference.name, target.content.fields.schema)
       digests.push(target.content.digest)
-    }
-  }
-  visit(context, content)
+      return imported
+    })
+  const imports = visit(context, content)
   const key = digests.length === 1 ? content.digest : digestOf(digests.join())
-  return { format: schemaType as SchemaFormat, text: schema, references, key }
+  return { ...withImports(schemaType as SchemaFormat, schema, imports), key }
 }
 
 function ensureWithinLimits(count: number, depth: number, characters: number): void {

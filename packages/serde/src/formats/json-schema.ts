@@ -1,116 +1,141 @@
-import { compilePattern } from '@samsa/base/pattern'
-import { _, Ajv, type CodeKeywordDefinition, Name, type Options, type ValidateFunction } from 'ajv'
-import { Ajv2019 } from 'ajv/dist/2019.js'
-import { Ajv2020 } from 'ajv/dist/2020.js'
-import { isJsonObject, type Json, parseJson } from '../json.ts'
+import { type Context, createContext, Script } from 'node:vm'
+import {
+  loadJsonSchema,
+  type SchemaNode,
+  type SchemaPattern,
+  shorten,
+  targetOf,
+  tryRegExp,
+  Validator,
+  type ValidatorOptions,
+  type Violation,
+} from '../json-schema/index.ts'
+import { isJsonObject, type Json, type JsonObject, parseJson, stringifyJson } from '../json.ts'
+import { StepBudget } from '../schema-limits.ts'
 import type { SchemaSource } from '../schema-source.ts'
 import { SerdeError, translateErrors } from '../serde-error.ts'
 
-/** Compiles a JSON Schema `pattern` to match in linear time, because both the schema and the data are untrusted. */
-function compileSchemaPattern(pattern: string): {
-  test(text: string): boolean
-  toString(): string
-} {
-  const regex = compilePattern(pattern, { syntax: 'javascript' })
-  if (!regex.ok) throw new Error(regex.failure.reason)
-  // The ajv validator caches compiled patterns by `toString()`, so each must return its own source.
-  return { test: (text) => regex.value.matcher(text).find(), toString: () => pattern }
-}
+/** Another registry may have accepted a larger schema than Samsa's would. */
+export const LOAD_STEPS_MAX = 20_000_000
+const BACKTRACKING_MS_MAX = 1000
+/** Finds every number that a double could round, and some text that only looks like one. */
+const LONG_NUMBER = /(?:^|[:,[])\s*-?\d(?:[\d.]{15}|[\d.]*[eE])/
 
-const OPTIONS: Options = {
-  strict: false,
-  logger: false,
-  ownProperties: true,
-  validateFormats: false,
-  validateSchema: false,
-  // JSON Schema's `multipleOf` needs a tolerance, because in floating point 19.99 is not a multiple of 0.01.
-  multipleOfPrecision: 6,
-  code: { regExp: Object.assign(compileSchemaPattern, { code: 're2js' }) },
-}
-
-/** The JSON Schema keywords that map names to subschemas. Such a name, like `id`, must not be taken for a keyword. */
-const SCHEMAS_BY_NAME = ['properties', 'patternProperties', 'dependencies', 'definitions', '$defs']
-
-/** Upgrades the JSON Schema draft 4 keywords that later drafts changed, because the ajv validator rejects them. */
-function upgradeDraft4(value: unknown, hasNames = false): unknown {
-  if (Array.isArray(value)) return value.map((item) => upgradeDraft4(item))
-  if (!isJsonObject(value)) return value
-  const schema: Record<string, unknown> = { ...value }
-  for (const [key, child] of Object.entries(schema)) {
-    const isData = !hasNames && (key === 'enum' || key === 'const')
-    if (!isData) schema[key] = upgradeDraft4(child, !hasNames && SCHEMAS_BY_NAME.includes(key))
-  }
-  if (hasNames) return schema
-  if (typeof schema['id'] === 'string') {
-    schema['$id'] ??= schema['id']
-    delete schema['id']
-  }
-  for (const [exclusive, limit] of [
-    ['exclusiveMinimum', 'minimum'],
-    ['exclusiveMaximum', 'maximum'],
-  ] as const) {
-    if (schema[exclusive] === true) schema[exclusive] = schema[limit]
-    else if (schema[exclusive] === false) delete schema[exclusive]
-  }
-  return schema
-}
-
-/**
- * Since draft 2019-09, ajv collects the evaluated properties in a variable. After a union or a `$ref` that evaluated
- * none, the variable is undefined, and the code that ajv generates for `patternProperties` throws when it adds one.
- */
-function repairPatternProperties(ajv: Ajv): void {
-  const keyword = ajv.getKeyword('patternProperties') as CodeKeywordDefinition
-  const { code } = keyword
-  keyword.code = (context, ruleType) => {
-    const { props } = context.it
-    if (props instanceof Name) context.gen.assign(props, _`${props} || {}`)
-    code(context, ruleType)
-  }
+/** Returns the budget for validating a record of `length` characters. */
+export function createRecordBudget(length: number): StepBudget {
+  return new StepBudget(5_000_000 + 300 * length)
 }
 
 /** A JSON schema of draft 4, 6, 7, 2019-09 or 2020-12. A `$ref` is never fetched from the network. */
 export class JsonSchema {
-  readonly root: Json
-  readonly references: ReadonlyMap<string, Json>
   readonly recordName: string | undefined
   readonly #source: SchemaSource
-  #validate: ValidateFunction | undefined
+  readonly #options: ValidatorOptions = { depthMax: Infinity, backtrack: createBacktracker() }
+  /** Is loaded by the first validation, because reading a record needs no valid schema. */
+  #root: SchemaNode | undefined
 
   constructor(source: SchemaSource) {
-    const parse = (text: string): Json =>
-      translateErrors('schema', 'Invalid JSON schema', () => parseJson(text))
+    const json = translateErrors('schema', 'Invalid JSON schema', () => parseJson(source.text))
+    const title = isJsonObject(json) ? json['title'] : undefined
     this.#source = source
-    this.root = parse(source.text)
-    this.references = new Map(
-      [...(source.references ?? [])].map(([name, text]) => [name, parse(text)]),
-    )
-    const title = isJsonObject(this.root) ? this.root['title'] : undefined
     this.recordName = typeof title === 'string' ? title : undefined
   }
 
-  /** Throws `SerdeError` unless the text is JSON that matches the schema. Numbers are compared as doubles. */
+  /** Throws `SerdeError` unless the text is JSON that matches the schema. Numbers are compared with all digits. */
   validate(text: string): void {
-    const validate = (this.#validate ??= translateErrors('schema', 'Invalid JSON schema', () =>
-      this.#compile(),
-    ))
-    if (translateErrors('record', 'Invalid JSON', () => validate(JSON.parse(text)))) return
-    const { instancePath, message } = validate.errors![0]!
-    const where = instancePath === '' ? 'The value' : `Field ${instancePath.slice(1, 200)}`
-    throw new SerdeError('record', `${where} ${message}.`)
+    const { all } = (this.#root ??= this.#load())
+    const rounded = translateErrors('record', 'Invalid JSON', () => JSON.parse(text) as Json)
+    const validator = new Validator(createRecordBudget(text.length), this.#options)
+    const isValid = translateErrors('record', 'Cannot validate the value', () =>
+      validator.accepts(all, LONG_NUMBER.test(text) ? parseJson(text) : rounded),
+    )
+    if (isValid) return
+    const violation = validator.violation!
+    const where =
+      violation.path.length === 0 ? 'The value' : `Field ${violation.path.join('/').slice(0, 200)}`
+    throw new SerdeError('record', `${where} ${describeViolation(violation)}.`)
   }
 
-  #compile(): ValidateFunction {
-    const draft = isJsonObject(this.root) ? JSON.stringify(this.root['$schema'] ?? '') : ''
-    const Draft = draft.includes('2020-12') ? Ajv2020 : draft.includes('2019-09') ? Ajv2019 : Ajv
-    const ajv = new Draft(OPTIONS)
-    repairPatternProperties(ajv)
-    const mayBeDraft4 = !/draft-0[67]|20(19|20)-/.test(draft)
-    const parse = (text: string): object =>
-      (mayBeDraft4 ? upgradeDraft4(JSON.parse(text)) : JSON.parse(text)) as object
-    for (const [name, text] of this.#source.references ?? []) ajv.addSchema(parse(text), name)
-    const validate = ajv.compile(parse(this.#source.text))
-    if ('$async' in validate) throw new Error('$async is not a keyword of JSON Schema')
-    return validate
+  #load(): SchemaNode {
+    return translateErrors('schema', 'Invalid JSON schema', () => {
+      const { root, problems } = loadJsonSchema(this.#source, new StepBudget(LOAD_STEPS_MAX))
+      const problem = problems.find((each) => each.preventsValidation)
+      if (problem !== undefined) throw new Error(problem.message.replace(/\.$/, ''))
+      return root
+    })
+  }
+}
+
+/** Lookaround and backreferences need `RegExp`, which can take exponential time. Only a script can be interrupted. */
+function createBacktracker(): NonNullable<ValidatorOptions['backtrack']> {
+  let context: Context | undefined
+  let script: Script | undefined
+  return ({ source }: SchemaPattern, text, budget) => {
+    const regex = tryRegExp(source, 'u') ?? tryRegExp(source, '')
+    if (regex === undefined)
+      throw new SerdeError(
+        'schema',
+        `Invalid JSON schema: the pattern "${shorten(source)}" is not in JavaScript's syntax.`,
+      )
+    context = Object.assign(context ?? createContext(), { regex, text })
+    script ??= new Script('regex.test(text)')
+    const startMs = performance.now()
+    try {
+      return script.runInContext(context, { timeout: BACKTRACKING_MS_MAX }) === true
+    } catch {
+      throw new SerdeError(
+        'record',
+        `Matching the pattern "${shorten(source)}" took over ${BACKTRACKING_MS_MAX} ms. Write it without lookaround and backreferences.`,
+      )
+    } finally {
+      budget.spend(1000 * (performance.now() - startMs))
+    }
+  }
+}
+
+const UNITS = { string: 'characters', array: 'items', object: 'properties' }
+
+/** Quotes the schema but never the value, which may be confidential. */
+function describeViolation({ constraint, value }: Violation): string {
+  switch (constraint.kind) {
+    case 'type': {
+      const { types } = constraint
+      const names = new Set(types.includes('fraction') ? types.map(targetOf) : types)
+      return names.size === 0
+        ? 'is not allowed by the schema'
+        : `must be ${[...names].join(' or ')}`
+    }
+    case 'enum':
+      return `must be equal to ${shorten(Array.from(constraint.values.values(), stringifyJson).join(' or '))}`
+    case 'limit': {
+      const { target, isUpper, isExclusive, value: limit } = constraint
+      if (target === 'number')
+        return `must be ${isUpper ? '<' : '>'}${isExclusive ? '' : '='} ${limit.text}`
+      return `must have at ${isUpper ? 'most' : 'least'} ${limit.text} ${UNITS[target]}`
+    }
+    case 'multipleOf':
+      return `must be a multiple of ${constraint.value.text}`
+    case 'pattern':
+      return `must match pattern "${shorten(constraint.pattern.source)}"`
+    case 'uniqueItems':
+      return 'must not have duplicate items'
+    case 'required':
+    case 'dependentRequired': {
+      const missing = constraint.names.find((name) => !Object.hasOwn(value as JsonObject, name))!
+      const reason = 'name' in constraint ? `, because it has '${shorten(constraint.name)}'` : ''
+      return `must have required property '${shorten(missing)}'${reason}`
+    }
+    case 'union':
+      return `must match ${constraint.keyword === 'oneOf' ? 'exactly one' : 'a'} schema in ${constraint.keyword}`
+    case 'contains':
+    case 'dependentSchema':
+    case 'if':
+    case 'items':
+    case 'not':
+    case 'properties':
+    case 'propertyNames':
+    case 'unlessEvaluated':
+    case 'unusedAdditionalItems':
+      return `does not meet the schema's "${constraint.kind}"`
   }
 }

@@ -1,14 +1,16 @@
 /** Finds the files that a schema file uses. Nothing is fetched from the network. */
 import { readdir, stat } from 'node:fs/promises'
-import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path'
+import { basename, dirname, extname, join, posix, relative, resolve, sep } from 'node:path'
+import { unescape } from 'node:querystring'
 import { decodeTextFile, messageOf } from '@samsa/base'
 import { readSmallFile } from '@samsa/base/node'
 import { KNOWN_FILES } from '../protobuf/known-files.table.ts'
 import type { SchemaFormat, SchemaImport } from '../schema-source.ts'
 import { SerdeError } from '../serde-error.ts'
-import { outlineSchema } from './outline.ts'
+import { type Outline, outlineSchema } from './outline.ts'
 
 const FILES_MAX = 200
+const ID_FOLDERS_MAX = 8
 const EXTENSIONS: Readonly<Record<SchemaFormat, string>> = {
   AVRO: '.avsc',
   JSON: '.json',
@@ -62,7 +64,9 @@ class ImportFinder {
   readonly #folders: readonly string[]
   /** The imports that were read, by name and path. */
   readonly #imports = new Map<string, SchemaImport>()
-  #pathsByName: Promise<ReadonlyMap<string, readonly string[]>> | undefined
+  /** For each folder that was searched, its files by the name that they define. */
+  readonly #indexes = new Map<string, ReadonlyMap<string, readonly string[]>>()
+  readonly #pathsBySubject = new Map<string, string>()
 
   constructor(file: SchemaFile, access: FileAccess) {
     const { format, path, text, folders = [] } = file
@@ -88,9 +92,11 @@ class ImportFinder {
   ): Promise<readonly SchemaImport[]> {
     const { format, registered = [] } = this.#file
     const imports: SchemaImport[] = []
-    for (const name of outlineSchema(format, text).uses) {
+    const outline = outlineSchema(format, text)
+    for (const name of outline.uses) {
       const found =
-        registered.find((each) => each.name === name) ?? (await this.#read(name, path, importers))
+        registered.find((each) => each.name === name) ??
+        (await this.#read(name, path, outline, importers))
       if (found !== undefined) imports.push(found)
     }
     return imports
@@ -99,9 +105,10 @@ class ImportFinder {
   async #read(
     name: string,
     importer: string,
+    outline: Outline,
     outer: readonly string[],
   ): Promise<SchemaImport | undefined> {
-    const path = await this.#locate(name, importer)
+    const path = await this.#locate(name, importer, outline)
     if (path === undefined) return undefined
     if (resolve(path) === resolve(importer)) return this.#checkSelfReference(name, path)
     const importers = [...outer, importer]
@@ -139,32 +146,72 @@ class ImportFinder {
   #nameSubject(name: string, path: string): string {
     if (this.#file.format !== 'JSON' || URL.canParse(name)) return name
     const steps = relative(dirname(this.#file.path), path).split(sep)
-    return steps.filter((step) => step !== '..').join('/')
+    const whole = resolve(path).split(sep)
+    // The files `a.json` and `../a.json` must not become two versions of one subject.
+    for (let count = steps.filter((step) => step !== '..').length; ; count++) {
+      const subject = whole.slice(-count).join('/')
+      if (!this.#pathsBySubject.has(subject)) this.#pathsBySubject.set(subject, resolve(path))
+      if (this.#pathsBySubject.get(subject) === resolve(path)) return subject
+    }
   }
 
-  async #locate(name: string, importer: string): Promise<string | undefined> {
+  async #locate(name: string, importer: string, outline: Outline): Promise<string | undefined> {
     const { format } = this.#file
-    if (format === 'PROTOBUF' && KNOWN_FILES.has(name)) return undefined
-    if (format === 'AVRO') return this.#locateByName(name)
-    if (!URL.canParse(name)) return this.#locateByPath(name, importer)
-    // Several validators take `file:a.json` and `file://a.json` as relative paths.
-    const path = /^file:(?:\/\/)?([^/].*)/s.exec(name)?.[1]
-    return (await this.#locateByName(name)) ?? (path && this.#locateByPath(path, importer))
+    if (format === 'AVRO') return this.#locateByName(name, this.#folders)
+    if (format === 'JSON') return this.#locateJsonSchema(name, importer, outline)
+    return KNOWN_FILES.has(name) ? undefined : this.#locateByPath([name], this.#folders)
   }
 
-  async #locateByPath(name: string, importer: string): Promise<string | undefined> {
-    const isRelative = this.#file.format === 'JSON'
-    const folders = isRelative ? [dirname(importer), ...this.#folders] : this.#folders
-    for (const folder of folders)
-      if (await this.#access.isFile(join(folder, name))) return join(folder, name)
+  async #locateJsonSchema(
+    name: string,
+    importer: string,
+    outline: Outline,
+  ): Promise<string | undefined> {
+    const uri = outline.uris!.get(name)!
+    const own = dirname(importer)
+    const folders = [own, ...this.#folders]
+    const byId = findRelativePath(outline.name, uri)
+    const isRelative = !URL.canParse(name)
+    // Several validators take `file:a.json` and `file://a.json` as relative paths.
+    const path = (isRelative ? name : /^file:(?:\/\/)?([^/].*)/s.exec(name)?.[1]) ?? byId
+    const paths = path === undefined ? [] : [path, unescape(path), `${unescape(path)}.json`]
+    // The last steps of an `$id` usually repeat the folders, from an import path or from a folder above the importer.
+    const steps = URL.parse(uri)?.pathname.split('/').slice(1, -1).slice(-ID_FOLDERS_MAX) ?? []
+    const roots = [...folders, ...steps.map((_, index) => join(own, '../'.repeat(index + 1)))]
+    const likely = [
+      ...this.#folders,
+      own,
+      join(own, dirname(byId ?? path ?? '')),
+      ...roots.flatMap((root) => steps.map((_, index) => join(root, ...steps.slice(index)))),
+    ]
+    // Below the `$id` of a subschema, a name is relative to that and not to the file.
+    const isRebased = outline.name !== undefined && URL.parse(name, outline.name)?.href !== uri
+    const exact = [(isRebased && byId) || name, name]
+    return (
+      (isRelative ? await this.#locateByPath(exact, folders) : undefined) ??
+      (await this.#locateByName(uri, likely)) ??
+      this.#locateByPath(paths, folders)
+    )
+  }
+
+  async #locateByPath(
+    paths: readonly string[],
+    folders: readonly string[],
+  ): Promise<string | undefined> {
+    for (const path of folders.flatMap((folder) => paths.map((each) => join(folder, each))))
+      if (await this.#access.isFile(path)) return path
     return undefined
   }
 
-  async #locateByName(name: string): Promise<string | undefined> {
-    const paths = (await (this.#pathsByName ??= this.#indexFolders())).get(name) ?? []
-    const nearest = paths.filter((path) => dirname(path) === dirname(paths[0]!))
+  async #locateByName(name: string, folders: readonly string[]): Promise<string | undefined> {
+    let nearest: readonly string[] = []
+    for (const folder of folders)
+      if (nearest.length === 0)
+        nearest = (await this.#indexFolder(join(folder, '.'))).get(name) ?? []
     if (nearest.length <= 1) return nearest[0]
-    const stems = [name, name.split('.').at(-1)!].map((stem) => stem.toLowerCase())
+    const stems = [name, name.split('.').at(-1)!, basename(name, '.json')].map((stem) =>
+      stem.toLowerCase(),
+    )
     const named = nearest.find((path) =>
       stems.includes(basename(path, extname(path)).toLowerCase()),
     )
@@ -175,18 +222,21 @@ class ImportFinder {
     )
   }
 
-  async #indexFolders(): Promise<ReadonlyMap<string, readonly string[]>> {
+  async #indexFolder(folder: string): Promise<ReadonlyMap<string, readonly string[]>> {
+    const known = this.#indexes.get(folder)
+    if (known !== undefined) return known
     const { format } = this.#file
     const pathsByName = new Map<string, string[]>()
-    for (const folder of new Set(this.#folders.map((each) => join(each, '.')))) {
-      for (const entry of (await this.#access.listFolder(folder).catch(() => [])).toSorted()) {
-        const path = join(folder, entry)
-        if (extname(entry) !== EXTENSIONS[format] || !(await this.#access.isFile(path))) continue
-        // A folder may also have files that are unreadable or not schemas, such as large JSON data.
-        const { name } = outlineSchema(format, await this.#readText(path).catch(() => ''))
-        if (name !== undefined) pathsByName.set(name, [...(pathsByName.get(name) ?? []), path])
-      }
+    for (const entry of (
+      await this.#access.listFolder(folder).catch((): string[] => [])
+    ).toSorted()) {
+      const path = join(folder, entry)
+      if (extname(entry) !== EXTENSIONS[format] || !(await this.#access.isFile(path))) continue
+      // A folder may also have files that are unreadable or not schemas, such as large JSON data.
+      const { name } = outlineSchema(format, await this.#readText(path).catch(() => ''))
+      if (name !== undefined) pathsByName.set(name, [...(pathsByName.get(name) ?? []), path])
     }
+    this.#indexes.set(folder, pathsByName)
     return pathsByName
   }
 
@@ -195,4 +245,12 @@ class ImportFinder {
       throw new SerdeError('schema', `Cannot read ${path}: ${messageOf(error)}.`)
     })
   }
+}
+
+/** Returns the path from the folder of one `$id` to another on the same host. */
+function findRelativePath(fromUri: string | undefined, toUri: string): string | undefined {
+  const [from, to] = [URL.parse('.', fromUri), URL.parse(toUri)]
+  if (from === null || to === null || from.host !== to.host || !to.pathname.startsWith('/'))
+    return undefined
+  return posix.relative(from.pathname, to.pathname)
 }

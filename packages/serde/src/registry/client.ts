@@ -1,11 +1,12 @@
 import { AsyncCache, type Awaitable } from '../async-cache.ts'
 import { BoundedCache } from '../bounded-cache.ts'
 import { isJsonArray, isJsonObject, type JsonObject } from '../json.ts'
-import type {
-  RegisteredSchema,
-  SchemaFormat,
-  SchemaImport,
-  SchemaSource,
+import {
+  type RegisteredSchema,
+  type SchemaFormat,
+  type SchemaImport,
+  type SchemaSource,
+  withImports,
 } from '../schema-source.ts'
 import { SerdeError, type SerdeErrorKind, SubjectError } from '../serde-error.ts'
 import { RegistryHttp, type RegistryResponse } from './http.ts'
@@ -184,27 +185,42 @@ export class RegistryClient {
   }
 
   async #resolveSource(id: number | string, body: JsonObject): Promise<SchemaSource> {
-    const references = new Map<string, string>()
-    const seen = new Set<string>()
-    const visit = async ({ references: listed, subject: owner }: JsonObject): Promise<void> => {
+    const format = (body['schemaType'] || 'AVRO') as SchemaFormat
+    const found = new Map<string, SchemaImport | undefined>()
+    const listImports = async ({
+      references: listed,
+      subject: owner,
+    }: JsonObject): Promise<SchemaImport[]> => {
       const context = typeof owner === 'string' ? contextOf(owner) : DEFAULT_CONTEXT
+      const imports: SchemaImport[] = []
       for (const each of isJsonArray(listed) ? listed.filter(isJsonObject) : []) {
-        const { name, subject, version } = each
-        if (typeof name !== 'string' || typeof subject !== 'string' || seen.has(name)) continue
-        if (seen.add(name).size > REFERENCES_MAX)
-          throw new SerdeError('schema', `Schema ${id} has more than ${REFERENCES_MAX} references.`)
-        const isFixed = typeof version === 'number' && version > 0
-        const referenced = await this.#getVersion(
-          subject.startsWith(':.') ? subject : qualify(subject, context),
-          isFixed ? version : 'latest',
-        )
-        await visit(referenced)
-        references.set(name, readText(referenced))
+        const { name, subject: written, version: given } = each
+        if (typeof name !== 'string' || typeof written !== 'string') continue
+        const subject = written.startsWith(':.') ? written : qualify(written, context)
+        const version = typeof given === 'number' && given > 0 ? given : undefined
+        // A `$ref` is relative to the schema that has it, so one name can mean several schemas.
+        const key = format === 'JSON' ? JSON.stringify([name, subject, version]) : name
+        if (!found.has(key)) {
+          if (found.set(key, undefined).size > REFERENCES_MAX)
+            throw new SerdeError(
+              'schema',
+              `Schema ${id} has more than ${REFERENCES_MAX} references.`,
+            )
+          const referenced = await this.#getVersion(subject, version ?? 'latest')
+          found.set(key, {
+            name,
+            subject,
+            version,
+            text: readText(referenced),
+            imports: await listImports(referenced),
+          })
+        }
+        const imported = found.get(key)
+        if (imported !== undefined) imports.push(imported)
       }
+      return imports
     }
-    const text = readText(body)
-    await visit(body)
-    return { format: (body['schemaType'] || 'AVRO') as SchemaFormat, text, references }
+    return withImports(format, readText(body), await listImports(body))
   }
 
   async #request(kind: SerdeErrorKind, action: string, path: string): Promise<JsonObject> {

@@ -1,6 +1,12 @@
 /** Compares the keywords of arrays and tuples. */
 import type { Json } from '@samsa/serde'
 import {
+  type ConstraintOf,
+  type Constraints,
+  listTypes,
+  selectKind,
+} from '@samsa/serde/json-schema-parser'
+import {
   collectDifferences,
   type Comparer,
   type Difference,
@@ -9,7 +15,6 @@ import {
   nestDifferences,
 } from './difference.ts'
 import type { Sampler } from './sampler.ts'
-import { type ConstraintOf, type Constraints, listTypes, selectKind } from './schema-node.ts'
 
 export function compareItems(
   comparer: Comparer,

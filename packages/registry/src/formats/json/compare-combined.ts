@@ -1,5 +1,13 @@
 /** Compares unions, `not` and `if`. The members of `allOf` need no rule, since their constraints are their parent's. */
 import type { Json } from '@samsa/serde'
+import {
+  type Constraint,
+  type ConstraintOf,
+  type Constraints,
+  listTypes,
+  selectKind,
+  VALUE_TYPES,
+} from '@samsa/serde/json-schema-parser'
 import { describeTypes, listValues } from './compare-values.ts'
 import {
   collectDifferences,
@@ -10,14 +18,6 @@ import {
   proposeAll,
 } from './difference.ts'
 import type { Sampler } from './sampler.ts'
-import {
-  type Constraint,
-  type ConstraintOf,
-  type Constraints,
-  listTypes,
-  selectKind,
-  VALUE_TYPES,
-} from './schema-node.ts'
 
 type Union = ConstraintOf<'union'>
 

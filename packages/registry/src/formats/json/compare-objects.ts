@@ -4,16 +4,6 @@
  */
 import type { Json } from '@samsa/serde'
 import {
-  collectDifferences,
-  type Comparer,
-  type Difference,
-  type Explanation,
-  explainSubschema,
-  nestDifferences,
-  proposeAll,
-} from './difference.ts'
-import type { Sampler } from './sampler.ts'
-import {
   ANYTHING,
   type Constraint,
   type ConstraintOf,
@@ -23,7 +13,17 @@ import {
   type SchemaNode,
   selectKind,
   shorten,
-} from './schema-node.ts'
+} from '@samsa/serde/json-schema-parser'
+import {
+  collectDifferences,
+  type Comparer,
+  type Difference,
+  type Explanation,
+  explainSubschema,
+  nestDifferences,
+  proposeAll,
+} from './difference.ts'
+import type { Sampler } from './sampler.ts'
 
 type Properties = ConstraintOf<'properties'>
 
@@ -35,14 +35,14 @@ const OPEN_OBJECT: Properties = {
   rest: ANYTHING,
 }
 const STRING: Constraint = { kind: 'type', types: ['string'] }
-const USE_LENIENT = `set the subject's compatibilityPolicy to LENIENT`
+export const USE_LENIENT = `set the subject's compatibilityPolicy to LENIENT`
 
-function toField(name: string): string {
+export function toField(name: string): string {
   const short = shorten(name)
   return /^[\p{L}_$][\p{L}\d_$-]*$/u.test(short) ? `.${short}` : `[${JSON.stringify(short)}]`
 }
 
-function toPath(keyword: string, name: string): string {
+export function toPath(keyword: string, name: string): string {
   return `/${keyword}/${escapePointer(shorten(name))}`
 }
 
@@ -234,8 +234,9 @@ export function compareRequired(
     const schema = reader.declared.get(name)
     const isInWriter = lists.some((list) => list.properties.has(name))
     // Confluent's registry counts on the reader to fill in a default, and overlooks names that `properties` omits.
-    if (schema === undefined ? reader.declared.size > 0 && !isInWriter : hasDefault(schema))
-      return []
+    const isOverlooked =
+      schema === undefined ? reader.declared.size > 0 && !isInWriter : hasDefault(schema)
+    if (isOverlooked && comparer.policy !== 'EXACT') return []
     const isUnopen = !isInWriter && comparer.validator.constrainProperty(writer, name).length > 0
     const explain = (field: string): Explanation => ({
       inWriter: isInWriter ? 'is optional' : 'is not declared',

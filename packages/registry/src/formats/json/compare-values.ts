@@ -1,17 +1,18 @@
 /** Compares the keywords that have no subschemas: types, enums, limits, `multipleOf` and `pattern`. */
 import { type Json, stringifyJson } from '@samsa/serde'
-import { compareDecimals, isMultipleOf } from './decimal.ts'
-import { type Comparer, type Difference, explainKeyword } from './difference.ts'
-import type { Sampler } from './sampler.ts'
 import {
+  compareDecimals,
   type ConstraintOf,
   type Constraints,
+  isMultipleOf,
   listTypes,
   selectKind,
   shorten,
   VALUE_TYPES,
   type ValueType,
-} from './schema-node.ts'
+} from '@samsa/serde/json-schema-parser'
+import { type Comparer, type Difference, explainKeyword } from './difference.ts'
+import type { Sampler } from './sampler.ts'
 
 function nameTypes(types: readonly ValueType[]): string[] {
   return types

@@ -5,11 +5,15 @@
  */
 import type { Json } from '@samsa/serde'
 import {
-  type CompatibilityPolicy,
-  SCHEMA_DEPTH_MAX,
-  SchemaTooComplexError,
-  type StepBudget,
-} from '../parsed-schema.ts'
+  type Constraint,
+  type ConstraintOf,
+  type Constraints,
+  listTypes,
+  selectKind,
+  targetOf,
+  Validator,
+} from '@samsa/serde/json-schema-parser'
+import { SCHEMA_DEPTH_MAX, SchemaTooComplexError, type StepBudget } from '../parsed-schema.ts'
 import {
   compareContains,
   compareItems,
@@ -37,17 +41,14 @@ import {
   comparePattern,
   compareTypes,
 } from './compare-values.ts'
-import { type Comparer, type Difference, DIFFERENCES_MAX, proposeAll } from './difference.ts'
-import type { Sampler } from './sampler.ts'
 import {
-  type Constraint,
-  type ConstraintOf,
-  type Constraints,
-  listTypes,
-  selectKind,
-  targetOf,
-} from './schema-node.ts'
-import { Validator } from './validator.ts'
+  type Comparer,
+  type ComparisonPolicy,
+  type Difference,
+  DIFFERENCES_MAX,
+  proposeAll,
+} from './difference.ts'
+import type { Sampler } from './sampler.ts'
 
 /** Two recursive schemas can be compared to a greater depth than either has. This limit protects the stack. */
 const COMPARISON_DEPTH_MAX = 3 * SCHEMA_DEPTH_MAX
@@ -56,7 +57,7 @@ const COMPARISON_DEPTH_MAX = 3 * SCHEMA_DEPTH_MAX
 const EXAMPLES_PER_LEVEL_MAX = 6
 
 export class SchemaComparer implements Comparer {
-  readonly policy: CompatibilityPolicy
+  readonly policy: ComparisonPolicy
   readonly validator: Validator
   readonly #ids = new Map<Constraint, number>()
   readonly #results = new Map<string, readonly Difference[]>()
@@ -66,7 +67,7 @@ export class SchemaComparer implements Comparer {
   readonly #compatible: string[] = []
   readonly #lastMatches = new Map<ConstraintOf<'union'>, number>()
 
-  constructor(policy: CompatibilityPolicy, budget: StepBudget) {
+  constructor(policy: ComparisonPolicy, budget: StepBudget) {
     this.policy = policy
     this.validator = new Validator(budget)
   }

@@ -1,9 +1,8 @@
 /** What the comparisons of all keywords share. */
 import type { Json } from '@samsa/serde'
+import { type Constraints, shorten, type Validator } from '@samsa/serde/json-schema-parser'
 import type { CompatibilityPolicy } from '../parsed-schema.ts'
 import type { Sampler } from './sampler.ts'
-import { type Constraints, shorten } from './schema-node.ts'
-import type { Validator } from './validator.ts'
 
 /** The most differences that are reported. Through shared definitions, one change can occur at exponentially many paths. */
 export const DIFFERENCES_MAX = 50
@@ -31,8 +30,11 @@ export interface Explanation {
   readonly writerFix: string
 }
 
+/** EXACT is STRICT without the required properties that Confluent's registry overlooks. */
+export type ComparisonPolicy = CompatibilityPolicy | 'EXACT'
+
 export interface Comparer {
-  readonly policy: CompatibilityPolicy
+  readonly policy: ComparisonPolicy
   readonly validator: Validator
   /** Lists why a value that meets the writer's constraints may fail the reader's. */
   compare(writer: Constraints, reader: Constraints): readonly Difference[]

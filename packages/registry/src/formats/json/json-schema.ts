@@ -1,5 +1,11 @@
 /** JSON Schema of the drafts 4, 6, 7, 2019-09 and 2020-12. */
-import { type Json, JsonNumber, parseJson, stringifyJson } from '@samsa/serde'
+import { stringifyJson } from '@samsa/serde'
+import {
+  loadJsonSchema,
+  type SchemaNode,
+  shorten,
+  Validator,
+} from '@samsa/serde/json-schema-parser'
 import {
   type CompareOptions,
   type Incompatibility,
@@ -11,12 +17,10 @@ import {
 } from '../parsed-schema.ts'
 import { SchemaComparer } from './compare.ts'
 import type { Difference } from './difference.ts'
-import { loadSchema } from './load.ts'
 import { Sampler } from './sampler.ts'
-import { type SchemaNode, shorten } from './schema-node.ts'
 import { writeStoredText } from './stored-text.ts'
 import { writeTypeScript } from './to-typescript.ts'
-import { Validator } from './validator.ts'
+import { findAcceptedHarm } from './warnings.ts'
 
 /** The search for examples has limits of its own, so that it leaves most of a request's steps to the comparisons. */
 const STEPS_PER_EXAMPLE_MAX = 100_000
@@ -24,22 +28,10 @@ const STEPS_FOR_ALL_EXAMPLES_MAX = 400_000
 const EXAMPLE_LENGTH_MAX = 65_536
 
 export const parseJsonSchema: ParseSchema = (source, budget) => {
-  const json = readJson(source.text, 'invalid JSON', budget)
-  const references = new Map<string, Json>()
-  for (const [name, text] of source.references ?? [])
-    references.set(name, readJson(text, `invalid JSON in the reference "${shorten(name)}"`, budget))
+  const { root, problems } = loadJsonSchema(source, budget)
   const text = writeStoredText(source.text, 'original')
-  return new ParsedJsonSchema(text, loadSchema(json, references, budget))
-}
-
-function readJson(text: string, problem: string, budget: StepBudget): Json {
-  budget.spend(text.length >> 3)
-  try {
-    return parseJson(text, (digits) => new JsonNumber(digits))
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error
-    throw new InvalidSchemaError(`${problem}: ${error.message}`)
-  }
+  if (problems[0] !== undefined) throw new InvalidSchemaError(problems[0].message)
+  return new ParsedJsonSchema(text, root)
 }
 
 class ParsedJsonSchema implements ParsedSchema {
@@ -62,11 +54,33 @@ class ParsedJsonSchema implements ParsedSchema {
   }
 
   compare(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[] {
-    if (!(writer instanceof ParsedJsonSchema))
-      throw new TypeError(`a JSON schema cannot be compared with a ${writer.format} schema`)
-    const { policy, isReaderNew, budget } = options
-    const differences = new SchemaComparer(policy, budget).compare(writer.#root.all, this.#root.all)
-    const title = (isReaderNew ? this : writer).#root.json['title']
+    const { policy, budget } = options
+    const written = this.#rootOf(writer)
+    return this.#describe(
+      new SchemaComparer(policy, budget).compare(written.all, this.#root.all),
+      written,
+      options,
+    )
+  }
+
+  listWarnings(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[] {
+    const written = this.#rootOf(writer)
+    return this.#describe(findAcceptedHarm(written, this.#root, options), written, options).filter(
+      ({ example }) => example !== undefined,
+    )
+  }
+
+  #rootOf(other: ParsedSchema): SchemaNode {
+    if (other instanceof ParsedJsonSchema) return other.#root
+    throw new TypeError(`a JSON schema cannot be compared with a ${other.format} schema`)
+  }
+
+  #describe(
+    differences: readonly Difference[],
+    writer: SchemaNode,
+    { isReaderNew, budget }: CompareOptions,
+  ): Incompatibility[] {
+    const title = (isReaderNew ? this.#root : writer).json['title']
     const rootName = typeof title === 'string' ? shorten(title) : ''
     const exampleBudget = new PartialBudget(STEPS_FOR_ALL_EXAMPLES_MAX, budget)
     return differences.map((difference) => {

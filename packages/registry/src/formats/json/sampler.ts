@@ -3,17 +3,18 @@
  * invalid, so callers validate it.
  */
 import { type Json, narrowInteger, setMember } from '@samsa/serde'
-import { SCHEMA_DEPTH_MAX } from '../parsed-schema.ts'
-import type { Decimal } from './decimal.ts'
 import {
   type Constraints,
+  type Decimal,
   listTypes,
   selectKind,
   type Target,
   toValueKey,
+  type Validator,
   type ValueType,
-} from './schema-node.ts'
-import type { Validator } from './validator.ts'
+} from '@samsa/serde/json-schema-parser'
+import { SCHEMA_DEPTH_MAX } from '../parsed-schema.ts'
+import { samplePattern } from './sample-pattern.ts'
 
 /** The most characters, items or properties in one string, array or object of an example. */
 const SIZE_MAX = 10_000
@@ -59,7 +60,7 @@ export class Sampler {
       text.padEnd(size, filler).slice(0, length ?? SIZE_MAX)
     for (const { pattern } of selectKind(constraints, 'pattern')) {
       for (const repeats of new Set([1, 0, 2, size, Math.max(0, size - 1)])) {
-        const text = pattern.sample(repeats, this.validator.budget)
+        const text = samplePattern(pattern, repeats, this.validator.budget)
         yield* new Set([text, fit(text, text.at(-1) ?? 'a'), fit(text, '-')])
         yield text.padStart(size, text.at(0) ?? 'a')
       }
@@ -163,7 +164,7 @@ export class Sampler {
     for (const { properties, patterns } of selectKind(constraints, 'properties')) {
       yield* properties.keys()
       for (const { pattern } of patterns) {
-        const name = pattern.sample(1, this.validator.budget)
+        const name = samplePattern(pattern, 1, this.validator.budget)
         yield* [name, `${name}1`]
       }
     }

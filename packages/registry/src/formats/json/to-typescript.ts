@@ -1,6 +1,5 @@
 /** Writes TypeScript types for a JSON schema. Limits, patterns, `not` and `if` have no counterpart and are left out. */
 import { isJsonArray, isJsonObject, type Json, numberTextOf } from '@samsa/serde'
-import { TypeNames, writeDocComment, writePropertyName, writeStringLiteral } from '../typescript.ts'
 import {
   type Constraints,
   listTypes,
@@ -9,7 +8,8 @@ import {
   targetOf,
   typeOf,
   VALUE_TYPES,
-} from './schema-node.ts'
+} from '@samsa/serde/json-schema-parser'
+import { TypeNames, writeDocComment, writePropertyName, writeStringLiteral } from '../typescript.ts'
 
 /** A type's text, and its outermost operator, which decides whether it needs parentheses. */
 interface TypeText {

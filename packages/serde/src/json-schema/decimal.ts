@@ -1,5 +1,5 @@
 /** Exact arithmetic on JSON numbers, because doubles cannot tell the limits of 64-bit integers from their neighbors. */
-import { type Json, numberTextOf } from '@samsa/serde'
+import { type Json, numberTextOf } from '../json.ts'
 
 /** The number `sign * digits * 10 ** exponent`. The digits neither begin nor end with 0, so zero has none. */
 export interface Decimal {
@@ -8,6 +8,8 @@ export interface Decimal {
   readonly exponent: number
   /** The number as it was written. */
   readonly text: string
+  /** The nearest double. */
+  readonly double: number
 }
 
 /** Returns undefined if the value is not a number. */
@@ -19,9 +21,15 @@ export function toDecimal(value: Json | undefined): Decimal | undefined {
   const padded = `${whole}${fraction}`.replace(/^0+/, '')
   let end = padded.length
   while (padded[end - 1] === '0') end--
-  if (end === 0) return { sign: 0, digits: '', exponent: 0, text }
+  if (end === 0) return { sign: 0, digits: '', exponent: 0, text, double: 0 }
   const exponent = Number(power) - fraction.length + padded.length - end
-  return { sign: minus === '' ? 1 : -1, digits: padded.slice(0, end), exponent, text }
+  return {
+    sign: minus === '' ? 1 : -1,
+    digits: padded.slice(0, end),
+    exponent,
+    text,
+    double: Number(text),
+  }
 }
 
 /** Returns a negative number if `a` is less than `b`, a positive one if it is greater, and otherwise zero. */

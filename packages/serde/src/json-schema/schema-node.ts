@@ -2,7 +2,7 @@
  * A JSON schema in a form that is the same for all drafts. A node is one schema or subschema, and a constraint is one
  * keyword, or a few that depend on each other. A value matches a node if it meets all of the node's constraints.
  */
-import { isJsonArray, isJsonObject, type Json, type JsonObject } from '@samsa/serde'
+import { isJsonArray, isJsonObject, type Json, type JsonObject } from '../json.ts'
 import { type Decimal, toDecimal } from './decimal.ts'
 import type { SchemaPattern } from './schema-pattern.ts'
 
@@ -36,7 +36,8 @@ export interface SchemaNode {
 }
 
 export type Constraint =
-  | { readonly kind: 'type'; readonly types: readonly ValueType[] }
+  /** `isNullable` is OpenAPI's `nullable`. Validation follows it, but Confluent's compatibility rules do not. */
+  | { readonly kind: 'type'; readonly types: readonly ValueType[]; readonly isNullable?: boolean }
   /** Also `const`. The keys are those of `toValueKey`. */
   | { readonly kind: 'enum'; readonly values: ReadonlyMap<string, Json> }
   /** A limit on a number, or on the size of a string, an array or an object. */
@@ -56,6 +57,7 @@ export type Constraint =
       readonly target: 'array'
       readonly prefix: readonly SchemaNode[]
       readonly rest: SchemaNode
+      readonly unevaluated?: UnevaluatedKeyword
     }
   /** `additionalItems` without a tuple, which affects no value. Confluent's registry compares it nevertheless. */
   | {
@@ -76,6 +78,7 @@ export type Constraint =
       readonly properties: ReadonlyMap<string, SchemaNode>
       readonly patterns: readonly PatternProperty[]
       readonly rest: SchemaNode
+      readonly unevaluated?: UnevaluatedKeyword
     }
   | {
       readonly kind: 'required'
@@ -115,6 +118,12 @@ export type Constraint =
       readonly conditions: readonly Constraints[]
       readonly otherwise: SchemaNode
     }
+
+/** The `unevaluatedProperties` or `unevaluatedItems` of `owner`, which a constraint approximates for comparisons. */
+export interface UnevaluatedKeyword {
+  readonly owner: SchemaNode
+  readonly schema: SchemaNode
+}
 
 export interface PatternProperty {
   readonly pattern: SchemaPattern
@@ -165,6 +174,7 @@ export function targetOf(type: ValueType): string {
 export function typeOf(value: Json): ValueType {
   if (value === null) return 'null'
   if (typeof value === 'string') return 'string'
+  if (typeof value === 'number') return Number.isInteger(value) ? 'integer' : 'fraction'
   if (typeof value === 'boolean') return 'boolean'
   if (isJsonArray(value)) return 'array'
   if (isJsonObject(value)) return 'object'
@@ -173,6 +183,7 @@ export function typeOf(value: Json): ValueType {
 
 /** Returns a text that is equal for values that JSON Schema takes as equal, such as `1` and `1.0`. */
 export function toValueKey(value: Json): string {
+  if (typeof value === 'string') return JSON.stringify(value)
   if (isJsonArray(value)) return `[${value.map(toValueKey).join()}]`
   if (isJsonObject(value)) {
     const names = Object.keys(value).sort()

@@ -3,7 +3,7 @@
  * subschema that describes it applies to the value around it: always for `allOf` and `$ref`, and under a condition for
  * the branches of a union, `if` and a dependent schema.
  */
-import type { StepBudget } from '../parsed-schema.ts'
+import type { StepBudget } from '../schema-limits.ts'
 import {
   ANYTHING,
   type Constraint,
@@ -112,7 +112,8 @@ function constrainProperties(
       return { pattern, schema }
     })
   const rest = constrainMember(evaluatesAll, otherwise)
-  return { kind: 'properties', target: 'object', properties, patterns, rest }
+  const unevaluated = { owner: subschemas[0]!.node, schema: otherwise }
+  return { kind: 'properties', target: 'object', properties, patterns, rest, unevaluated }
 }
 
 function constrainItems(
@@ -138,5 +139,11 @@ function constrainItems(
   }
   const length = lengths.filter(Number.isFinite).reduce((a, b) => Math.max(a, b), 0)
   const prefix = Array.from({ length }, (_, index) => constrain(index))
-  return { kind: 'items', target: 'array', prefix, rest: constrain(length) }
+  return {
+    kind: 'items',
+    target: 'array',
+    prefix,
+    rest: constrain(length),
+    unevaluated: { owner: subschemas[0]!.node, schema: unevaluated },
+  }
 }

@@ -1,9 +1,9 @@
 /**
- * Turns the keywords of one schema into constraints. Like Confluent's registry, this rejects a keyword whose value has
+ * Turns the keywords of one schema into constraints. Like Confluent's registry, this reports a keyword whose value has
  * the wrong type, and ignores unknown keywords and those that do not apply to the schema's `type`.
  */
-import { isJsonArray, isJsonObject, type Json, type JsonObject } from '@samsa/serde'
-import { InvalidSchemaError, type StepBudget } from '../parsed-schema.ts'
+import { isJsonArray, isJsonObject, type Json, type JsonObject } from '../json.ts'
+import type { StepBudget } from '../schema-limits.ts'
 import { type Decimal, toDecimal } from './decimal.ts'
 import {
   ANYTHING,
@@ -23,27 +23,27 @@ import { SchemaPattern } from './schema-pattern.ts'
 
 const TYPE_NAMES = ['string', 'integer', 'number', 'boolean', 'object', 'array', 'null']
 
-/** Returns the node of a subschema, whose own keywords may not have been read yet. */
-export type LoadSubschema = (json: Json, location: string) => SchemaNode
+export interface KeywordContext {
+  readonly draft: number | undefined
+  readonly budget: StepBudget
+  /** Returns the node of a subschema, whose own keywords may not have been read yet. */
+  load(json: Json, location: string): SchemaNode
+  report(message: string, preventsValidation: boolean): void
+}
 
 export class KeywordReader {
   readonly #node: SchemaNode
   readonly #json: JsonObject
   readonly #draft: number | undefined
-  readonly #load: LoadSubschema
+  readonly #context: KeywordContext
   readonly #budget: StepBudget
 
-  constructor(
-    node: SchemaNode,
-    draft: number | undefined,
-    load: LoadSubschema,
-    budget: StepBudget,
-  ) {
+  constructor(node: SchemaNode, context: KeywordContext) {
     this.#node = node
     this.#json = node.json
-    this.#draft = draft
-    this.#load = load
-    this.#budget = budget
+    this.#draft = context.draft
+    this.#context = context
+    this.#budget = context.budget
   }
 
   get #isModern(): boolean {
@@ -77,10 +77,14 @@ export class KeywordReader {
     if (type === undefined) return
     const names = isJsonArray(type) ? type : [type]
     if (!names.every((name) => typeof name === 'string' && TYPE_NAMES.includes(name)))
-      this.#fail('type', `one of ${TYPE_NAMES.join(', ')}, or an array of these`)
+      return this.#report('type', `one of ${TYPE_NAMES.join(', ')}, or an array of these`)
     const isListed = (candidate: ValueType): boolean =>
       names.includes(candidate) || names.includes(targetOf(candidate))
-    this.#add({ kind: 'type', types: VALUE_TYPES.filter(isListed) })
+    this.#add({
+      kind: 'type',
+      types: VALUE_TYPES.filter(isListed),
+      isNullable: this.#json['nullable'] === true,
+    })
   }
 
   #readValues(): void {
@@ -97,8 +101,9 @@ export class KeywordReader {
   #readString(): void {
     this.#readSizes('string', 'minLength', 'maxLength')
     const source = this.#json['pattern']
-    if (source !== undefined)
-      this.#add({ kind: 'pattern', target: 'string', pattern: this.#pattern(source, 'pattern') })
+    if (source === undefined) return
+    if (typeof source !== 'string') return this.#report('pattern', 'a string')
+    this.#add({ kind: 'pattern', target: 'string', pattern: this.#pattern(source, 'pattern') })
   }
 
   #readNumber(): void {
@@ -125,7 +130,7 @@ export class KeywordReader {
     const target = 'array'
     this.#readSizes(target, 'minItems', 'maxItems')
     const isUnique = this.#json['uniqueItems'] ?? false
-    if (typeof isUnique !== 'boolean') this.#fail('uniqueItems', 'true or false')
+    if (typeof isUnique !== 'boolean') this.#report('uniqueItems', 'true or false')
     if (isUnique) this.#add({ kind: 'uniqueItems', target })
     const isOldTuple = isJsonArray(this.#json['items'])
     const hasPrefixItems = this.#draft === 2020
@@ -188,12 +193,12 @@ export class KeywordReader {
     this.#node.own.push(constraint)
   }
 
-  #fail(at: string, expected: string): never {
-    throw new InvalidSchemaError(`${this.#node.location}/${at} must be ${expected}`)
+  #report(at: string, expected: string, preventsValidation: boolean = true): undefined {
+    this.#context.report(`${this.#node.location}/${at} must be ${expected}`, preventsValidation)
   }
 
   #subschema(json: Json, at: string): SchemaNode {
-    return this.#load(json, `${this.#node.location}/${at}`)
+    return this.#context.load(json, `${this.#node.location}/${at}`)
   }
 
   #schema(keyword: string): SchemaNode | undefined {
@@ -207,13 +212,13 @@ export class KeywordReader {
 
   #array(keyword: string): readonly Json[] | undefined {
     const json = this.#json[keyword]
-    return json === undefined || isJsonArray(json) ? json : this.#fail(keyword, 'an array')
+    return json === undefined || isJsonArray(json) ? json : this.#report(keyword, 'an array')
   }
 
   #members(keyword: string): [name: string, json: Json, at: string][] {
     const json = this.#json[keyword]
     if (json === undefined) return []
-    if (!isJsonObject(json)) this.#fail(keyword, 'an object')
+    if (!isJsonObject(json)) return this.#report(keyword, 'an object') ?? []
     return Object.entries(json).map(([name, member]) => [
       name,
       member as Json,
@@ -224,24 +229,25 @@ export class KeywordReader {
   #names(json: Json, at: string): readonly string[] {
     if (isJsonArray(json) && json.every((name) => typeof name === 'string'))
       return [...new Set(json)]
-    return this.#fail(at, 'an array of property names')
+    return this.#report(at, 'an array of property names') ?? []
   }
 
   #number(keyword: string): Decimal | undefined {
     const json = this.#json[keyword]
-    return json === undefined ? undefined : (toDecimal(json) ?? this.#fail(keyword, 'a number'))
+    return json === undefined ? undefined : (toDecimal(json) ?? this.#report(keyword, 'a number'))
   }
 
   #integer(keyword: string): Decimal | undefined {
     const value = this.#number(keyword)
-    return value !== undefined && value.exponent < 0 ? this.#fail(keyword, 'an integer') : value
+    if (value !== undefined && value.exponent < 0) this.#report(keyword, 'an integer', false)
+    return value
   }
 
-  #pattern(source: Json, at: string): SchemaPattern {
-    if (typeof source !== 'string') this.#fail(at, 'a string')
+  #pattern(source: string, at: string): SchemaPattern {
     // Parsing a Unicode class such as \p{L} takes far longer than its few characters suggest.
     this.#budget.spend(5 + source.length * (/\\p/i.test(source) ? 20 : 1))
     const pattern = new SchemaPattern(source)
-    return pattern.isValid() ? pattern : this.#fail(at, 'a valid regular expression')
+    if (!pattern.isValid()) this.#report(at, 'a valid regular expression', false)
+    return pattern
   }
 }

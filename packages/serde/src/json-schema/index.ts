@@ -1,0 +1,5 @@
+export * from './decimal.ts'
+export * from './load.ts'
+export * from './schema-node.ts'
+export * from './schema-pattern.ts'
+export * from './validator.ts'

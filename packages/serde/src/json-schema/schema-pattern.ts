@@ -1,0 +1,68 @@
+import { compilePattern, type Pattern } from '@samsa/base/pattern'
+import type { StepBudget } from '../schema-limits.ts'
+
+export const PATTERN_LENGTH_MAX = 1000
+const INSTRUCTIONS_MAX = 5000
+
+/** A regular expression of `pattern` or `patternProperties`. Matching takes linear time. */
+export class SchemaPattern {
+  readonly source: string
+  #compiled: Pattern | 'unsupported' | undefined
+
+  constructor(source: string) {
+    this.source = source
+  }
+
+  /** Whether the syntax is JavaScript's or Java's, which Confluent's registry uses. The pattern is not run. */
+  isValid(): boolean {
+    const withoutJavaSyntax = this.source
+      .replaceAll(/\\Q.*?(?:\\E|$)|\\./gs, 'x')
+      .replaceAll(/\(\?[idmsuxU-]+\)/g, '')
+      .replaceAll(/\(\?(?:>|[idmsuxU-]+:)/g, '(?:')
+      .replaceAll(/([*+?}])\+/g, '$1')
+    return (
+      tryRegExp(this.source, '') !== undefined ||
+      tryRegExp(this.source, 'u') !== undefined ||
+      tryRegExp(withoutJavaSyntax.replaceAll(/x-|-x/g, 'x'), '') !== undefined
+    )
+  }
+
+  /** Returns undefined for a pattern that is very large or needs backtracking, such as one with a lookahead. */
+  matches(text: string, budget: StepBudget): boolean | undefined {
+    this.#compiled ??= this.#compile(budget)
+    if (this.#compiled === 'unsupported') return undefined
+    budget.spend(2 + Math.ceil((text.length * this.#compiled.programSize()) / 20))
+    return this.#compiled.matcher(text).find()
+  }
+
+  #compile(budget: StepBudget): Pattern | 'unsupported' {
+    if (this.source.length > PATTERN_LENGTH_MAX) return 'unsupported'
+    const result = compilePattern(this.source, {
+      syntax: 'javascript',
+      instructionsMax: INSTRUCTIONS_MAX,
+    })
+    if (result.ok) budget.spend(100 + 5 * result.value.programSize())
+    else budget.spend(result.failure.kind === 'tooLarge' ? 700 * this.source.length : 100)
+    return result.ok ? result.value : 'unsupported'
+  }
+
+  /** Whether the two patterns begin with different literal text, so that no string matches both. */
+  excludes(other: SchemaPattern): boolean {
+    const a = findLiteralPrefix(this.source)
+    const b = findLiteralPrefix(other.source)
+    return !a.startsWith(b) && !b.startsWith(a)
+  }
+}
+
+export function tryRegExp(source: string, flags: string): RegExp | undefined {
+  try {
+    return new RegExp(source, flags)
+  } catch {
+    return undefined
+  }
+}
+
+function findLiteralPrefix(source: string): string {
+  if (source.length > PATTERN_LENGTH_MAX || source.includes('|')) return ''
+  return /^\^((?:[\w:/@-](?![*?{]))*)/.exec(source)?.[1] ?? ''
+}
