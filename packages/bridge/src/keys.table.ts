@@ -33,6 +33,12 @@ export const registryKeys: readonly ServiceKey[] = [
     'Or RecordNameStrategy or TopicRecordNameStrategy.',
   ),
   key(`${R}value.subject.name.strategy`, 'string', 'TopicNameStrategy', 'The same for values.'),
+  key(
+    `${R}protobuf.count.map.entries`,
+    'string',
+    null,
+    'Whether message indexes count map entries.',
+  ),
   key(`${R}ssl.truststore.location`, 'string', null, 'The CA certificates of the registry.'),
   key(`${R}ssl.truststore.type`, 'string', null, 'JKS, PKCS12 or PEM.'),
   key(`${R}ssl.truststore.password`, 'password', null, 'The password of the truststore.'),

@@ -50,6 +50,12 @@ export const consoleKeys: readonly ServiceKey[] = [
   key('http.ssl.key.location', 'string', null, 'The PEM file with the unencrypted private key.'),
   key('schema.registry.url', 'list', null, 'The URLs of a schema registry.'),
   ...connectionKeys(servicePrefixes.registry, 'the registry'),
+  key(
+    'schema.registry.protobuf.count.map.entries',
+    'string',
+    null,
+    'Whether message indexes count map entries.',
+  ),
   key('connect.url', 'list', null, 'The URLs of the workers of one Kafka Connect cluster.'),
   ...connectionKeys(servicePrefixes.connect, 'Connect'),
   key(

@@ -65,12 +65,24 @@ function parse(text: string): Json {
 export class TextSerde {
   readonly #registry: RegistryClient
   readonly #isPlain: boolean
+  readonly #countsMapEntries: boolean | undefined
+  readonly #onWarning: ((warning: string) => void) | undefined
   readonly #bySchema = new AsyncCache<SchemaSource, Codec>(CACHED_SCHEMAS_MAX)
   readonly #byText = new BoundedCache<string, Codec>(CACHED_TEXT_LENGTH_MAX)
 
-  /** `avroStyle` selects Avro's JSON encoding, or plain JSON with unwrapped optional values and numeric decimals. */
-  constructor(properties: Iterable<readonly [string, string]>, avroStyle: 'standard' | 'plain') {
-    this.#registry = new RegistryClient(readRegistrySettings(properties))
+  /**
+   * `avroStyle` selects Avro's JSON encoding, or plain JSON with unwrapped optional values and numeric decimals.
+   * `onWarning` is called for each record whose JSON may be incomplete or of the wrong Protobuf message.
+   */
+  constructor(
+    properties: Iterable<readonly [string, string]>,
+    avroStyle: 'standard' | 'plain',
+    onWarning?: (warning: string) => void,
+  ) {
+    const settings = readRegistrySettings(properties)
+    this.#registry = new RegistryClient(settings)
+    this.#countsMapEntries = settings.countsMapEntries
+    this.#onWarning = onWarning
     this.#isPlain = avroStyle === 'plain'
   }
 
@@ -137,23 +149,29 @@ export class TextSerde {
       }
     }
     if (source.format === 'PROTOBUF') {
-      const { ProtobufSchema, protobufFromJson, protobufToJson } =
-        await import('./formats/protobuf.ts')
-      const schema = new ProtobufSchema(source)
+      const { ProtobufSchema, protobufFromJson } = await import('./formats/protobuf.ts')
+      const schema = new ProtobufSchema(source, {
+        countsMapEntries: this.#countsMapEntries,
+        onAmbiguity: this.#onWarning,
+        onMismatch: (field) =>
+          this.#onWarning?.(
+            `A value of field ${field} does not match its record's schema, so it is left out, or its invalid UTF-8 is replaced. Register the schema that the producer uses.`,
+          ),
+      })
       const find = (name: string | undefined) => {
         const message = schema.findMessage(name)
         if (message !== undefined) return message
         throw new SerdeError('schema', `The Protobuf schema has no message ${name}.`)
       }
       return {
-        resolveName: (name) => find(name).fullName.slice(1),
+        resolveName: (name) => find(name).fullName,
         createEncoder(name) {
           const message = find(name)
           return (json) => schema.encode(message, protobufFromJson(message, parse(json)))
         },
         decode(payload) {
           const { message, value } = schema.decode(payload)
-          return protobufToJson(message, value)
+          return schema.toJson(message, value)
         },
       }
     }

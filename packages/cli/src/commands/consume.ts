@@ -234,7 +234,7 @@ async function consume(
   ])
   const reportStall = createStallReporter((line) => terminal.printMessage(`samsa consume: ${line}`))
   const matches = given.filter === undefined ? undefined : await loadFilter(given.filter, terminal)
-  const decode = await createDecoder(given)
+  const decode = await createDecoder(given, (line) => terminal.printMessage(`warning: ${line}`))
   const isEndless = !given.exit && bounds.until === undefined
   let timedOutOn: Stall | undefined
   const client: ConsumerOptions = {

@@ -23,7 +23,8 @@ import { RecordInputError } from './record-error.ts'
 const section = 'Schemas'
 /** How the Avro and Protobuf parsers and Samsa's registry report an import that is missing. */
 const MISSING_IMPORT =
-  /Avro schema: the type (\S+) is not defined|Protobuf schema: it imports (.+?), which|\$ref refers to \\"([^#].*?)\\", which was not found/
+  /Avro schema: the type (\S+) is not defined|Protobuf schema: (?:in the import ".+?": )?the import "(.+?)" is not among|\$ref refers to \\"([^#].*?)\\", which was not found/
+const WARNINGS_MAX = 100
 const utf8 = new TextDecoder()
 const PARTS = ['key', 'value'] as const
 const FORMAT_NAMES = ['raw', 'auto', 'avro', 'jsonschema', 'protobuf'] as const
@@ -122,12 +123,15 @@ function explain(error: unknown, where: string): CommandError {
   )
 }
 
-async function openSerde(given: SchemaArgs): Promise<TextSerde> {
+async function openSerde(
+  given: SchemaArgs,
+  onWarning?: (warning: string) => void,
+): Promise<TextSerde> {
   const { readRegistryConnection } = await import('../connection/find-service.ts')
   const properties = await readRegistryConnection(given)
   const { TextSerde } = await import('@samsa/serde/text')
   try {
-    return new TextSerde(properties, 'plain')
+    return new TextSerde(properties, 'plain', onWarning)
   } catch (error) {
     throw explain(error, '')
   }
@@ -241,10 +245,18 @@ export async function encodeInput(
 export type RecordDecoder = (record: ConsumedRecord) => Promise<ConsumedRecord>
 
 /** Returns undefined if the options ask for raw records. */
-export async function createDecoder(given: SchemaArgs): Promise<RecordDecoder | undefined> {
+export async function createDecoder(
+  given: SchemaArgs,
+  print: (warning: string) => void,
+): Promise<RecordDecoder | undefined> {
   const parts = listParts(given)
   if (parts.length === 0) return undefined
-  const serde = await openSerde(given)
+  const printed = new Set<string>()
+  const serde = await openSerde(given, (warning) => {
+    if (printed.has(warning) || printed.size >= WARNINGS_MAX) return
+    printed.add(warning)
+    print(warning)
+  })
   const { findSchemaHeader } = await import('@samsa/serde/text')
   return async (record) => {
     const { topic, partition, offset } = record

@@ -236,6 +236,16 @@ const protobufConverter = defineConverter({
       default: false,
       about: 'Whether a wrapper message keeps a null.',
     },
+    'protobuf.text.types': {
+      type: 'list',
+      default: [],
+      about: 'Types to read as strings: `uint64`, `fixed64`, or full message names.',
+    },
+    'schema.registry.protobuf.count.map.entries': {
+      type: 'boolean',
+      default: null,
+      about: 'Whether message indexes count map entries. If unset, the data decides.',
+    },
   },
   unsupported,
   create(context, part) {
@@ -255,6 +265,11 @@ const protobufConverter = defineConverter({
             ? refuseNullInKey
             : (field) => lost.add('null', field),
         onLostField: (field) => lost.add('field', field),
+        onInexact: (field, type) => lost.add('inexact', `${field} (${type})`),
+        onMismatch: (field) => lost.add('mismatch', field),
+        onRounded: (field) => lost.add('digits', field),
+        textTypes: new Set(config['protobuf.text.types']),
+        countsMapEntries: config['schema.registry.protobuf.count.map.entries'],
         isEnhanced: config['enhanced.protobuf.schema.support'],
         scrubsNames: config['scrub.invalid.names'],
         replacesNull: !config['ignore.default.for.nullables'],

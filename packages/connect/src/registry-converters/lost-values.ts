@@ -9,6 +9,10 @@ const describeLoss = {
     `A null is written as zero or empty in Protobuf fields that are repeated or not optional: ${names}. Use AvroConverter or JsonConverter to keep it.`,
   digits: (names: string) =>
     `Numbers are rounded in fields that are floats in the registered schema: ${names}. Use a schema with doubles to keep them.`,
+  inexact: (names: string) =>
+    `Times are truncated to milliseconds, unsigned integers from 2^63 become negative, or repeated keys are merged in fields ${names}. To keep them, add these types to the converter's protobuf.text.types, which turns their fields into strings.`,
+  mismatch: (names: string) =>
+    `Protobuf values that do not match their record's schema are skipped, and invalid UTF-8 is replaced: ${names}. Register the schema that the producer uses.`,
   field: (names: string) =>
     `Values are dropped from fields that the registered schema lacks: ${names}. Use a schema with these fields to keep them.`,
   undeclared: (names: string) =>
@@ -16,7 +20,7 @@ const describeLoss = {
   rounded: (names: string) =>
     `Numbers have more digits than a floating-point field keeps, and are rounded in: ${names}. Send them as strings to keep them.`,
 }
-type Loss = 'null' | 'digits' | 'field' | 'undeclared' | 'rounded'
+type Loss = 'null' | 'inexact' | 'mismatch' | 'digits' | 'field' | 'undeclared' | 'rounded'
 
 /** Names the fields whose values a converter could not keep, each once in the log, and together in the task's status. */
 export class LostValues {

@@ -1,11 +1,13 @@
 // Maps schemas between Connect and Protobuf as Confluent's converter does.
-import type { ProtobufEnum, ProtobufField, ProtobufMessage } from '@samsa/serde/protobuf'
+import type { EnumType, FieldType, MessageType } from '@samsa/serde/protobuf'
+import { listOptionMembers } from '@samsa/serde/protobuf-parser'
 import {
   DataError,
   type Field,
   logicalTypes,
   type PrimitiveSchema,
   type Schema,
+  type StructSchema,
 } from '../api/index.ts'
 import {
   chooseTypeName,
@@ -28,6 +30,15 @@ export interface ProtobufOptions {
    * writing, but like `none` treats every scalar field as nullable when reading.
    */
   readonly nullables: 'none' | 'auto' | 'optional' | 'wrapper'
+  readonly countsMapEntries?: boolean | undefined
+  /** The full names of the messages, and the 64-bit integer types, that are read as strings. */
+  readonly textTypes?: ReadonlySet<string>
+  /** Called if a value is altered, because Connect has no equivalent of its Protobuf type. */
+  readonly onInexact?: (field: string, type: string) => void
+  /** Called if a record has a value that its own schema does not allow. */
+  readonly onMismatch?: (field: string) => void
+  /** Called if a double is written to a float that has too few digits for it. */
+  readonly onRounded?: (field: string) => void
   /** Called if a value is dropped, because the registered schema has no field for it. */
   readonly onLostField?: (field: string) => void
   /** Called if a null is written to a field that cannot hold one. */
@@ -35,16 +46,17 @@ export interface ProtobufOptions {
 }
 
 const NAMESPACE = 'io.confluent.connect.protobuf'
-export const PROTOBUF_UNION = 'io.confluent.connect.protobuf.Union'
+const PROTOBUF_UNION = 'io.confluent.connect.protobuf.Union'
 const ENUM = `${NAMESPACE}.Enum`
-const TAG = `${NAMESPACE}.Tag`
-const TYPE = `${NAMESPACE}.Type`
+export const TAG: string = `${NAMESPACE}.Tag`
+export const TYPE: string = `${NAMESPACE}.Type`
+export const DECIMAL_MESSAGE = 'confluent.type.Decimal'
 
 const LOGICAL = [
   {
     name: logicalTypes.decimal,
     type: 'bytes',
-    message: 'confluent.type.Decimal',
+    message: DECIMAL_MESSAGE,
     file: 'confluent/type/decimal',
   },
   { name: logicalTypes.date, type: 'int32', message: 'google.type.Date', file: 'google/type/date' },
@@ -78,10 +90,24 @@ function capitalize(name: string): string {
   return name.replace(/(?:^|_)(.)/g, (_, first: string) => first.toUpperCase())
 }
 
-export function isWrapper(message: ProtobufMessage): boolean {
-  return /^\.google\.protobuf\.(Double|Float|U?Int(32|64)|Bool|String|Bytes)Value$/.test(
+export function isWrapper(message: MessageType): boolean {
+  return /^google\.protobuf\.(Double|Float|U?Int(32|64)|Bool|String|Bytes)Value$/.test(
     message.fullName,
   )
+}
+
+/** Whether a message type holds free-form JSON, which Connect carries as text. */
+export function isJsonType(message: MessageType): boolean {
+  return /^google\.protobuf\.(Struct|Value|ListValue)$/.test(message.fullName)
+}
+
+export function isUnion(schema: Schema): schema is StructSchema & { readonly name: string } {
+  return schema.type === 'struct' && schema.name?.startsWith(PROTOBUF_UNION) === true
+}
+
+/** A number that has no name in an enum is read as this prefix and the number, as in Java. */
+export function unknownSymbolPrefixOf({ name }: EnumType): string {
+  return `UNKNOWN_ENUM_VALUE_${name}_`
 }
 
 /** The nested and enclosing types that a Protobuf message can refer to by a simple name. */
@@ -128,8 +154,6 @@ class ProtoWriter {
   #check(given: string, scrub: (name: string) => string = scrubName): string {
     const name = this.#options.scrubsNames ? scrub(given) : given
     const parts = scrub === scrubName ? [name] : name.split('.')
-    if (parts.includes('__proto__'))
-      throw new DataError('ProtobufConverter cannot write the name __proto__. Rename the field.')
     if (parts.every((part) => /^[A-Za-z_]\w*$/.test(part))) return name
     throw new DataError(
       `'${name}' is not a valid name in Protobuf. Set scrub.invalid.names=true for the converter.`,
@@ -146,9 +170,7 @@ class ProtoWriter {
     const tagOf = (field: Field): number | undefined =>
       Number(field.schema.parameters?.[TAG]) || undefined
     const membersOf = (field: Field): readonly Field[] | undefined =>
-      field.schema.type === 'struct' && field.schema.name?.startsWith(PROTOBUF_UNION)
-        ? field.schema.fields
-        : undefined
+      isUnion(field.schema) ? field.schema.fields : undefined
     const taken = new Set(fields.flatMap((field) => (membersOf(field) ?? [field]).map(tagOf)))
     let next = 1
     const write = (field: Field, isInOneof: boolean): string => {
@@ -240,48 +262,35 @@ function block(head: string, lines: readonly string[]): string {
   return `${head} {\n${lines.map((line) => `${line.replace(/^/gm, '  ')}\n`).join('')}}`
 }
 
-export function messageOf(field: ProtobufField): ProtobufMessage | undefined {
-  const type = field.resolvedType
-  return type !== null && 'fieldsArray' in type ? type : undefined
-}
-
-export function enumOf(field: ProtobufField): ProtobufEnum | undefined {
-  const type = field.resolvedType
-  return type !== null && 'valuesById' in type ? type : undefined
-}
-
-export function isMapField(field: ProtobufField): boolean {
-  const entry = field.repeated ? messageOf(field) : undefined
+export function isMapField({ isRepeated, message }: FieldType): boolean {
   return (
-    entry?.name.endsWith('Entry') === true &&
-    entry.fieldsArray.map(({ name }) => name).join() === 'key,value'
+    isRepeated &&
+    message?.name.endsWith('Entry') === true &&
+    message.fields.map(({ name }) => name).join() === 'key,value'
   )
 }
 
-/** Lists a Protobuf message's oneofs, without the synthetic ones that represent proto3's `optional` fields. */
-export function oneofsOf(
-  message: ProtobufMessage,
-): { name: string; fields: readonly ProtobufField[] }[] {
-  return message.oneofsArray
-    .filter((oneof) => !oneof.fieldsArray[0]?.options?.['proto3_optional'])
-    .map((oneof) => ({ name: oneof.name, fields: oneof.fieldsArray }))
+/** An extension has its full name, because its short name may be that of another field. */
+export function connectNameOf(field: FieldType): string {
+  return field.isExtension ? `.${field.fullName}` : field.name
 }
 
 /** Reads the parameters of the option `confluent.field_meta`. */
-export function paramsOf(field: ProtobufField): ReadonlyMap<string, string> {
-  type Param = { readonly key: string; readonly value: string }
-  const options = (field.parsedOptions ?? []) as Record<
-    string,
-    { params?: Param | Param[] } | undefined
-  >[]
-  const params = options.flatMap((option) => option['(confluent.field_meta)']?.params ?? [])
-  return new Map(params.map(({ key, value }) => [key, value]))
+function paramsOf(field: FieldType): ReadonlyMap<string, string> {
+  const params = new Map<string, string>()
+  for (const param of listOptionMembers(field.options, '(confluent.field_meta)', 'params')) {
+    const { key, value } = Object.fromEntries(param.kind === 'message' ? param.entries : [])
+    if (key?.kind === 'string' && value?.kind === 'string')
+      params.set(key.bytes.toString(), value.bytes.toString())
+  }
+  return params
 }
 
-function readScalar(field: ProtobufField): Schema {
+function readScalar(field: FieldType, { textTypes }: ProtobufOptions): Schema {
   const isOptional = false
-  const parameters = /^(s|u|fixed).*\d$/.test(field.type) ? { [TYPE]: field.type } : undefined
-  if (/^s?(int|fixed)32$/.test(field.type) && field.type !== 'fixed32') {
+  if (field.kind.endsWith('64') && textTypes?.has(field.kind)) return { type: 'string', isOptional }
+  const parameters = /^(s|u|fixed).*\d$/.test(field.kind) ? { [TYPE]: field.kind } : undefined
+  if (/^s?(int|fixed)32$/.test(field.kind) && field.kind !== 'fixed32') {
     const narrow = paramsOf(field).get('connect.type')
     return {
       type: narrow === 'int8' || narrow === 'int16' ? narrow : 'int32',
@@ -289,12 +298,12 @@ function readScalar(field: ProtobufField): Schema {
       parameters,
     }
   }
-  const type = Object.entries(SCALARS).find(([, each]) => each === field.type)?.[0] ?? 'int64'
+  const type = Object.entries(SCALARS).find(([, each]) => each === field.kind)?.[0] ?? 'int64'
   return { type: type as PrimitiveSchema['type'], isOptional, parameters }
 }
 
-function readLogical(field: ProtobufField, message: ProtobufMessage): Schema | undefined {
-  const logical = LOGICAL.find((each) => `.${each.message}` === message.fullName)
+function readLogical(field: FieldType, message: MessageType): Schema | undefined {
+  const logical = LOGICAL.find((each) => each.message === message.fullName)
   if (logical === undefined) return undefined
   const { scale = '0', precision } = Object.fromEntries(paramsOf(field))
   const parameters =
@@ -302,8 +311,8 @@ function readLogical(field: ProtobufField, message: ProtobufMessage): Schema | u
   return { type: logical.type, name: logical.name, version: 1, isOptional: true, parameters }
 }
 
-function readEnum(enumeration: ProtobufEnum, name: string): Schema {
-  const symbols = Object.entries(enumeration.values).map(([symbol, number]) => [
+function readEnum(enumeration: EnumType, name: string): Schema {
+  const symbols = [...enumeration.numbers].map(([symbol, number]) => [
     `${ENUM}.${symbol}`,
     String(number),
   ])
@@ -314,56 +323,83 @@ function readEnum(enumeration: ProtobufEnum, name: string): Schema {
   return { type: 'string', name: name, isOptional: true, parameters }
 }
 
-export function fromProtobufSchema(root: ProtobufMessage, options: ProtobufOptions): Schema {
-  const fieldsByMessage = new Map<ProtobufMessage, Field[]>()
-  const nameOf = (type: ProtobufMessage | ProtobufEnum): string =>
-    options.isEnhanced ? type.fullName.slice(1) : type.name
-  const readMessage = (message: ProtobufMessage): Schema => {
+function nameMap(entry: MessageType): string {
+  return entry.name
+    .slice(0, -'Entry'.length)
+    .replace(/(?<=.)[A-Z]/g, '_$&')
+    .toLowerCase()
+}
+
+export function fromProtobufSchema(root: MessageType, options: ProtobufOptions): Schema {
+  const fieldsByMessage = new Map<MessageType, Field[]>()
+  const nameOf = (type: MessageType | EnumType): string =>
+    options.isEnhanced ? type.fullName : type.name
+  const readMessage = (message: MessageType): Schema => {
     const known = fieldsByMessage.get(message)
     const fields = known ?? []
     fieldsByMessage.set(message, fields)
-    const oneofs = known === undefined ? oneofsOf(message) : []
-    for (const [index, oneof] of oneofs.entries()) {
-      const members = oneof.fields.map((field) => ({
+    if (known === undefined) addFields(message, fields)
+    return { type: 'struct', name: nameOf(message), isOptional: false, fields }
+  }
+  const addFields = (message: MessageType, fields: Field[]): void => {
+    const groups = Map.groupBy(message.fields, ({ oneof }) => oneof)
+    const plain = groups.get(undefined) ?? []
+    for (const [oneof, group] of groups) {
+      if (oneof === undefined) continue
+      const members = group.map((field) => ({
         name: field.name,
         schema: { ...readField(field), isOptional: true },
       }))
-      const name = `${PROTOBUF_UNION}.${oneof.name}`
+      let name = `${oneof.name}_${fields.length}`
+      while (plain.some((field) => field.name === name)) name += '_'
       fields.push({
-        name: `${oneof.name}_${index}`,
-        schema: { type: 'struct', name, isOptional: true, fields: members },
+        name,
+        schema: {
+          type: 'struct',
+          name: `${PROTOBUF_UNION}.${oneof.name}`,
+          isOptional: true,
+          fields: members,
+        },
       })
     }
-    for (const field of known === undefined ? message.fieldsArray : [])
-      if (!oneofs.some((oneof) => oneof.fields.includes(field)))
-        fields.push({ name: field.name, schema: readField(field) })
-    return { type: 'struct', name: nameOf(message), isOptional: false, fields }
+    for (const field of plain) fields.push({ name: connectNameOf(field), schema: readField(field) })
   }
-  const readItem = (field: ProtobufField): Schema => {
-    const [message, enumeration] = [messageOf(field), enumOf(field)]
+  const readItem = (field: FieldType): Schema => {
+    const { message, enum: enumeration } = field
     if (enumeration !== undefined) return readEnum(enumeration, nameOf(enumeration))
-    if (message === undefined) return readScalar(field)
+    if (message === undefined) return readScalar(field, options)
+    if (isJsonType(message) || options.textTypes?.has(message.fullName))
+      return { type: 'string', isOptional: true }
     const logical = readLogical(field, message)
     if (logical !== undefined) return logical
     const isUnwrapped = options.nullables === 'wrapper' && isWrapper(message)
     return {
-      ...(isUnwrapped ? readScalar(message.fields['value']!) : readMessage(message)),
+      ...(isUnwrapped ? readScalar(message.fields[0]!, options) : readMessage(message)),
       isOptional: true,
     }
   }
-  const readField = (field: ProtobufField): Schema => {
-    const tag = { [TAG]: String(field.id) }
-    if (isMapField(field)) {
-      const entry = messageOf(field)!
-      const [keys, values] = entry.fieldsArray.map(readField)
-      const name = entry.name
-        .slice(0, -'Entry'.length)
-        .replace(/(?<=.)[A-Z]/g, '_$&')
-        .toLowerCase()
-      return { type: 'map', name, isOptional: true, keys: keys!, values: values!, parameters: tag }
+  const readField = (field: FieldType): Schema => {
+    const tag = { [TAG]: String(field.number) }
+    const entry = field.message
+    // An entry that contains its own type stays a struct, because only a struct's schema can be recursive.
+    if (
+      entry &&
+      isMapField(field) &&
+      !options.textTypes?.has(entry.fullName) &&
+      !entry.fields.some((each) => each.message === entry && each.isRepeated)
+    ) {
+      const [keys, values] = entry.fields.map(readField)
+      return {
+        type: 'map',
+        name: nameMap(entry),
+        isOptional: true,
+        keys: keys!,
+        values: values!,
+        parameters: tag,
+      }
     }
     const item = readItem(field)
-    if (field.repeated)
+    if (field.isRepeated)
       return {
         type: 'array',
         isOptional: true,
@@ -374,5 +410,5 @@ export function fromProtobufSchema(root: ProtobufMessage, options: ProtobufOptio
       item.isOptional || ['none', 'auto'].includes(options.nullables) || field.hasPresence
     return { ...item, isOptional, parameters: { ...item.parameters, ...tag } }
   }
-  return isWrapper(root) ? readScalar(root.fields['value']!) : readMessage(root)
+  return isWrapper(root) ? readScalar(root.fields[0]!, options) : readMessage(root)
 }

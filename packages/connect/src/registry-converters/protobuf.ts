@@ -1,21 +1,23 @@
-// Converts values between Connect and protobufjs.
-import { narrowInteger } from '@samsa/serde'
+// Maps Connect's data model to Protobuf, and converts Connect values to messages.
+import { toBuffer } from '@samsa/base'
+import { parseJson, shortenFloat, translateErrors } from '@samsa/serde'
 import {
-  expandMaps,
-  type ProtobufField,
-  type ProtobufMessage,
+  type Element,
+  type EnumType,
+  type FieldType,
+  type MessageType,
+  type MessageValue,
+  protobufFromJson,
   ProtobufSchema,
 } from '@samsa/serde/protobuf'
+import { fitInteger } from '@samsa/serde/protobuf-parser'
 import {
   DataError,
   Decimal,
   getField,
   isStruct,
-  logicalTypes,
   type Schema,
-  setField,
   type Struct,
-  type StructSchema,
   type Value,
 } from '../api/index.ts'
 import { toDate } from '../converters/value-text.ts'
@@ -27,20 +29,22 @@ import {
   entriesOf,
   fitsInteger,
   isList,
-  scaleOf,
   timeMsOf,
 } from '../converters/values.ts'
 import type { Mapping } from './mapping.ts'
 import { scrubName, simpleNameOf } from './names.ts'
+import { MessageReader } from './protobuf-reader.ts'
 import {
-  enumOf,
+  connectNameOf,
   fromProtobufSchema,
+  isJsonType,
   isMapField,
+  isUnion,
   isWrapper,
-  messageOf,
-  PROTOBUF_UNION,
   type ProtobufOptions,
   toProtobufSchema,
+  TYPE,
+  unknownSymbolPrefixOf,
 } from './protobuf-schemas.ts'
 
 /**
@@ -48,8 +52,6 @@ import {
  * larger number, which cannot be converted to a Protobuf time.
  */
 const TIME_MS_MAX = 8.64e15
-
-type Message = Record<string, unknown>
 
 export function createProtobufMapping(options: ProtobufOptions): Mapping {
   return {
@@ -62,7 +64,7 @@ export function createProtobufMapping(options: ProtobufOptions): Mapping {
         ? toProtobufSchema(schema, { ...options, nullables: 'none' })
         : undefined,
     createWriter(source, schema) {
-      const compiled = new ProtobufSchema(source, expandMaps)
+      const compiled = new ProtobufSchema(source, options)
       const named =
         schema?.name === undefined
           ? undefined
@@ -77,40 +79,41 @@ export function createProtobufMapping(options: ProtobufOptions): Mapping {
       }
     },
     createReader(source) {
-      const compiled = new ProtobufSchema(source, expandMaps)
-      const schemaOf = cacheBySchema((message: ProtobufMessage) =>
-        fromProtobufSchema(message, options),
-      )
+      const compiled = new ProtobufSchema(source, options)
+      const reader = new MessageReader(compiled, options)
+      const schemaOf = cacheBySchema((message: MessageType) => fromProtobufSchema(message, options))
       return (payload) => {
         const { message, value } = compiled.decode(payload)
         const schema = schemaOf(message)
-        return { value: readMessage(message, value as Message, schema), schema }
+        return { value: reader.read(message, value, schema, message.fullName), schema }
       }
     },
   }
 }
 
-function isUnion(schema: Schema): schema is StructSchema {
-  return schema.type === 'struct' && schema.name?.startsWith(PROTOBUF_UNION) === true
-}
-
-function toLong(value: number | bigint): { low: number; high: number } {
-  const whole = BigInt(value)
-  return { low: Number(BigInt.asIntN(32, whole)), high: Number(BigInt.asIntN(32, whole >> 32n)) }
+function findField(message: MessageType, name: string): FieldType | undefined {
+  const likely = message.byJsonKey.get(name)
+  return likely?.name === name
+    ? likely
+    : message.fields.find((field) => connectNameOf(field) === name)
 }
 
 /** Converts a Connect value to a Protobuf message. Returns undefined if it does not fit the message type. */
 function writeMessage(
-  message: ProtobufMessage,
+  message: MessageType,
   value: Value,
   schema: Schema | undefined,
   options: ProtobufOptions,
-): Message | undefined {
-  if (!isStruct(value))
-    return isWrapper(message)
-      ? { value: writeItem(message.fields['value']!, value, schema, options) }
-      : writeLogical(message, value, schema)
-  const written: Message = {}
+): MessageValue | undefined {
+  const written: MessageValue = new Map()
+  if (!isStruct(value)) {
+    if (isWrapper(message)) {
+      const scalar = writeScalar(message.fields[0]!, value, schema, options)
+      return scalar === undefined ? undefined : written.set(1, scalar)
+    }
+    const parts = splitLogical(message.name, value, schema)
+    return parts && writeMessage(message, parts, undefined, options)
+  }
   const add = (struct: Struct, name: string, child: Schema | undefined): void => {
     const member =
       child === undefined
@@ -120,14 +123,11 @@ function writeMessage(
       for (const each of child.fields) add(member, each.name, each.schema)
       return
     }
-    const target = Object.hasOwn(message.fields, name) ? name : scrubName(name)
-    if (!Object.hasOwn(message.fields, target)) {
+    const field = findField(message, name) ?? findField(message, scrubName(name))
+    if (field === undefined) {
       if (member !== null) options.onLostField?.(name)
-      return
-    }
-    const field = message.fields[target]!
-    if (member !== null) written[target] = writeField(field, member, child, options)
-    else if (!canBeAbsent(field)) options.onLostNull?.(name)
+    } else if (member !== null) written.set(field.number, writeField(field, member, child, options))
+    else if (!field.hasPresence) options.onLostNull?.(name)
   }
   if (schema?.type === 'struct')
     for (const field of schema.fields) add(value, field.name, field.schema)
@@ -135,18 +135,15 @@ function writeMessage(
   return written
 }
 
-function canBeAbsent(field: ProtobufField): boolean {
-  return !field.repeated && (field.hasPresence || messageOf(field) !== undefined)
-}
-
-function writeLogical(
-  message: ProtobufMessage,
+/** Returns the fields that a message of this name has for a decimal or a time, if they can hold all of it. */
+function splitLogical(
+  messageName: string,
   value: Value,
   schema: Schema | undefined,
-): Message | undefined {
+): Struct | undefined {
   if (value instanceof Decimal) {
     const precision = String(value.unscaled).replace('-', '').length
-    return message.name === 'Decimal'
+    return messageName === 'Decimal'
       ? { value: value.toBytes(), precision, scale: value.scale }
       : undefined
   }
@@ -154,131 +151,95 @@ function writeLogical(
   if (timeMs === undefined || Math.abs(timeMs) > TIME_MS_MAX) return undefined
   const date = toDate(timeMs)
   const nanos = date.getUTCMilliseconds() * 1e6
-  if (message.name === 'Timestamp') return { seconds: toLong(Math.floor(timeMs / 1000)), nanos }
-  if (message.name === 'Date')
+  if (messageName === 'Timestamp') return { seconds: Math.floor(timeMs / 1000), nanos }
+  // In google.type.Date, the year 0 means that a date has no year.
+  if (messageName === 'Date' && timeMs % DAY_MS === 0 && date.getUTCFullYear() !== 0)
     return { year: date.getUTCFullYear(), month: date.getUTCMonth() + 1, day: date.getUTCDate() }
   const hours = Math.floor(timeMs / 3_600_000)
-  return message.name === 'TimeOfDay'
+  return messageName === 'TimeOfDay' && timeMs >= 0 && timeMs <= DAY_MS
     ? { hours, minutes: date.getUTCMinutes(), seconds: date.getUTCSeconds(), nanos }
     : undefined
 }
 
-function failField(field: ProtobufField, value: Value): never {
+function failField(field: FieldType, value: Value): never {
   throw new DataError(
-    `Field ${field.name} is ${describeType(value)}, which is not valid for the Protobuf type ${field.type}. Correct the value, or use AvroConverter or JsonConverter.`,
+    `Field ${field.name} is ${describeType(value)}, which is not valid for the Protobuf type ${(field.message ?? field.enum)?.fullName ?? field.kind}. Correct the value, or use AvroConverter or JsonConverter.`,
   )
 }
 
 function writeField(
-  field: ProtobufField,
+  field: FieldType,
   value: Value,
   schema: Schema | undefined,
   options: ProtobufOptions,
-): unknown {
-  if (!field.repeated) return writeItem(field, value, schema, options)
+): Element | Element[] {
+  if (!field.isRepeated) return writeItem(field, value, schema, options)
   if (isList(value))
     return value.map((item) =>
       writeItem(field, item, schema?.type === 'array' ? schema.items : undefined, options),
     )
   const entries = (isMapField(field) ? entriesOf(value) : undefined) ?? failField(field, value)
-  const [keyField, valueField] = messageOf(field)!.fieldsArray
+  const [keyField, valueField] = field.message!.fields
   const map = schema?.type === 'map' ? schema : undefined
-  if (!canBeAbsent(valueField!) && entries.some(([, item]) => item === null))
+  if (!valueField!.hasPresence && entries.some(([, item]) => item === null))
     options.onLostNull?.(field.name)
-  return entries.map(([key, item]) => ({
-    key: writeItem(keyField!, key, map?.keys, options),
-    value: item === null ? undefined : writeField(valueField!, item, map?.values, options),
-  }))
+  return entries.map(([key, item]) => {
+    const entry: MessageValue = new Map([
+      [keyField!.number, writeItem(keyField!, key, map?.keys, options)],
+    ])
+    return item === null
+      ? entry
+      : entry.set(valueField!.number, writeField(valueField!, item, map?.values, options))
+  })
 }
 
 function writeItem(
-  field: ProtobufField,
+  field: FieldType,
   value: Value,
   schema: Schema | undefined,
   options: ProtobufOptions,
-): unknown {
-  const message = messageOf(field)
-  const written =
-    message === undefined
-      ? writeScalar(field, value)
-      : writeMessage(message, value, schema, options)
-  return written ?? failField(field, value)
+): Element {
+  const { message, name } = field
+  if (message === undefined)
+    return writeScalar(field, value, schema, options) ?? failField(field, value)
+  if (typeof value !== 'string' || !isJsonType(message))
+    return writeMessage(message, value, schema, options) ?? failField(field, value)
+  const json = translateErrors('record', `Field ${name} is not JSON text`, () => parseJson(value))
+  return protobufFromJson(message, json, `field ${name}`)
 }
 
-function writeScalar(field: ProtobufField, value: Value): unknown {
-  const { type } = field
-  const symbols = enumOf(field)?.values
-  if (symbols !== undefined)
-    return typeof value === 'string' && Object.hasOwn(symbols, value) ? symbols[value] : undefined
-  if (type === 'string') return typeof value === 'string' ? value : undefined
-  if (type === 'bool') return typeof value === 'boolean' ? value : undefined
-  if (type === 'bytes') return value instanceof Uint8Array ? value : undefined
-  if (type === 'float' || type === 'double') return typeof value === 'number' ? value : undefined
-  if (!fitsInteger(value, 64)) return undefined
-  if (type.endsWith('64')) return toLong(value)
-  const fits =
-    type === 'uint32' || type === 'fixed32' ? value >= 0 && value < 2 ** 32 : fitsInteger(value, 32)
-  return fits ? Number(value) : undefined
-}
-
-/** Connect has no unsigned type, so a `uint64` from 2^63 is negative, as in Java. */
-function readLong(long: unknown): number | bigint {
-  return narrowInteger(BigInt.asIntN(64, BigInt(String(long as bigint))))
-}
-
-function readMessage(message: ProtobufMessage, decoded: Message, schema: Schema): Value {
-  const number = (name: string): number => Number(readLong(decoded[name]))
-  if (schema.name === logicalTypes.decimal) {
-    const scale = scaleOf({ ...schema, parameters: { scale: String(number('scale')) } })
-    return Decimal.fromBytes(Buffer.from(decoded['value'] as Uint8Array), scale)
+function writeScalar(
+  field: FieldType,
+  value: Value,
+  schema: Schema | undefined,
+  options: ProtobufOptions,
+): Element | undefined {
+  const { kind } = field
+  if (field.enum !== undefined)
+    return typeof value === 'string' ? writeEnum(field.enum, value) : undefined
+  if (kind === 'string') return typeof value === 'string' ? value : undefined
+  if (kind === 'bool') return typeof value === 'boolean' ? value : undefined
+  if (kind === 'bytes') return value instanceof Uint8Array ? toBuffer(value) : undefined
+  if (kind === 'float' || kind === 'double') {
+    if (typeof value !== 'number') return undefined
+    const isExact =
+      kind === 'double' ||
+      schema?.type === 'float32' ||
+      [Math.fround(value), shortenFloat(value)].includes(value)
+    if (!isExact) options.onRounded?.(field.name)
+    return value
   }
-  if (schema.name === logicalTypes.date)
-    return toDate(0).setUTCFullYear(number('year'), number('month') - 1, number('day')) / DAY_MS
-  if (schema.name === logicalTypes.timestamp)
-    return number('seconds') * 1000 + Math.floor(number('nanos') / 1e6)
-  if (schema.name === logicalTypes.time)
-    return (
-      ((number('hours') * 60 + number('minutes')) * 60 + number('seconds')) * 1000 +
-      Math.floor(number('nanos') / 1e6)
-    )
-  if (schema.type !== 'struct') return readItem(message.fields['value']!, decoded['value'], schema)
-  const struct: Record<string, Value> = {}
-  for (const { name, schema: child } of schema.fields) {
-    const value = isUnion(child)
-      ? readMessage(message, decoded, child)
-      : readField(message.fields[name]!, decoded, child)
-    const isUnset =
-      isUnion(child) && Object.values(value as Struct).every((member) => member === null)
-    setField(struct, name, isUnset ? null : value)
-  }
-  return struct
+  if (typeof value !== 'bigint' && !fitsInteger(value, 64)) return undefined
+  // A uint64 from 2^63 that this converter has read is negative.
+  const isUnsigned = /^(uint|fixed)64$/.test(schema?.parameters?.[TYPE] ?? '')
+  const integer = isUnsigned ? BigInt.asUintN(64, BigInt(value)) : BigInt(value)
+  if (fitInteger(kind, integer) !== integer) return undefined
+  return kind.endsWith('64') ? integer : Number(integer)
 }
 
-function readField(field: ProtobufField, decoded: Message, schema: Schema): Value {
-  const value = decoded[field.name]
-  if (schema.type === 'array')
-    return (value as unknown[]).map((item) => readItem(field, item, schema.items))
-  if (schema.type === 'map') {
-    const [keyField, valueField] = messageOf(field)!.fieldsArray
-    return new Map(
-      (value as Message[]).map((entry) => [
-        readField(keyField!, entry, schema.keys),
-        readField(valueField!, entry, schema.values),
-      ]),
-    )
-  }
-  if (Object.hasOwn(decoded, field.name)) return readItem(field, value, schema)
-  return canBeAbsent(field) ? null : readItem(field, field.typeDefault, schema)
-}
-
-function readItem(field: ProtobufField, value: unknown, schema: Schema): Value {
-  const [message, enumeration] = [messageOf(field), enumOf(field)]
-  if (message !== undefined) return readMessage(message, value as Message, schema)
-  if (enumeration !== undefined)
-    return (
-      enumeration.valuesById[value as number] ??
-      `UNKNOWN_ENUM_VALUE_${enumeration.name}_${value as number}`
-    )
-  if (schema.type === 'bytes') return Buffer.from(value as Uint8Array)
-  return schema.type === 'int64' ? readLong(value) : (value as Value)
+function writeEnum(type: EnumType, symbol: string): number | undefined {
+  if (type.numbers.has(symbol) || !type.isOpen) return type.numbers.get(symbol)
+  const prefix = unknownSymbolPrefixOf(type)
+  const number = Number(symbol.slice(prefix.length)) | 0
+  return symbol === `${prefix}${number}` ? number : undefined
 }

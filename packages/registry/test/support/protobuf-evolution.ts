@@ -1,7 +1,7 @@
 /** Generates two versions of a schema and values of one, and finds what a reader with the other version loses. */
 import { isDeepStrictEqual } from 'node:util'
 import { type Json, type JsonObject, parseJson } from '@samsa/serde'
-import { protobufFromJson, ProtobufSchema, protobufToJson } from '@samsa/serde/protobuf'
+import { protobufFromJson, ProtobufSchema } from '@samsa/serde/protobuf'
 import { choose, type Pick } from './protobuf-files.ts'
 
 /** A field is named after its number, so a reader's JSON can be compared with the writer's. */
@@ -133,13 +133,14 @@ export function connect(
   readerText: string,
   messageName?: string,
 ): (value: Json) => Json | Error {
-  const compile = (text: string) =>
-    new ProtobufSchema({ format: 'PROTOBUF', text }).findMessage(messageName)!
+  const compile = (text: string) => new ProtobufSchema({ format: 'PROTOBUF', text })
   const [writer, reader] = [compile(writerText), compile(readerText)]
+  const type = writer.findMessage(messageName)!
   return (value) => {
-    const bytes = writer.encode(protobufFromJson(writer, value)).finish()
+    const bytes = writer.encode(type, protobufFromJson(type, value))
     try {
-      return parseJson(protobufToJson(reader, reader.decode(bytes)), Number)
+      const read = reader.decode(bytes)
+      return parseJson(reader.toJson(read.message, read.value), Number)
     } catch (error) {
       return error as Error
     }
@@ -191,7 +192,7 @@ export function explainError(writer: FileSpec, reader: FileSpec, { message }: Er
       if (
         type !== 'Color' &&
         other?.type === 'Color' &&
-        message === `missing required 'f${number}'`
+        message.includes(`required field ${name}.f${number} `)
       )
         return RULES.integers
     }

@@ -1,77 +1,103 @@
-import protobuf, { type Enum, type Field, type Type } from 'protobufjs'
-import protojson from 'protobufjs/ext/protojson.js'
-import { isJsonArray, isJsonObject, type Json, JsonNumber } from '../json.ts'
+/**
+ * A record names its message type with message indexes: the position of the message in its file, and in each message
+ * around it. Serializers disagree on whether the entry type of a map has a position. Confluent's for Python counts
+ * entries, and its serializer for JavaScript does not. So indexes can name two types, and the data must decide.
+ */
+import type { Json } from '../json.ts'
+import { decodeMessage, encodeMessage, type OnMismatch } from '../protobuf/binary.ts'
+import { loadFile } from '../protobuf/load.ts'
+import { type Message, recordFileOf, type Scope } from '../protobuf/model.ts'
+import { readMessage } from '../protobuf/read-json.ts'
+import { compileTypes, type MessageType, type MessageValue } from '../protobuf/types.ts'
+import { JsonWriter } from '../protobuf/write-json.ts'
+import { StepBudget } from '../schema-limits.ts'
 import type { SchemaSource } from '../schema-source.ts'
 import { SerdeError, translateErrors } from '../serde-error.ts'
 import { VarintReader, writeVarints } from '../wire.ts'
-import { KNOWN_FILES } from '../protobuf/known-files.table.ts'
 
-export type { Enum as ProtobufEnum, Field as ProtobufField, Type as ProtobufMessage }
-
-/** These files only declare options or Protobuf's own types, so a registered copy of one is not parsed. */
-const FIXED_FILE = /^(google\/protobuf\/|confluent\/meta\.proto$)/
+export {
+  type Element,
+  type EnumType,
+  type FieldType,
+  getElement,
+  type MessageType,
+  type MessageValue,
+} from '../protobuf/types.ts'
 
 /** The first byte of field 1. As a count of message indexes, it would mean four levels of nesting. */
 const FIELD_TAG_MIN = 8
+/** More than Samsa's registry allows, because another may store larger schemas. */
+const STEPS_MAX = 20_000_000
 
-function messagesIn(parent: protobuf.NamespaceBase): Type[] {
-  return parent.nestedArray.filter((each) => each instanceof protobuf.Type)
+export interface ProtobufSettings {
+  /** If this is undefined, records are read with either count, and written with that of the schema's `message` statements. */
+  readonly countsMapEntries?: boolean | undefined
+  readonly onMismatch?: OnMismatch | undefined
+  /** Receives a warning if a record fits both types that its indexes can name. Without this callback, that is an error. */
+  readonly onAmbiguity?: ((warning: string) => void) | undefined
 }
 
-/** A compiled `.proto` file. Messages are protobufjs objects whose field names are not converted to camel case. */
+/** A compiled `.proto` file. */
 export class ProtobufSchema {
   /** The full name of the first message type in the `.proto` file, which the record name strategies use. */
   readonly recordName: string
-  readonly #messages: readonly Type[]
-  readonly #hasOneMessage: boolean
+  readonly #settings: ProtobufSettings
+  readonly #onMismatch: OnMismatch
+  /** The encoded indexes of the file's messages, with outer messages first. */
+  readonly #prefixes = new Map<MessageType, Buffer>()
+  /** The types that indexes such as `0,1` can name, beginning with the one for which `encode` writes them. */
+  readonly #byIndexes = new Map<string, MessageType[]>()
 
-  /**
-   * Compiles a Protobuf schema. The `prepare` callback may modify each message type, including imported ones, before
-   * the references between types are resolved.
-   */
-  constructor(source: SchemaSource, prepare?: (message: Type) => void) {
-    this.#messages = translateErrors('schema', 'Invalid Protobuf schema', () =>
-      compile(source, prepare),
-    )
-    this.recordName = this.#messages[0]!.fullName.slice(1)
-    this.#hasOneMessage = this.#messages.length === 1 && messagesIn(this.#messages[0]!).length === 0
+  constructor({ text, references = new Map() }: SchemaSource, settings: ProtobufSettings = {}) {
+    this.#settings = settings
+    this.#onMismatch = settings.onMismatch ?? (() => {})
+    const { file, types } = translateErrors('schema', 'Invalid Protobuf schema', () => {
+      const budget = new StepBudget(STEPS_MAX)
+      const loaded = loadFile(text, references, budget, { isLenient: true })
+      return { file: recordFileOf(loaded.file), types: compileTypes(loaded.symbols, budget) }
+    })
+    if (file.messages.length === 0)
+      throw new SerdeError('schema', 'Invalid Protobuf schema: it has no message.')
+    this.recordName = file.messages[0]!.fullName
+    const { countsMapEntries } = settings
+    for (const counts of countsMapEntries === undefined
+      ? [undefined, true, false]
+      : [countsMapEntries])
+      for (const [message, indexes] of listIndexes(file, counts, [])) {
+        const [type, key] = [types.get(message.fullName)!, indexes.join()]
+        this.#byIndexes.set(key, [...new Set(this.#byIndexes.get(key)).add(type)])
+        if (!this.#prefixes.has(type))
+          this.#prefixes.set(type, writeVarints(key === '0' ? [0] : [indexes.length, ...indexes]))
+      }
   }
 
   /** Finds a message type in the `.proto` file by its short or full name. Without a name, returns the first. */
-  findMessage(name?: string): Type | undefined {
-    const all = (messages: readonly Type[]): Type[] => [
-      ...messages,
-      ...messages.flatMap((each) => all(messagesIn(each))),
-    ]
-    return all(this.#messages).find(
-      (each) => name === undefined || each.fullName.endsWith(`.${name}`),
+  findMessage(name: string = this.recordName): MessageType | undefined {
+    const all = [...this.#prefixes.keys()]
+    return (
+      all.find(({ fullName }) => fullName === name) ??
+      all.find(({ fullName }) => `.${fullName}`.endsWith(`.${name}`))
     )
   }
 
-  /** Encodes a Protobuf message, prefixed with Confluent's message indexes. A single 0 means the file's first type. */
-  encode(message: Type, value: object): Buffer {
-    const indexes: number[] = []
-    let outer = message
-    for (; outer.parent instanceof protobuf.Type; outer = outer.parent)
-      indexes.unshift(messagesIn(outer.parent).indexOf(outer))
-    indexes.unshift(this.#messages.indexOf(outer))
-    const isFirst = indexes.length === 1 && indexes[0] === 0
+  /** Encodes a message after its message indexes. */
+  encode(message: MessageType, value: MessageValue): Buffer {
     const bytes = translateErrors('record', `Invalid ${message.name}`, () =>
-      message.encode(value).finish(),
+      encodeMessage(message, value),
     )
-    return Buffer.concat([writeVarints(isFirst ? [0] : [indexes.length, ...indexes]), bytes])
+    return Buffer.concat([this.#prefixes.get(message)!, bytes])
   }
 
-  decode(payload: Buffer): { readonly message: Type; readonly value: object } {
+  decode(payload: Buffer): { readonly message: MessageType; readonly value: MessageValue } {
     const reader = new VarintReader(payload)
     // @kafkajs/confluent-schema-registry writes no indexes. With one message, a field's tag cannot be taken for them.
     const mayLackIndexes = (payload[0] ?? FIELD_TAG_MIN) >= FIELD_TAG_MIN
-    const count = mayLackIndexes && this.#hasOneMessage ? 0 : reader.read()
-    let found = count === 0 ? this.#messages[0] : undefined
-    for (let level = 0; level < count && (level === 0 || found !== undefined); level++)
-      found = (found === undefined ? this.#messages : messagesIn(found))[reader.read()]
-    const message = found
-    if (message === undefined) {
+    const count = mayLackIndexes && this.#prefixes.size === 1 ? 0 : reader.read()
+    let key = count > 0 ? `${reader.read()}` : `${count}`
+    for (let level = 1; level < count && this.#byIndexes.has(key); level++)
+      key += `,${reader.read()}`
+    const types = this.#byIndexes.get(key)
+    if (types === undefined) {
       throw new SerdeError(
         'record',
         mayLackIndexes
@@ -79,80 +105,65 @@ export class ProtobufSchema {
           : 'The data names a Protobuf message that its schema lacks.',
       )
     }
-    const read = (): object => message.decode(payload.subarray(reader.at))
+    const bytes = payload.subarray(reader.at)
+    const message = types.length === 1 ? types[0]! : this.#chooseType(types, bytes)
+    const read = (): MessageValue => decodeMessage(message, bytes, this.#onMismatch)
     return { message, value: translateErrors('record', 'Invalid Protobuf data', read) }
   }
-}
 
-function compile({ text, references }: SchemaSource, prepare?: (message: Type) => void): Type[] {
-  const root = new protobuf.Root()
-  const loaded = new Set<string>()
-  const load = (file: string): void => {
-    const { imports = [], weakImports = [] } = protobuf.parse(file, root, { keepCase: true })
-    for (const name of [...imports, ...weakImports]) {
-      if (loaded.has(name)) continue
-      loaded.add(name)
-      const common = protobuf.common.get(name)
-      const known = KNOWN_FILES.get(name)
-      const imported = (FIXED_FILE.test(name) ? known : undefined) ?? references?.get(name) ?? known
-      if (common?.nested) root.addJSON(common.nested)
-      else if (imported !== undefined) load(imported)
-      else throw new Error(`it imports ${name}, which must be registered and listed as a reference`)
-    }
+  /** Returns a message in Protobuf's JSON mapping. `field` names the message in errors. */
+  toJson(message: MessageType, value: MessageValue, field: string = message.fullName): string {
+    return translateErrors('record', `Invalid ${message.name}`, () =>
+      new JsonWriter(this.#onMismatch).writeMessage(message, value, field, 0),
+    )
   }
-  load(text)
-  const visit = (parent: protobuf.NamespaceBase): void => {
-    for (const each of [...parent.nestedArray]) {
-      if (each instanceof protobuf.Namespace) visit(each)
-      if (each instanceof protobuf.Type) prepare?.(each)
-    }
-  }
-  visit(root)
-  root.resolveAll()
-  // Parse the `.proto` file again without its imports, to list only the messages that it declares itself. In the full
-  // schema, they are mixed with imported messages of the same Protobuf package.
-  const alone = protobuf.parse(text, { keepCase: true })
-  const own = messagesIn(alone.package ? alone.root.define(alone.package) : alone.root)
-  if (own.length === 0) throw new Error('it has no message')
-  return own.map(({ fullName }) => root.lookupType(fullName))
-}
 
-/** Replaces Protobuf maps with repeated entry messages. The bytes are equal, and keys keep their type and order. */
-export function expandMaps(message: Type): void {
-  const fields = [...message.fieldsArray].filter((field) => !field.partOf)
-  if (!fields.some((field) => field.map)) return
-  for (const field of fields) {
-    message.remove(field)
-    if (!(field instanceof protobuf.MapField)) {
-      message.add(field)
-      continue
-    }
-    const name = `${field.name.replace(/(?:^|_)(.)/g, (_, first: string) => first.toUpperCase())}Entry`
-    const entry = new protobuf.Type(name)
-    entry
-      .add(new protobuf.Field('key', 1, field.keyType))
-      .add(new protobuf.Field('value', 2, field.type))
-    message.add(entry).add(new protobuf.Field(field.name, field.id, name, 'repeated'))
+  #chooseType(types: readonly MessageType[], bytes: Buffer): MessageType {
+    const fitting = types.filter((type) => fits(type, bytes))
+    if (fitting.length === 1) return fitting[0]!
+    const candidates = fitting.length === 0 ? types : fitting
+    const problem = `A record's message indexes can mean ${candidates.map(({ fullName }) => fullName).join(' or ')}, because only some serializers count the entry types of maps.`
+    const advice =
+      "Set schema.registry.protobuf.count.map.entries to true if the producer counts them, like Confluent's Python client, or to false if not, like its JavaScript client and Samsa."
+    const { onAmbiguity } = this.#settings
+    if (onAmbiguity === undefined) throw new SerdeError('record', `${problem} ${advice}`)
+    onAmbiguity(`${problem} Such records are shown as ${candidates[0]!.name}. ${advice}`)
+    return candidates[0]!
   }
 }
 
-/** Converts bigints to strings, which is how Protobuf's JSON mapping represents 64-bit integers. */
-function quoteLongs(json: Json | undefined): unknown {
-  if (typeof json === 'bigint') return String(json)
-  if (json instanceof JsonNumber) return Number(json.text)
-  if (isJsonArray(json)) return json.map(quoteLongs)
-  if (!isJsonObject(json)) return json
-  return Object.fromEntries(Object.entries(json).map(([key, member]) => [key, quoteLongs(member)]))
+function listIndexes(
+  scope: Scope,
+  countsMapEntries: boolean | undefined,
+  outer: readonly number[],
+): (readonly [Message, readonly number[]])[] {
+  const own = scope.messages
+    .filter(({ form, isDeclaredEntry }) => form !== 'map' || (countsMapEntries ?? isDeclaredEntry))
+    .map((message, index) => [message, [...outer, index]] as const)
+    .filter(([{ form }]) => form !== 'map')
+  return [
+    ...own,
+    ...own.flatMap(([message, indexes]) => listIndexes(message, countsMapEntries, indexes)),
+  ]
 }
 
-export function protobufFromJson(message: Type, json: Json): object {
+function fits(type: MessageType, bytes: Buffer): boolean {
+  let mismatches = 0
+  try {
+    decodeMessage(type, bytes, () => mismatches++)
+  } catch {
+    return false
+  }
+  return mismatches === 0
+}
+
+/** Reads a message from Protobuf's JSON mapping. `field` names the message in errors. */
+export function protobufFromJson(
+  message: MessageType,
+  json: Json,
+  field: string = message.fullName,
+): MessageValue {
   return translateErrors('record', `Invalid ${message.name}`, () =>
-    protojson.fromJson(message, quoteLongs(json)),
-  )
-}
-
-export function protobufToJson(message: Type, value: object): string {
-  return translateErrors('record', `Invalid ${message.name}`, () =>
-    protojson.toJsonString(message, value),
+    readMessage(message, json, field, 0),
   )
 }

@@ -36,6 +36,17 @@ function file(path: string, body: string, ...imports: string[]): [string, string
   return [`${path}.proto`, `syntax = "proto3"; package ${name}; ${head} ${body}`]
 }
 
+/** Declares the features that editions have for one language's generated code. */
+function features(language: string, number: number, list: string, rest: string): [string, string] {
+  const name = language.toLowerCase()
+  return [
+    `google/protobuf/${name}_features.proto`,
+    `syntax = "proto2"; package pb; import "google/protobuf/descriptor.proto";
+    extend google.protobuf.FeatureSet { optional ${language}Features ${name} = ${number}; }
+    ${message2(`${language}Features`, list, rest)}`,
+  ]
+}
+
 const TYPES =
   'DOUBLE FLOAT INT64 UINT64 INT32 FIXED64 FIXED32 BOOL STRING GROUP MESSAGE BYTES UINT32 ENUM SFIXED32 SFIXED64 SINT32 SINT64'
 
@@ -159,6 +170,30 @@ const DESCRIPTOR = [
 
 export const KNOWN_FILES: ReadonlyMap<string, string> = new Map([
   ['google/protobuf/descriptor.proto', DESCRIPTOR],
+  features(
+    'Cpp',
+    1000,
+    'bool legacy_closed_enum, StringType string_type, bool enum_name_uses_string_view, RepeatedType repeated_type',
+    sequence('StringType', 'STRING_TYPE_UNKNOWN VIEW CORD STRING') +
+      sequence('RepeatedType', 'REPEATED_TYPE_UNKNOWN LEGACY PROXY'),
+  ),
+  features(
+    'Java',
+    1001,
+    `bool legacy_closed_enum, Utf8Validation utf8_validation, bool large_enum, bool use_old_outer_classname_default,
+    NestInFileClassFeature.NestInFileClass nest_in_file_class`,
+    sequence('Utf8Validation', 'UTF8_VALIDATION_UNKNOWN DEFAULT VERIFY') +
+      `message NestInFileClassFeature { ${sequence('NestInFileClass', 'NEST_IN_FILE_CLASS_UNKNOWN NO YES LEGACY')} }`,
+  ),
+  features(
+    'Go',
+    1002,
+    `bool legacy_unmarshal_json_enum, APILevel api_level, StripEnumPrefix strip_enum_prefix,
+    OptimizeModeFeature.OptimizeMode optimize_mode`,
+    sequence('APILevel', 'LEVEL_UNSPECIFIED OPEN HYBRID OPAQUE', 'API_') +
+      sequence('StripEnumPrefix', 'UNSPECIFIED KEEP GENERATE_BOTH STRIP', 'STRIP_ENUM_PREFIX_') +
+      `message OptimizeModeFeature { ${sequence('OptimizeMode', 'OPTIMIZE_MODE_UNSPECIFIED SPEED CODE_SIZE')} }`,
+  ),
   file('google/protobuf/any', message('Any', 'string type_url, bytes value')),
   file(
     'google/protobuf/api',

@@ -1,7 +1,7 @@
 /** Strings, numbers and default values, as `.proto` text and descriptors spell them. */
 import { Buffer, isUtf8 } from 'node:buffer'
 import { shortenFloat } from '../json.ts'
-import { type Field, literalOf, type OptionValue } from './model.ts'
+import { type Field, isOpen, literalOf, type OptionValue } from './model.ts'
 
 const CONTROL_ESCAPES: ReadonlyMap<string, number> = new Map(
   Object.entries({ a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13 }),
@@ -101,6 +101,18 @@ export function writeDefault({ type, target }: Field, value: OptionValue): Buffe
     written = real === undefined ? undefined : writeReal(type, real)
   } else written = readIntegerOfType(type, text)?.toString()
   return written === undefined ? undefined : Buffer.from(written)
+}
+
+/** A 64-bit integer is a bigint, and an enum value is its number. */
+export type Scalar = boolean | number | bigint | string | Buffer
+
+/** Returns the value of an unset scalar or enum field that has no `default` option. */
+export function zeroOf({ type, target }: Field): Scalar {
+  if (target?.kind === 'enum') return isOpen(target) ? 0 : (target.values[0]?.number ?? 0)
+  if (type === 'string') return ''
+  if (type === 'bytes') return Buffer.alloc(0)
+  if (type === 'bool') return false
+  return type.endsWith('64') ? 0n : 0
 }
 
 /** Reads a descriptor's `default_value`. */

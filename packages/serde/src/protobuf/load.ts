@@ -41,21 +41,28 @@ export function createOptionCodec(symbols: Symbols, budget: StepBudget): OptionC
   )
 }
 
+/**
+ * With `isLenient`, only what prevents reading and writing records is an error, because other registries store
+ * schemas that break Protobuf's other rules.
+ */
 export function loadFile(
   text: string,
   references: ReadonlyMap<string, string>,
   budget: StepBudget,
+  { isLenient = false }: { readonly isLenient?: boolean } = {},
 ): LoadedFile {
-  const symbols = new Symbols()
+  const symbols = new Symbols(isLenient)
   const codec = createOptionCodec(symbols, budget)
-  const loaded = new Set<string>()
+  const loaded = new Map<string, ProtoFile>()
   /** The imports that are being read. After an error, the last one is the file that has the error. */
   const chain: string[] = []
+  /** A lenient load resolves names after it has read all files, so that imports may form a cycle. */
+  const deferred: (() => void)[] = []
 
-  const loadImport = (name: string): void => {
-    if (chain.includes(name))
+  const loadImport = (name: string): ProtoFile => {
+    if (!isLenient && chain.includes(name))
       throw new InvalidSchemaError(`the imports form a cycle: ${[...chain, name].join(', ')}`)
-    if (loaded.has(name)) return
+    if (loaded.has(name)) return loaded.get(name)!
     const imported = references.get(name) ?? KNOWN_FILES.get(name)
     if (imported === undefined)
       throw new InvalidSchemaError(
@@ -63,29 +70,41 @@ export function loadFile(
       )
     if (chain.length >= SCHEMA_DEPTH_MAX)
       throw new InvalidSchemaError(`imports are nested more than ${SCHEMA_DEPTH_MAX} deep`)
-    loaded.add(name)
     chain.push(name)
-    load(imported)
+    const file = load(imported, name)
     chain.pop()
+    return file
   }
 
-  const load = (source: string): ProtoFile => {
+  const load = (source: string, name?: string): ProtoFile => {
     budget.spend(source.length >> 6)
-    const { file, encoded } = isDescriptor(source)
-      ? readDescriptor(Buffer.from(source, 'base64'), budget)
-      : { file: parseText(source, budget), encoded: [] }
-    for (const { name } of file.imports) loadImport(name)
-    symbols.add(file, budget)
-    for (const scope of [file, ...listMessages(file)]) attachGroups(scope)
-    for (const { owner, bytes, into } of encoded)
-      for (const option of codec.decode(owner, bytes)) into.push(option)
-    for (const message of listMessages(file)) attachMapEntries(message)
-    validateFile(file, budget)
+    const isText = !isDescriptor(source)
+    const { file, encoded } = isText
+      ? { file: parseText(source, budget), encoded: [] }
+      : readDescriptor(Buffer.from(source, 'base64'), budget)
+    if (name !== undefined) loaded.set(name, file)
+    for (const each of file.imports)
+      if (!isLenient || each.modifier !== 'option') each.file = loadImport(each.name)
+    symbols.declare(file, budget)
+    const resolve = (): void => {
+      symbols.resolve(file, budget)
+      if (!isText) for (const scope of [file, ...listMessages(file)]) attachGroups(scope)
+      for (const { owner, bytes, into } of encoded)
+        for (const option of codec.decode(owner, bytes)) into.push(option)
+      for (const message of listMessages(file)) attachMapEntries(message, isText)
+    }
+    if (isLenient) deferred.push(resolve)
+    else {
+      resolve()
+      validateFile(file, budget)
+    }
     return file
   }
 
   try {
-    return { file: load(text), symbols }
+    const file = load(text)
+    for (const resolve of deferred) resolve()
+    return { file, symbols }
   } catch (error) {
     if (!(error instanceof InvalidSchemaError) || chain.length === 0) throw error
     throw new InvalidSchemaError(`in the import "${chain.at(-1)}": ${error.message}`)
@@ -112,7 +131,7 @@ function attachGroups(scope: Scope | Message): void {
 }
 
 /** Turns a repeated entry message into a map. Descriptors have that form, and so does text from older registries. */
-function attachMapEntries(message: Message): void {
+function attachMapEntries(message: Message, isText: boolean): void {
   for (const field of message.fields) {
     const entry = messageOf(field)
     if (
@@ -129,6 +148,7 @@ function attachMapEntries(message: Message): void {
       continue
     field.form = 'map'
     entry.form = 'map'
+    entry.isDeclaredEntry = isText
     entry.fields.sort((a, b) => a.number - b.number)
     for (const member of entry.fields) {
       member.label = undefined

@@ -1,9 +1,9 @@
 /**
  * A `.proto` file, read from its text or from a FileDescriptorProto. As in a descriptor, the entry of a map and the body
- * of a group are nested messages. `fullName` and `target` are empty until `Symbols.add` has seen the file.
+ * of a group are nested messages. `fullName` and `target` are empty until `Symbols` has seen the file.
  */
 
-/** The deepest nesting of messages that protoc and protobufjs read. */
+/** The deepest nesting of messages that protoc reads. */
 export const MESSAGE_DEPTH_MAX = 32
 /** The deepest nesting of an option, counting the parts of its name and the messages in its value. */
 export const OPTION_DEPTH_MAX = 64
@@ -14,6 +14,7 @@ export const ENUM_NUMBER_MAX: number = 2 ** 31 - 1
 export const EDITIONS: ReadonlyMap<string, number> = new Map([
   ['2023', 1000],
   ['2024', 1001],
+  ['2026', 1002],
 ])
 
 /** The scalar types, with their numbers in FieldDescriptorProto.Type. */
@@ -95,6 +96,8 @@ export interface ProtoFile extends Scope {
 export interface Import {
   readonly name: string
   readonly modifier: 'public' | 'weak' | 'option' | undefined
+  /** Set when the import is loaded. */
+  file?: ProtoFile
 }
 
 export interface Message extends Scope {
@@ -109,6 +112,8 @@ export interface Message extends Scope {
   readonly extensionRanges: { readonly ranges: readonly Range[]; readonly options: Option[] }[]
   /** A map entry and a group have no `message` statement, because their field declares them. */
   form: Form
+  /** Whether the text has a `message` statement for this map entry, as some registries store it. */
+  isDeclaredEntry?: boolean
   visibility: Visibility | undefined
 }
 
@@ -264,16 +269,60 @@ export function literalOf(value: OptionValue | undefined): string | undefined {
   return value?.kind === 'literal' ? value.text : undefined
 }
 
-/** Returns an edition's feature that is set in `options`, as `features.name = X` or as `features = { name: X }`. */
-export function findFeature(options: readonly Option[], name: string): string | undefined {
+/** Lists the values that options give to a member of the option `name`, as `name.member = X` or `name = { member: X }`. */
+export function listOptionMembers(
+  options: readonly Option[],
+  name: string,
+  member: string,
+): OptionValue[] {
+  const values: OptionValue[] = []
   for (const { path, value } of options) {
-    if (path[0] !== 'features') continue
-    if (path[1] === name) return literalOf(value)
-    if (path.length > 1 || value.kind !== 'message') continue
-    const entry = value.entries.find(([key]) => key === name)
-    if (entry !== undefined) return literalOf(entry[1])
+    if (path[0]!.replace('(.', '(') !== name) continue
+    if (path[1] === member) values.push(value)
+    else if (path.length === 1 && value.kind === 'message')
+      for (const [key, each] of value.entries) if (key === member) values.push(each)
   }
-  return undefined
+  return values.flatMap((value) => (value.kind === 'list' ? value.items : [value]))
+}
+
+function findFeature(options: readonly Option[], name: string): string | undefined {
+  return literalOf(listOptionMembers(options, 'features', name)[0])
+}
+
+/** Returns a feature of a field or an enum, which inherits it from its file. */
+function featureOf({ options, file }: Field | Enum, name: string): string | undefined {
+  return findFeature(options, name) ?? findFeature(file.options, name)
+}
+
+/** Whether a file may use `local`, `export` and `import option`, which edition 2024 added. */
+export function hasVisibility({ syntax }: ProtoFile): boolean {
+  return Number(syntax) >= 2024
+}
+
+/** Returns the file that has the messages of a schema's records. Confluent lets a public import supply them. */
+export function recordFileOf(file: ProtoFile): ProtoFile {
+  if (file.messages.length > 0) return file
+  return file.imports.find(({ modifier }) => modifier === 'public')?.file ?? file
+}
+
+/** Whether a reader can tell an unset field from one that is set to its default. */
+export function hasPresence(field: Field): boolean {
+  if (field.label !== undefined) return field.label !== 'repeated'
+  if (field.isExtension || field.oneof !== undefined || messageOf(field) !== undefined) return true
+  return field.file.syntax !== 'proto3' && featureOf(field, 'field_presence') !== 'IMPLICIT'
+}
+
+/** Whether the elements of a repeated field of numbers are written after one tag. */
+export function isPacked(field: Field): boolean {
+  const option = literalOf(findOption(field.options, 'packed'))
+  if (option !== undefined) return option === 'true'
+  return (
+    field.file.syntax !== 'proto2' && featureOf(field, 'repeated_field_encoding') !== 'EXPANDED'
+  )
+}
+
+export function requiresUtf8(field: Field): boolean {
+  return field.file.syntax !== 'proto2' && featureOf(field, 'utf8_validation') !== 'NONE'
 }
 
 export function isRequired(field: Field): boolean {
@@ -286,16 +335,13 @@ export function isRequired(field: Field): boolean {
 export function isDelimited(field: Field): boolean {
   if (field.form !== 'plain') return field.form === 'group'
   if (messageOf(field) === undefined || !EDITIONS.has(field.file.syntax)) return false
-  return (
-    (findFeature(field.options, 'message_encoding') ??
-      findFeature(field.file.options, 'message_encoding')) === 'DELIMITED'
-  )
+  return featureOf(field, 'message_encoding') === 'DELIMITED'
 }
 
 /** Whether a field of this enum can hold numbers that have no name. */
-export function isOpen({ file, options }: Enum): boolean {
-  if (!EDITIONS.has(file.syntax)) return file.syntax === 'proto3'
-  return (findFeature(options, 'enum_type') ?? findFeature(file.options, 'enum_type')) !== 'CLOSED'
+export function isOpen(type: Enum): boolean {
+  if (!EDITIONS.has(type.file.syntax)) return type.file.syntax === 'proto3'
+  return featureOf(type, 'enum_type') !== 'CLOSED'
 }
 
 export function toCamelCase(name: string): string {
@@ -309,6 +355,11 @@ export function toEntryName(fieldName: string): string {
 export function jsonNameOf(field: Field): string {
   const option = findOption(field.options, 'json_name')
   return option?.kind === 'string' ? option.bytes.toString() : toCamelCase(field.name)
+}
+
+/** Returns the key of a field in Protobuf's JSON mapping. */
+export function jsonKeyOf(field: Field): string {
+  return field.isExtension ? `[${field.fullName}]` : jsonNameOf(field) || toCamelCase(field.name)
 }
 
 export function isMapKeyType(type: string): boolean {

@@ -47,7 +47,7 @@ function parseValue(tokens: Tokens, depth: number): OptionValue {
   const sign = tokens.skip('-') ? '-' : ''
   if (tokens.kind !== 'number' && !/^(?:inf|infinity|nan)$/i.test(tokens.text))
     tokens.failExpecting('a value')
-  // protobufjs reads only these spellings.
+  // The stored text has these spellings, because clients that use protobufjs read no others.
   return {
     kind: 'literal',
     text:

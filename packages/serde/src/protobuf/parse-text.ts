@@ -10,6 +10,7 @@ import {
   ENUM_NUMBER_MAX,
   type Field,
   FIELD_NUMBER_MAX,
+  hasVisibility,
   isMapKeyType,
   type Message,
   MESSAGE_DEPTH_MAX,
@@ -102,8 +103,7 @@ class Parser {
   /** Reads a message, an enum or an `extend` block, if one follows. */
   #parseDeclaration(scope: Scope): boolean {
     const tokens = this.#tokens
-    const visibility =
-      this.#file.syntax === '2024' ? tokens.skipOneOf('local', 'export') : undefined
+    const visibility = hasVisibility(this.#file) ? tokens.skipOneOf('local', 'export') : undefined
     if (tokens.skip('message')) {
       const message = createMessage(this.#file, tokens.readWord('a message name'))
       message.visibility = visibility

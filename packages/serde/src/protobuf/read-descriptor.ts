@@ -8,6 +8,7 @@ import {
   createFile,
   createMessage,
   EDITIONS,
+  hasVisibility,
   type Enum,
   type Field,
   FIELD_NUMBER_MAX,
@@ -157,7 +158,7 @@ class DescriptorReader {
   }
 
   #readVisibility(part: Part, number: number): Visibility | undefined {
-    return this.file.syntax === '2024' ? VISIBILITIES[part.integer(number)] : undefined
+    return hasVisibility(this.file) ? VISIBILITIES[part.integer(number)] : undefined
   }
 
   #readMessage(part: Part, depth: number): Message {

@@ -17,16 +17,28 @@ export class Symbols {
   readonly #types = new Map<string, Message | Enum>()
   readonly #extensions = new Map<string, { readonly field: Field; readonly extendee: string }>()
   readonly #extensionsByExtendee = new Map<string, Map<number, Field>>()
+  readonly #isLenient: boolean
+  /** The files whose types the file that is being resolved may use. */
+  #visible: ReadonlySet<ProtoFile> = new Set()
 
-  /** Gives a file's declarations their full names, and finds the types that it uses. Add its imports first. */
-  add(file: ProtoFile, budget: StepBudget): void {
+  constructor(isLenient: boolean) {
+    this.#isLenient = isLenient
+  }
+
+  /** Gives a file's declarations their full names. */
+  declare(file: ProtoFile, budget: StepBudget): void {
     checkLength(file.fullName)
     this.#declare(file, budget)
+  }
+
+  /** Finds the types that a file uses. Declare the file and its imports first. */
+  resolve(file: ProtoFile, budget: StepBudget): void {
+    this.#visible = listVisibleFiles(file, budget)
     const messages = listMessages(file)
     for (const message of messages)
       for (const field of message.fields) this.#resolveField(field, message, budget)
     for (const scope of [file, ...messages]) this.#resolveExtends(scope, budget)
-    for (const service of file.services)
+    for (const service of this.#isLenient ? [] : file.services)
       for (const { name, input, output } of service.methods)
         for (const side of [input, output])
           side.target = this.#resolveMessage(
@@ -35,6 +47,10 @@ export class Symbols {
             `method ${service.name}.${name}`,
             budget,
           )
+  }
+
+  listTypes(): (Message | Enum)[] {
+    return [...this.#types.values()]
   }
 
   findType(fullName: string): Message | Enum | undefined {
@@ -82,6 +98,7 @@ export class Symbols {
 
   #resolveExtends(scope: Scope, budget: StepBudget): void {
     for (const extend of scope.extends) {
+      if (this.#isLenient && this.#find(extend.type, scope, budget) === undefined) continue
       extend.target = this.#resolveMessage(extend.type, scope, 'an extend block', budget)
       const extendee = extend.target.fullName
       const byNumber = this.#extensionsByExtendee.get(extendee) ?? new Map<number, Field>()
@@ -89,6 +106,9 @@ export class Symbols {
       for (const field of extend.fields) {
         this.#resolveField(field, scope, budget)
         const other = byNumber.get(field.number) ?? this.#extensions.get(field.fullName)?.field
+        // Unrelated libraries give their custom options the same numbers, which does not affect records.
+        if (other !== undefined && this.#isLenient && extendee.startsWith('google.protobuf.'))
+          continue
         if (other !== undefined)
           throw new InvalidSchemaError(
             `extension ${field.fullName} has the name or number of extension ${other.fullName}`,
@@ -99,8 +119,19 @@ export class Symbols {
     }
   }
 
+  /** The first search is protoc's. The others find types in schemas that protoc rejects and that registries store. */
+  #find(name: string, { fullName }: Scope, budget: StepBudget): Message | Enum | undefined {
+    const found =
+      search(this.#types, name, fullName, budget, ({ file }) => this.#visible.has(file)) ??
+      search(this.#types, name, fullName, budget)
+    if (found !== undefined || !this.#isLenient) return found
+    budget.spend(this.#types.size)
+    const similar = this.listTypes().filter((type) => type.fullName.endsWith(`.${name}`))
+    return similar.length === 1 ? similar[0] : undefined
+  }
+
   #resolve(name: string, scope: Scope, user: string, budget: StepBudget): Message | Enum {
-    const type = search(this.#types, name, scope.fullName, budget)
+    const type = this.#find(name, scope, budget)
     if (type !== undefined) return type
     throw new InvalidSchemaError(
       `${user} uses the unknown type ${name.slice(0, FULL_NAME_LENGTH_MAX)}. Declare the type, or import its file.`,
@@ -116,6 +147,18 @@ export class Symbols {
   }
 }
 
+/** Lists a file, its imports, and the public imports of those. */
+function listVisibleFiles(file: ProtoFile, budget: StepBudget): Set<ProtoFile> {
+  const visible = new Set([file])
+  for (const each of visible) {
+    budget.spend(each.imports.length)
+    for (const { modifier, file: imported } of each.imports)
+      if (imported && (each === file ? modifier !== 'option' : modifier === 'public'))
+        visible.add(imported)
+  }
+  return visible
+}
+
 function checkLength(fullName: string): string {
   if (fullName.length <= FULL_NAME_LENGTH_MAX) return fullName
   throw new InvalidSchemaError(
@@ -129,11 +172,13 @@ function search<T>(
   name: string,
   scope: string,
   budget: StepBudget,
+  isVisible: (found: T) => boolean = () => true,
 ): T | undefined {
   if (name.startsWith('.')) return table.get(name.slice(1))
   for (let outer = scope; ; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {
     budget.spend(1 + ((outer.length + name.length) >> 4))
     const found = table.get(joinName(outer, name))
-    if (found !== undefined || outer === '') return found
+    if (found !== undefined && isVisible(found)) return found
+    if (outer === '') return undefined
   }
 }

@@ -11,6 +11,7 @@ import {
   type Field,
   FIELD_NUMBER_MAX,
   findOption,
+  hasVisibility,
   isOpen,
   listMessages,
   literalOf,
@@ -27,7 +28,7 @@ function fail(problem: string): never {
 }
 
 export function validateFile(file: ProtoFile, budget: StepBudget): void {
-  if (file.syntax !== '2024' && file.imports.some(({ modifier }) => modifier === 'option'))
+  if (!hasVisibility(file) && file.imports.some(({ modifier }) => modifier === 'option'))
     fail('import option needs edition 2024')
   checkUnique(
     'the file',

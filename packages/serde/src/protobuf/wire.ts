@@ -6,7 +6,7 @@ export const VARINT = 0
 export const FIXED64 = 1
 export const LENGTH_PREFIXED = 2
 export const START_GROUP = 3
-const END_GROUP = 4
+export const END_GROUP = 4
 export const FIXED32 = 5
 
 export interface WireValue {

@@ -18,9 +18,12 @@ export interface RegistrySettings {
   readonly schemaId: number | undefined
   readonly normalizes: boolean
   readonly skipsRules: boolean
+  /** Whether Protobuf's message indexes count map entries. Undefined if each record's data must show that. */
+  readonly countsMapEntries: boolean | undefined
 }
 
 const PREFIX = 'schema.registry.'
+const MAP_ENTRIES = 'protobuf.count.map.entries'
 const STRATEGIES = ['TopicNameStrategy', 'RecordNameStrategy', 'TopicRecordNameStrategy'] as const
 
 type Get = (key: string) => string | undefined
@@ -72,6 +75,7 @@ export function readRegistrySettings(given: Iterable<readonly [string, string]>)
     schemaId: schemaId < 0 ? undefined : schemaId,
     skipsRules: flag('samsa.skip.rules', false),
     normalizes: flag('normalize.schemas', false),
+    countsMapEntries: get(MAP_ENTRIES) === undefined ? undefined : flag(MAP_ENTRIES, false),
   }
 }
 

@@ -1,8 +1,15 @@
 /** Builds small values of a writer's schema in Protobuf's JSON mapping. Undefined means that there is no such value. */
 import { type Json, setMember } from '@samsa/serde'
-import { entryOf, type Field, isOpen, isRequired, type Message } from '@samsa/serde/protobuf-parser'
+import {
+  entryOf,
+  type Field,
+  isOpen,
+  isRequired,
+  jsonKeyOf,
+  type Message,
+} from '@samsa/serde/protobuf-parser'
 import type { StepBudget } from '../parsed-schema.ts'
-import { jsonKeyOf, scalarFormOf, SPECIAL_FORMS } from './json-mapping.ts'
+import { scalarFormOf, SPECIAL_FORMS } from './json-mapping.ts'
 
 /** Required fields can form a cycle, or a tree of exponential size. */
 const MESSAGES_MAX = 200

@@ -1,6 +1,5 @@
 /** The facts of Protobuf's JSON mapping that examples and TypeScript types share. */
 import type { Json } from '@samsa/serde'
-import { type Field, findOption, jsonNameOf, toCamelCase } from '@samsa/serde/protobuf-parser'
 
 export interface JsonForm {
   readonly typeScript: string
@@ -37,12 +36,3 @@ export const SPECIAL_FORMS: ReadonlyMap<string, JsonForm> = new Map(
     ),
   }).map(([name, form]) => [`google.protobuf.${name}`, form]),
 )
-
-/** Returns the key of a field in the JSON that `samsa consume` prints. */
-export function jsonKeyOf(field: Field): string {
-  if (field.isExtension) return `[${field.fullName}]`
-  if (field.form !== 'group' || findOption(field.options, 'json_name') !== undefined)
-    return jsonNameOf(field)
-  // protoc puts all of a group's name in lower case, but protobufjs only its first letter.
-  return toCamelCase(field.target!.name.replace(/^./, (letter) => letter.toLowerCase()))
-}

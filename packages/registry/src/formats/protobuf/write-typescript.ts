@@ -5,6 +5,7 @@ import {
   findOption,
   isOpen,
   isRequired,
+  jsonKeyOf,
   listMessages,
   literalOf,
   type LoadedFile,
@@ -12,7 +13,7 @@ import {
   type Message,
 } from '@samsa/serde/protobuf-parser'
 import { TypeNames, writeDocComment, writePropertyName, writeStringLiteral } from '../typescript.ts'
-import { jsonKeyOf, scalarFormOf, SPECIAL_FORMS } from './json-mapping.ts'
+import { scalarFormOf, SPECIAL_FORMS } from './json-mapping.ts'
 
 /** Declares the JSON of a file's messages and enums, and of the imported types that they use. */
 export function writeTypeScript({ file, symbols }: LoadedFile): string {
