@@ -377,7 +377,7 @@ export const suites: readonly Suite[] = [
   {
     name: 'registry',
     description: "The schema registry's Avro checks, against Avro for Java",
-    command: 'node test/peers/main.ts install avro; vitest run --project registry',
+    command: 'node test/peers/main.ts install avro protobuf; vitest run --project registry',
     short: '',
     long: '',
     budgetSeconds: 25,

@@ -19,6 +19,7 @@ export type ReleaseName =
   | 'registry'
   | 'prometheus'
   | 'python'
+  | 'protobuf'
   | 'avro'
   | 'parquet'
 
@@ -65,6 +66,11 @@ export const releases: Readonly<Record<ReleaseName, Release>> = {
   prometheus: {
     version: 'debian',
     install: (directory) => unpackDebianPackages(directory, ['prometheus']),
+  },
+  protobuf: {
+    version: 'grpcio-tools-1.86.1-protobuf-7.37.1',
+    install: (directory) =>
+      createPythonEnvironment(directory, ['grpcio-tools==1.86.1', 'protobuf==7.37.1']),
   },
   python: {
     version: '2.16.1',
