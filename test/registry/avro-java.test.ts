@@ -1,15 +1,10 @@
 /** Compares the registry's Avro code with Apache Avro for Java, on generated pairs of schemas. */
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { type Incompatibility, parseSchema, StepBudget } from '@samsa/registry/formats'
 import { parseJson, type SchemaSource } from '@samsa/serde'
 import { avroFromJson, AvroSchema } from '@samsa/serde/avro'
 import { beforeAll, expect, test } from 'vitest'
 import { generatePairs, type SchemaPair } from './avro-pairs.ts'
-import { fastStartOptions, javaExecutable, whyJavaIsUnusable } from '../peers/kafka.ts'
-import { installPeer } from '../peers/releases.ts'
-import { runProgram } from '../peers/run-program.ts'
+import { listDocuments, runAvroProgram } from './avro-java.ts'
 
 const PAIRS = 10_000
 
@@ -27,10 +22,6 @@ interface Case {
 
 let cases: Case[] = []
 let javaAnswers: Answer[] = []
-
-function listDocuments({ text, references }: SchemaSource): string[] {
-  return [...(references?.values() ?? []), text]
-}
 
 /** Java's decoder ignores most differences in the names of types, although the specification and its own checker do not. */
 function isAboutNames({ type, description }: Incompatibility): boolean {
@@ -62,23 +53,6 @@ function encode(source: SchemaSource, json: string): string {
   return schema.encodeDatum(avroFromJson(schema.root, parseJson(json), true)).toString('base64')
 }
 
-async function askJava(): Promise<Answer[]> {
-  const problem = whyJavaIsUnusable(javaExecutable)
-  if (problem !== undefined) throw new Error(problem)
-  const jars = join(await installPeer('avro'), 'libs/*')
-  const directory = await mkdtemp(join(tmpdir(), 'samsa-avro-'))
-  try {
-    const [input, output] = [join(directory, 'pairs'), join(directory, 'answers')]
-    await writeFile(input, cases.map((each) => `${JSON.stringify(each.input)}\n`).join(''))
-    const program = join(import.meta.dirname, 'CompareAvro.java')
-    await runProgram(javaExecutable, [...fastStartOptions, '-cp', jars, program, input, output])
-    const lines = (await readFile(output, 'utf8')).trimEnd().split('\n')
-    return lines.map((line) => JSON.parse(line) as Answer)
-  } finally {
-    await rm(directory, { recursive: true, force: true })
-  }
-}
-
 /** Returns the shortest cases in which Samsa and Java differ. */
 function listDisagreements(key: keyof Answer): string[] {
   return cases
@@ -96,7 +70,10 @@ function listDisagreements(key: keyof Answer): string[] {
 
 beforeAll(async () => {
   cases = generatePairs(PAIRS).map((pair) => createCase(pair))
-  javaAnswers = await askJava()
+  javaAnswers = await runAvroProgram<Answer>(
+    'CompareAvro.java',
+    cases.map(({ input }) => input),
+  )
 })
 
 test('about half of the pairs are compatible, and the others have every type of incompatibility', () => {

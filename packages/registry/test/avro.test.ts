@@ -300,6 +300,97 @@ describe('limits', () => {
   })
 })
 
+describe('warnings', () => {
+  const warn = (writer: unknown, reader: unknown, isReaderNew = true) => {
+    expect(compare(reader, writer)).toEqual([])
+    return parse(reader).listWarnings!(parse(writer), {
+      policy: 'STRICT',
+      isReaderNew,
+      budget: new StepBudget(),
+    })
+  }
+  const logical = (type: string, logicalType: string) => ({ type, logicalType })
+  const decimal = (precision: number, scale: number) => ({
+    ...logical('bytes', 'decimal'),
+    precision,
+    scale,
+  })
+  const debezium = (name: string) => ({ type: 'long', 'connect.name': `io.debezium.time.${name}` })
+  const added = (type: unknown, value: unknown) => record('R', field('b', type, { default: value }))
+  const [a, renamed] = [field('a', 'int'), field('b', 'int', { aliases: ['a'] })]
+
+  test.each([
+    ['DECIMAL_SCALE_CHANGED Order.x {"x":12.34}', ['null', decimal(9, 2)], [decimal(9, 4), 'null']],
+    ['DECIMAL_PRECISION_NARROWED Order.x {"x":11.11}', decimal(9, 2), decimal(3, 2)],
+    [
+      'LOGICAL_TYPE_CHANGED Order.x {"x":1}',
+      logical('long', 'timestamp-millis'),
+      logical('long', 'timestamp-micros'),
+    ],
+    ['LOGICAL_TYPE_CHANGED Order.x {"x":1}', logical('int', 'date'), 'long'],
+    ['LOGICAL_TYPE_CHANGED Order.x {"x":1}', debezium('Timestamp'), debezium('MicroTimestamp')],
+    ['LOGICAL_TYPE_CHANGED Order.x {"x":"a"}', 'string', logical('string', 'uuid')],
+    ['NUMBER_ROUNDED Order.x[] {"x":[9007199254740993]}', array('long'), array('double')],
+    ['NUMBER_ROUNDED Order.x {"x":16777217}', 'int', ['float', 'long']],
+    ['BYTES_READ_AS_STRING Order.x {"x":"ÿ"}', 'bytes', 'string'],
+    [
+      'ENUM_SYMBOL_READ_AS_DEFAULT Order.x {"x":"B"}',
+      color('A', 'B'),
+      { ...color('A'), default: 'A' },
+    ],
+    [
+      'FIELD_RENAMED Order.x.b {"x":{"a":1}}',
+      record('R', field('a', ['null', 'int'])),
+      added(['null', 'int'], null),
+    ],
+    ['FIELD_ALIAS_SHARED Order.x.b {"x":{"a":1}}', record('R', a), record('R', a, renamed)],
+    ['FIELD_ALIAS_IGNORED Order.x.b {"x":{"a":1}}', record('m.R', a), record('n.R', renamed)],
+    ['INVALID_DEFAULT_VALUE Order.x.b {"x":{}}', record('R'), added('string', null)],
+    ['INVALID_DEFAULT_VALUE Order.x.b {"x":{}}', record('R'), added(['string', 'null'], null)],
+    ['INVALID_DEFAULT_VALUE Order.x.b {"x":{}}', record('R'), added(decimal(9, 2), '0.00')],
+    [
+      'UNION_BRANCH_CHANGED Order.x {"x":"A"}',
+      ['null', color('A')],
+      ['null', { ...color('A'), namespace: 'n' }],
+    ],
+    [
+      'UNION_BRANCH_CHANGED Order.x {"x":{"n.R":{}}}',
+      [record('m.R'), record('n.R')],
+      [record('m.R')],
+    ],
+    ['UNION_BRANCH_CHANGED Order.x {"x":{}}', record('m.R'), [record('m.R', a), record('n.R')]],
+  ])('change %# is compatible, but gives %s', (expected, writer, reader) => {
+    expect(
+      warn(order(writer), order(reader)).map(
+        (each) => `${each.type} ${each.field} ${each.example}`,
+      ),
+    ).toEqual([expected])
+  })
+
+  test.each([
+    ['more digits', decimal(4, 2), decimal(9, 2)],
+    ['exact promotions', ['int', 'float', 'string'], ['double', 'bytes']],
+    ['a new branch before the matching one', 'long', ['float', 'long']],
+    ['a UUID as a string', logical('string', 'uuid'), 'string'],
+    ['an unknown logical type', 'int', logical('int', 'age')],
+    ['a new symbol', color('A'), { ...color('B', 'A'), default: 'B' }],
+    ['a rename with an alias', record('R', a), record('R', renamed)],
+    ['a field that replaces one of another type', record('R', a), added('string', '')],
+    ['an invalid default that is not used', added('string', null), added('string', null)],
+    ['recursion', order(['null', 'Order']), order(['Order', 'null'])],
+  ])('there is none for %s', (_, writer, reader) => expect(warn(writer, reader)).toEqual([]))
+
+  test('the texts follow the direction of the check', () => {
+    expect(warn(order(decimal(9, 4)), order(decimal(9, 2)), false)).toMatchObject([
+      {
+        description:
+          'The type of Order.x changed from decimal(9,2) to decimal(9,4), so the earlier schema reads 0.1234 as 12.34.',
+        fix: expect.stringContaining('Keep the type decimal(9,2)'),
+      },
+    ])
+  })
+})
+
 describe('TypeScript', () => {
   test('declares the JSON that consume prints', () => {
     const schema = record(

@@ -12,6 +12,7 @@ import { findDifferences } from './compare.ts'
 import { ExampleWriter } from './examples.ts'
 import { explain } from './explain.ts'
 import { writeTypeScript } from './to-typescript.ts'
+import { findWarnings } from './warnings.ts'
 import { NO_REFERENCES, type Referenced, writeSignature, writeText } from './write-text.ts'
 
 export const parseAvro: ParseSchema = (source, budget) => {
@@ -64,8 +65,7 @@ class ParsedAvroSchema implements ParsedSchema {
   }
 
   compare(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[] {
-    if (!(writer instanceof ParsedAvroSchema))
-      throw new TypeError(`an Avro schema cannot be compared with a ${writer.format} schema`)
+    requireAvro(writer)
     const { isReaderNew, budget } = options
     const examples = new ExampleWriter(budget)
     return findDifferences(this.#root, writer.#root, budget).map((difference) => ({
@@ -76,7 +76,17 @@ class ParsedAvroSchema implements ParsedSchema {
     }))
   }
 
+  listWarnings(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[] {
+    requireAvro(writer)
+    return findWarnings(this.#root, writer.#root, options)
+  }
+
   toTypeScript(name: string): string {
     return writeTypeScript(this.#root, name)
   }
+}
+
+function requireAvro(writer: ParsedSchema): asserts writer is ParsedAvroSchema {
+  if (!(writer instanceof ParsedAvroSchema))
+    throw new TypeError(`an Avro schema cannot be compared with a ${writer.format} schema`)
 }

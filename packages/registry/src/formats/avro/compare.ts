@@ -128,13 +128,17 @@ function requireDepth(depth: number): void {
 }
 
 /** Java ignores namespaces, except in aliases. An alias cannot lead from a namespace to a type that has none. */
-function acceptsName(reader: NamedType, writer: NamedType): boolean {
+export function acceptsName(reader: NamedType, writer: NamedType): boolean {
   if (reader.name.simple === writer.name.simple) return true
   return reader.aliases.has(writer.name.full) && canAlias(reader, writer)
 }
 
 export function canAlias(reader: NamedType, writer: NamedType): boolean {
   return writer.name.namespace !== '' || reader.name.namespace === ''
+}
+
+export function isPromotion(reader: AvroType, writer: AvroType): boolean {
+  return PROMOTIONS[reader.kind]?.includes(writer.kind) ?? false
 }
 
 function nest(step: Step, findings: readonly Finding[]): readonly Finding[] {
@@ -171,7 +175,7 @@ class Comparer {
     if (writer.kind === 'union') return this.#compareBranches(reader, writer, path)
     if (reader.kind === 'union') return this.#findBranch(reader, writer, path)
     if (reader.kind !== writer.kind) {
-      if (PROMOTIONS[reader.kind]?.includes(writer.kind)) return NONE
+      if (isPromotion(reader, writer)) return NONE
       return [{ type: 'TYPE_MISMATCH', path, cause: { kind: 'type', reader, writer } }]
     }
     if (isNamed(reader) && isNamed(writer)) return this.#compareNamed(reader, writer, path)

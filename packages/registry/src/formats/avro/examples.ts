@@ -40,7 +40,20 @@ export class ExampleWriter {
   }
 
   write({ route, cause }: Difference): string | undefined {
-    let text = this.#writeCause(cause)
+    return this.#wrapRoute(route, this.#writeCause(cause))
+  }
+
+  /** Writes a whole value that has `given` at the end of a route, or else a value of `type` that is not null. */
+  writeAt(route: readonly Step[], type: AvroType, given: string | undefined): string | undefined {
+    if (type.kind !== 'union') return this.#wrapRoute(route, given ?? this.#sample(type))
+    const branch = type.branches.find(({ kind }) => kind !== 'null')
+    return (
+      branch && this.writeAt([...route, { kind: 'branch', writer: type, branch }], branch, given)
+    )
+  }
+
+  #wrapRoute(route: readonly Step[], inner: string | undefined): string | undefined {
+    let text = inner
     for (const step of route.toReversed()) text &&= this.#limit(this.#wrap(step, text))
     return text
   }

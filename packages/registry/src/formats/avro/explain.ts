@@ -1,7 +1,14 @@
 /** Says in a user's terms where two Avro schemas differ, what has changed, and how to fix the proposed schema. */
-import { type AvroType, isCollection, isNamed, shorten } from '@samsa/serde/avro-schema'
+import {
+  type AvroType,
+  type Field,
+  isCollection,
+  isNamed,
+  logicalTypeOf,
+  shorten,
+} from '@samsa/serde/avro-schema'
 import type { Incompatibility } from '../parsed-schema.ts'
-import { canAlias, type Cause, type Difference } from './compare.ts'
+import { canAlias, type Cause, type Difference, type Step } from './compare.ts'
 
 const LISTED_MAX = 8
 const FIELD_LENGTH_MAX = 400
@@ -37,6 +44,16 @@ export function explain(
 
 function nameField({ route, cause }: Difference, root: AvroType, isReaderNew: boolean): string {
   if (cause.kind === 'alias') return shorten(`${cause.reader.name.simple}.${cause.field.name}`)
+  return nameRoute(route, root, isReaderNew, cause.kind === 'field' ? cause.field : undefined)
+}
+
+/** Names the end of a route, or the field `absent` of the record there. A root without a name gives ''. */
+export function nameRoute(
+  route: readonly Step[],
+  root: AvroType,
+  isReaderNew: boolean,
+  absent: Field | undefined,
+): string {
   let text = isNamed(root) ? root.name.simple : ''
   for (const step of route) {
     if (step.kind === 'field')
@@ -44,7 +61,7 @@ function nameField({ route, cause }: Difference, root: AvroType, isReaderNew: bo
     else if (step.kind === 'element') text += step.writer.kind === 'array' ? '[]' : '{}'
     else if (text === '' && isNamed(step.branch)) text = step.branch.name.simple
   }
-  if (cause.kind === 'field') text += `.${cause.field.name}`
+  if (absent !== undefined) text += `.${absent.name}`
   return shorten(text.replace(/^\./, ''), FIELD_LENGTH_MAX)
 }
 
@@ -60,10 +77,10 @@ function explainCause(
   switch (cause.kind) {
     case 'type': {
       const [before, after] = order(cause.reader, union ?? cause.writer).map((each) =>
-        describe(each),
+        describeType(each),
       )
       return {
-        description: `The type of ${subject} changed from ${before} to ${after}, and the ${isReaderNew ? 'new' : 'earlier'} schema cannot read ${describe(cause.writer)}.`,
+        description: `The type of ${subject} changed from ${before} to ${after}, and the ${isReaderNew ? 'new' : 'earlier'} schema cannot read ${describeType(cause.writer)}.`,
         fix: fixType(cause, subject, union !== undefined, isReaderNew),
       }
     }
@@ -84,7 +101,7 @@ function explainCause(
       }
     }
     case 'symbols': {
-      const symbols = list(cause.missing, shorten)
+      const symbols = listItems(cause.missing, shorten)
       const name = shorten((isReaderNew ? cause.reader : cause.writer).name.simple)
       if (isReaderNew)
         return {
@@ -117,15 +134,15 @@ function explainAlias(
   isReaderNew: boolean,
 ): Explanation {
   const matches = [field.name, ...field.aliases].filter((name) => writer.fields.has(name))
-  const description = `The name and aliases of ${subject} in the ${isReaderNew ? 'new' : 'earlier'} schema match more than once in the other: ${list(matches, shorten)}.`
+  const description = `The name and aliases of ${subject} in the ${isReaderNew ? 'new' : 'earlier'} schema match more than once in the other: ${listItems(matches, shorten)}.`
   if (isReaderNew)
     return {
       description,
-      fix: `Remove ${list(matches.slice(1), shorten)} from the "aliases" of ${subject}.`,
+      fix: `Remove ${listItems(matches.slice(1), shorten)} from the "aliases" of ${subject}.`,
     }
   if (field.aliases.includes(field.name))
     return { description, fix: `Delete the earlier version, in which ${subject} is its own alias.` }
-  return { description, fix: `Keep only one of the fields ${list(matches, shorten)}.` }
+  return { description, fix: `Keep only one of the fields ${listItems(matches, shorten)}.` }
 }
 
 function fixType(
@@ -134,34 +151,38 @@ function fixType(
   isBranch: boolean,
   isReaderNew: boolean,
 ): string {
-  const written = describe(writer)
+  const written = describeType(writer)
   if (isReaderNew && (isBranch || reader.kind === 'union'))
     return `Keep ${written} as a branch of a union in ${subject}.`
   if (isBranch) return `Remove ${written} from the union of ${subject}.`
-  const before = isReaderNew ? written : describe(reader)
+  const before = isReaderNew ? written : describeType(reader)
   return `Keep the type ${before} for ${subject}, and put the new values into a new field with a default.`
 }
 
-function fixMissingDefault(declared: AvroType, subject: string): string {
+export function fixMissingDefault(declared: AvroType, subject: string): string {
   // Libraries before Avro 1.12 accept only a default of a union's first branch.
   const type = declared.kind === 'union' ? declared.branches[0] : declared
   const [symbol] = type?.kind === 'enum' ? type.symbols : []
+  // An empty value is no valid decimal or UUID, and would give a time the year 1970.
   const value =
     type?.kind === 'enum' && symbol !== undefined
       ? `"${type.default ?? symbol}"`
-      : type && EMPTY_VALUES[type.kind]
+      : type && logicalTypeOf(type) === undefined
+        ? EMPTY_VALUES[type.kind]
+        : undefined
   if (value !== undefined) return `Give ${subject} a default, such as "default": ${value}.`
   return `Make ${subject} a union that begins with "null", and give it "default": null.`
 }
 
-function describe(type: AvroType, depth: number = 0): string {
+export function describeType(type: AvroType, depth: number = 0): string {
   if (isNamed(type)) return `${type.kind} ${shorten(type.name.full)}`
   if (depth > 1) return type.kind
-  if (type.kind === 'union') return `[${list(type.branches, (each) => describe(each, depth + 1))}]`
-  return isCollection(type) ? `${type.kind} of ${describe(type.element, depth + 1)}` : type.kind
+  if (type.kind === 'union')
+    return `[${listItems(type.branches, (each) => describeType(each, depth + 1))}]`
+  return isCollection(type) ? `${type.kind} of ${describeType(type.element, depth + 1)}` : type.kind
 }
 
-function list<T>(items: readonly T[], write: (item: T) => string): string {
+export function listItems<T>(items: readonly T[], write: (item: T) => string): string {
   const listed = items.slice(0, LISTED_MAX).map((item) => write(item))
   const rest = items.length - listed.length
   return `${listed.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`
