@@ -700,9 +700,6 @@ importers:
       ajv:
         specifier: ^8.20.0
         version: 8.20.0
-      protobufjs:
-        specifier: ^8.8.1
-        version: 8.8.1
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*

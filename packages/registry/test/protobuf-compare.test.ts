@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { parseJson } from '@samsa/serde'
 import { describe, expect, test } from 'vitest'
 import {
@@ -35,9 +36,21 @@ function compare(
   return parse(reader).compare(parse(writer), { policy: 'STRICT', isReaderNew, budget })
 }
 
+function listWarnings(
+  writer: string,
+  reader: string,
+  isReaderNew = true,
+): readonly Incompatibility[] {
+  return parse(reader).listWarnings!(parse(writer), {
+    policy: 'STRICT',
+    isReaderNew,
+    budget: new StepBudget(),
+  })
+}
+
 /** Declares a message `M`, in proto2 if the body has a keyword that only proto2 knows. */
 function declare(body: string, other: string = ''): string {
-  return `${/required|group/.test(body + other) ? '' : P3} message M { ${body} } message A { optional int32 x = 1; } message B { optional string y = 1; } enum E { Z = 0; }`
+  return `${/required|group|default/.test(body + other) ? '' : P3} message M { ${body} } message A { optional int32 x = 1; } message B { optional string y = 1; } enum E { Z = 0; }`
 }
 
 test.each([
@@ -174,6 +187,79 @@ test('a cycle of required fields has no example, and a comparison stops at its b
   )
 })
 
+describe('a compatible change', () => {
+  const withEnum = (values: string, label = ''): string => `${label} S s = 1; enum S { ${values} }`
+
+  test.each([
+    ['int64 a = 1;', 'int32 a = 1;', 'FIELD_RANGE_NARROWED', '{"a":"2147483648"}'],
+    ['int32 a = 1;', 'uint64 a = 1;', 'FIELD_RANGE_NARROWED', '{"a":-1}'],
+    ['fixed64 a = 1;', 'sfixed64 a = 1;', 'FIELD_RANGE_NARROWED', '{"a":"9223372036854775808"}'],
+    ['uint32 a = 1;', 'bool a = 1;', 'FIELD_RANGE_NARROWED', '{"a":2}'],
+    ['required uint32 a = 1;', 'required E a = 1;', 'FIELD_RANGE_NARROWED', '{"a":1}'],
+    [
+      'map<uint64, A> a = 1;',
+      'map<uint32, A> a = 1;',
+      'FIELD_RANGE_NARROWED',
+      '{"a":{"4294967296":{}}}',
+    ],
+    ['bytes a = 1;', 'string a = 1;', 'FIELD_BYTES_TO_STRING', '{"a":"/w=="}'],
+    ['bool a = 1;', 'bool a = 2;', 'FIELD_NUMBER_CHANGED', '{"a":true}'],
+    ['bool a = 1; bool b = 2;', 'bool b = 1;', 'FIELD_NUMBER_CHANGED', '{"b":true}'],
+    ['reserved 1;', 'bool a = 1;', 'RESERVED_NUMBER_USED', undefined],
+    ['repeated string a = 1;', 'string a = 1;', 'FIELD_NO_LONGER_REPEATED', '{"a":["abc","abc"]}'],
+    ['optional int32 a = 1;', 'optional int32 a = 1 [default = 5];', 'FIELD_DEFAULT_CHANGED', '{}'],
+    ['optional int32 a = 1;', 'int32 a = 1;', 'FIELD_PRESENCE_REMOVED', '{}'],
+    [
+      withEnum('N = 0; P = 1;'),
+      withEnum('N = 0; L = 1; P = 2;'),
+      'ENUM_VALUE_CHANGED',
+      '{"s":"P"}',
+    ],
+    [withEnum('N = 0; P = 1;'), withEnum('N = 0;'), 'ENUM_VALUE_CHANGED', '{"s":"P"}'],
+    ['enum S { N = 0; P = 1; }', 'enum S { N = 0; P = 2; }', 'ENUM_VALUE_CHANGED', '"P"'],
+  ])('from { %s } to { %s } has the warning %s', (before, after, type, example) => {
+    const texts = [declare(before, after), declare(after, before)] as const
+    expect(compare(...texts)).toEqual([])
+    expect(listWarnings(...texts)).toMatchObject([{ type, example }])
+  })
+
+  test.each([
+    ['uint32 a = 1;', 'int64 a = 1;'],
+    ['bool a = 1; E e = 2;', 'int32 a = 1; int32 e = 2;'],
+    ['string a = 1;', 'repeated bytes a = 1;'],
+    ['bool a = 1; bool b = 2;', 'bool renamed = 1; reserved 2; bool c = 3;'],
+    ['bool a = 1;', 'optional bool a = 1;'],
+    [
+      'optional float a = 1; optional int32 b = 2 [default = 16];',
+      'optional float a = 1 [default = 0.0]; optional int64 b = 2 [default = 0x10];',
+    ],
+    [withEnum('N = 0; P = 1;'), withEnum('option allow_alias = true; N = 0; L = 2; P = 1; Q = 1;')],
+  ])('from { %s } to { %s } has no warning', (before, after) => {
+    expect(listWarnings(declare(before, after), declare(after, before))).toEqual([])
+  })
+
+  test('that adds an enum value has a warning for earlier readers only if the enum is closed', () => {
+    const check = (label: string) =>
+      listWarnings(
+        declare(withEnum('N = 0; P = 1;', label)),
+        declare(withEnum('N = 0;', label)),
+        false,
+      )
+    expect(check('')).toEqual([])
+    expect(check('required')).toMatchObject([{ example: '{"s":"P"}' }])
+  })
+
+  test.each([
+    ['import "lib.proto"; message M { N n = 1; }', '{"n":{"a":-1}}'],
+    ['import public "lib.proto";', '{"a":-1}'],
+  ])('is found in the import of %s', (text, example) => {
+    const version = (type: string) => parse(P3 + text, `${P3} message N { ${type} a = 1; }`)
+    const options = { policy: 'STRICT', isReaderNew: true, budget: new StepBudget() } as const
+    expect(version('uint32').listWarnings!(version('int32'), options)).toMatchObject([{ example }])
+    expect(version('string').compare(version('int32'), options)).toHaveLength(1)
+  })
+})
+
 describe('generated values contradict "compatible" only by a documented rule, and every example breaks', () => {
   function run(numRuns: number): Set<string> {
     const rules = new Set<string>(Object.values(RULES))
@@ -189,6 +275,13 @@ describe('generated values contradict "compatible" only by a documented rule, an
         expect(connect(...texts, field.split('.')[0])(value), context).not.toEqual(value)
       }
       if (found.length > 0) return
+      const warnings = listWarnings(...texts)
+      for (const { example, field } of warnings.filter(
+        ({ type }) => type !== 'FIELD_PRESENCE_REMOVED',
+      )) {
+        const value = parseJson(example!, Number)
+        expect(connect(...texts, field.split('.')[0])(value), context).not.toEqual(value)
+      }
       const transfer = connect(...texts)
       for (let round = 0; round < 3; round++) {
         const value = generateValue(pick, writer)
@@ -201,6 +294,12 @@ describe('generated values contradict "compatible" only by a documented rule, an
           losses.filter((loss) => !rules.has(loss)),
           context,
         ).toEqual([])
+        // A value that survives the way back to the writer's schema has only changed its spelling in JSON.
+        const back = read instanceof Error ? read : connect(texts[1], texts[0])(read)
+        expect(
+          warnings.length > 0 || losses.includes(RULES.removed) || isDeepStrictEqual(back, value),
+          context,
+        ).toBe(true)
         for (const loss of losses) used.add(loss)
       }
     })

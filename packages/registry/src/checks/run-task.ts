@@ -24,6 +24,10 @@ export function createTaskFunction(parseSchema: ParseSchema): (task: SchemaTask)
   const run = (task: SchemaTask): TaskResult => {
     const budget = new StepBudget()
     const schema = parse(task.source, budget)
+    if (task.kind === 'layout') {
+      const layout = schema.describeLayout!()
+      return { layout: { ...layout, positions: digestOf(layout.positions) } }
+    }
     if (task.kind === 'render') return { text: schema.render(task.format) }
     if (task.kind === 'compare') {
       const { policy, isReaderNew } = task

@@ -1,5 +1,6 @@
 /** The work on schemas that can take long, as data that can be sent to a worker thread. */
 import type { SchemaSource } from '@samsa/serde'
+import type { MessageLayout } from '@samsa/serde/protobuf-parser'
 import type { CompatibilityPolicy, Incompatibility } from '../formats/parsed-schema.ts'
 
 /** A schema with the texts of its references. */
@@ -13,6 +14,8 @@ export type SchemaTask =
   | { readonly kind: 'parse'; readonly source: KeyedSource; readonly normalizes: boolean }
   /** Yields a digest of the text that `parse` yields. */
   | { readonly kind: 'digest'; readonly source: KeyedSource; readonly normalizes: boolean }
+  /** Yields the layout of a Protobuf schema, with a digest as its `positions`. */
+  | { readonly kind: 'layout'; readonly source: KeyedSource }
   | { readonly kind: 'render'; readonly source: KeyedSource; readonly format: string }
   /** Yields the reasons why `source` cannot read the data of `writer`. */
   | {
@@ -25,6 +28,7 @@ export type SchemaTask =
 
 export interface TaskResult {
   readonly text?: string
+  readonly layout?: MessageLayout
   readonly incompatibilities?: readonly Incompatibility[]
   /** Why the task has failed, for the client. */
   readonly problem?: string

@@ -37,6 +37,7 @@ class MissingResults extends Error {
 
 function keyOf(task: SchemaTask): string {
   const key = `${task.kind} ${task.source.key}`
+  if (task.kind === 'layout') return key
   if (task.kind === 'render') return `${key} ${task.format}`
   if (task.kind === 'compare') return `${key} ${task.writer.key} ${task.policy} ${task.isReaderNew}`
   return `${key} ${task.normalizes}`

@@ -1,3 +1,4 @@
+import { isDescriptor } from '@samsa/serde/protobuf-parser'
 import { RegistryError } from '../registry-error.ts'
 import type { SchemaVersion } from '../state/id-space.ts'
 import { contextRecord, type JsonFields, schemaRecord } from '../state/records.ts'
@@ -88,36 +89,25 @@ function findRequested(
 ): SchemaVersion | undefined {
   const proposal = propose(view, request)
   const found = findVersion(view, proposal, versions)
-  if (found !== undefined || request.schemaType !== 'PROTOBUF') return found
-  const hasMessageBeforeMap = (stored: string): boolean => /\}\n +map</.test(stored)
-  const similar =
-    /^[\w+/]+=*$/.test(request.schema) || hasMessageBeforeMap(proposal.schema)
-      ? versions
-      : versions.filter(({ content }) => hasMessageBeforeMap(content.fields.schema))
-  const candidates = keepsIndexes ? keepSameIndexes(view, proposal, similar) : similar
+  if (found !== undefined || proposal.schemaType !== 'PROTOBUF') return found
+  const isFromDescriptor = isDescriptor(request.schema)
+  const files = versions.filter(({ content }) => content.fields.schemaType === 'PROTOBUF')
+  // Most texts have no map, and then the layouts of the subject's versions are not needed.
+  const isPlain = !isFromDescriptor && !proposal.schema.includes('map<')
+  if (isPlain || files.length === 0) return undefined
+  const sources = [new SchemaContent(proposal), ...files.map(({ content }) => content)].map(
+    (content) => resolveSource(view.state, contextOf(proposal.subject), content),
+  )
+  const [own, ...layouts] = view
+    .run(sources.map((source) => ({ kind: 'layout', source })))
+    .map(({ layout }) => layout)
+  const candidates = files.filter(
+    (_, at) =>
+      (isFromDescriptor || own?.hasMessageBeforeMap || layouts[at]?.hasMessageBeforeMap) &&
+      (!keepsIndexes || layouts[at]?.positions === own?.positions),
+  )
   if (candidates.length === 0) return undefined
   return findVersion(view, propose(view, { ...request, normalizes: true }), candidates)
-}
-
-/** Returns the versions whose messages, maps and groups have the same positions as the proposal's. */
-function keepSameIndexes(
-  view: CheckingView,
-  { subject, schema }: Proposal,
-  versions: readonly SchemaVersion[],
-): readonly SchemaVersion[] {
-  const layoutOf = (text: string): string | undefined =>
-    text.match(/^ *(?:message \w+|map<|(?:\w+ )?group \w+)/gm)?.join()
-  const layout = layoutOf(schema)
-  const files = versions.filter(({ content }) => content.fields.schemaType === 'PROTOBUF')
-  // Another registry may have written a text differently.
-  const parsed = view.run(
-    files.map(({ content }) => ({
-      kind: 'parse',
-      source: resolveSource(view.state, contextOf(subject), content),
-      normalizes: false,
-    })),
-  )
-  return files.filter((_, at) => layoutOf(parsed[at]!.text ?? '') === layout)
 }
 
 /** Finds the schema among the subject's soft-deleted versions, whose texts may be written differently. */

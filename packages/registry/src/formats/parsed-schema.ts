@@ -1,5 +1,6 @@
 /** What the registry needs from Avro, JSON Schema and Protobuf. Everything here is pure and synchronous. */
 import type { SchemaFormat, SchemaSource, StepBudget } from '@samsa/serde'
+import type { MessageLayout } from '@samsa/serde/protobuf-parser'
 
 export {
   InvalidSchemaError,
@@ -26,6 +27,8 @@ export interface ParsedSchema {
   compare(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[]
   /** Lists the changes that `compare` accepts, as Confluent does, although this schema alters or rejects values of `writer`. */
   listWarnings?(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[]
+  /** Only Protobuf has a layout. */
+  describeLayout?(): MessageLayout
   /** Returns TypeScript declarations for the JSON that `samsa consume` prints. `name` is for a root type without one. */
   toTypeScript(name: string): string
 }

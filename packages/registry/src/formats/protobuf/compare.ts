@@ -8,37 +8,15 @@ import {
   type Field,
   isDelimited,
   isRequired,
-  joinName,
   type LoadedFile,
   localNameOf,
   type Message,
   messageOf,
   type Oneof,
-  type Scope,
 } from '@samsa/serde/protobuf-parser'
 import type { CompareOptions, Incompatibility } from '../parsed-schema.ts'
-import { countSteps, ExampleBuilder, type Member } from './examples.ts'
-
-/** The most fields between a record's message and an incompatibility that a location names. */
-const ROUTE_LENGTH_MAX = 32
-
-/** A writer's message, with the reader's message that reads it. */
-interface Pair {
-  readonly writer: Message
-  readonly reader: Message
-  /** Confluent's path, such as `#/Order/Item`. */
-  readonly path: string
-  /** The user's path, such as `Order.items[]`. */
-  readonly name: string
-  /** The writer's field that holds this message. Undefined if the message is a whole record. */
-  readonly via: { readonly pair: Pair; readonly field: Field } | undefined
-  readonly depth: number
-}
-
-interface Finding extends Omit<Incompatibility, 'path' | 'field' | 'example'> {
-  /** Returns the members of the pair's message that the reader rejects or misreads. */
-  readonly members?: ((examples: ExampleBuilder) => readonly Member[] | undefined) | undefined
-}
+import { ExampleBuilder } from './examples.ts'
+import { MessagePairs, type Pair, pathOf } from './message-pairs.ts'
 
 export function compareFiles(
   reader: LoadedFile,
@@ -62,7 +40,7 @@ function kindOf(field: Field, isInMap: boolean): string {
 }
 
 /** Returns the error type for a field whose type has changed, without looking into messages. */
-function findTypeChange(
+export function findTypeChange(
   writer: Field,
   reader: Field,
   isInMap: boolean = false,
@@ -79,13 +57,13 @@ function findTypeChange(
   return findTypeChange(written[0], read[0], true) ?? findTypeChange(written[1], read[1], true)
 }
 
-const elementOf = (field: Field): Field => (field.form === 'map' ? entryOf(field)[1] : field)
+export const elementOf = (field: Field): Field => (field.form === 'map' ? entryOf(field)[1] : field)
 const typeNameOf = ({ type, target }: Field): string =>
   target === undefined ? type : localNameOf(target)
 const describeLabel = (field: Field): string =>
   field.label === 'repeated' ? 'repeated' : 'singular'
 
-function describeType(field: Field): string {
+export function describeType(field: Field): string {
   if (field.form === 'map') return `map<${entryOf(field).map(typeNameOf).join(', ')}>`
   return `${isDelimited(field) ? 'group ' : ''}${typeNameOf(field)}`
 }
@@ -139,20 +117,22 @@ class Comparison {
   readonly #reader: LoadedFile
   readonly #writer: LoadedFile
   readonly #options: CompareOptions
-  readonly #found: Incompatibility[] = []
-  readonly #seen = new Map<Message, Set<Message>>()
-  readonly #queue: Pair[] = []
+  readonly #pairs: MessagePairs
 
   constructor(reader: LoadedFile, writer: LoadedFile, options: CompareOptions) {
     this.#reader = reader
     this.#writer = writer
     this.#options = options
+    this.#pairs = new MessagePairs(reader, writer, options)
   }
 
   run(): Incompatibility[] {
-    const [before, after] = this.#inOrder(this.#writer.file.fullName, this.#reader.file.fullName)
+    const [before, after] = this.#pairs.inOrder(
+      this.#writer.file.fullName,
+      this.#reader.file.fullName,
+    )
     if (before !== after)
-      this.#found.push({
+      this.#pairs.found.push({
         type: 'PACKAGE_CHANGED',
         path: '#/',
         field: 'package',
@@ -160,65 +140,18 @@ class Comparison {
         example: undefined,
         fix: before === '' ? 'Remove the package statement.' : `Keep the package ${before}.`,
       })
-    this.#compareScopes(this.#writer.file)
-    return this.#found
-  }
-
-  /** Orders a writer's and a reader's value as the earlier and the proposed schema's. */
-  #inOrder<T>(writer: T, reader: T): [before: T, after: T] {
-    return this.#options.isReaderNew ? [writer, reader] : [reader, writer]
-  }
-
-  /** Any message of a file can be a record, so each is compared even if no field uses it. */
-  #compareScopes(scope: Scope): void {
-    for (const writer of scope.messages) {
-      if (writer.form !== 'plain') {
-        this.#compareScopes(writer)
-        continue
-      }
-      const reader = this.#reader.symbols.findType(
-        joinName(this.#reader.file.fullName, localNameOf(writer)),
-      )
-      if (
-        reader?.kind !== 'message' ||
-        reader.file !== this.#reader.file ||
-        reader.form === 'map'
-      ) {
-        this.#reportRemovedMessage(writer)
-        continue
-      }
-      this.#enqueue(writer, reader, undefined)
-      // The loop also visits the pairs that it adds, so a long chain of messages needs no recursion.
-      for (const pair of this.#queue) this.#compareMessages(pair)
-      this.#queue.length = 0
-      this.#compareScopes(writer)
-    }
-  }
-
-  #enqueue(writer: Message, reader: Message, holder: Pair['via']): void {
-    const seen = this.#seen.get(writer) ?? new Set()
-    if (seen.has(reader)) return
-    this.#seen.set(writer, seen.add(reader))
-    const via = holder !== undefined && holder.pair.depth < ROUTE_LENGTH_MAX ? holder : undefined
-    const isImported = via !== undefined && writer.file !== this.#writer.file
-    this.#queue.push({
-      writer,
-      reader,
-      path: isImported ? `${via.pair.path}/${via.field.number}` : pathOf(writer),
-      name:
-        via === undefined
-          ? localNameOf(writer)
-          : `${via.pair.name}.${via.field.name}${via.field.label === 'repeated' ? '[]' : ''}`,
-      via,
-      depth: via === undefined ? 0 : via.pair.depth + 1,
-    })
+    this.#pairs.walk(
+      (pair) => this.#compareMessages(pair),
+      (message) => this.#reportRemovedMessage(message),
+    )
+    return this.#pairs.found
   }
 
   #reportRemovedMessage(message: Message): void {
     const name = localNameOf(message)
     const { isReaderNew, budget } = this.#options
     const example = new ExampleBuilder(budget).buildMessage(message)
-    this.#found.push({
+    this.#pairs.found.push({
       type: 'MESSAGE_REMOVED',
       path: pathOf(message),
       field: name,
@@ -232,37 +165,8 @@ class Comparison {
     })
   }
 
-  #report(pair: Pair, step: string | number, name: string, { members, ...finding }: Finding): void {
-    const { budget } = this.#options
-    budget.spend(10 + ((pair.name.length + pair.path.length) >> 2))
-    const examples = new ExampleBuilder(budget)
-    const chosen = members?.(examples)
-    let example = chosen && examples.buildMessage(pair.writer, chosen)
-    let root = pair
-    for (; root.via !== undefined; root = root.via.pair)
-      if (example !== undefined)
-        example = examples.buildMessage(root.via.pair.writer, [[root.via.field, example]])
-    const text =
-      example === undefined || root.writer.file !== this.#writer.file
-        ? undefined
-        : stringifyJson(example)
-    budget.spend((text?.length ?? 0) >> 2)
-    this.#found.push({
-      ...finding,
-      path: `${pair.path}/${step}`,
-      field: `${pair.name}.${name}`,
-      example: text,
-    })
-  }
-
   #compareMessages(pair: Pair): void {
-    const written = new Map(
-      this.#writer.symbols.fieldsOf(pair.writer).map((field) => [field.number, field]),
-    )
-    const read = new Map(
-      this.#reader.symbols.fieldsOf(pair.reader).map((field) => [field.number, field]),
-    )
-    this.#options.budget.spend(countSteps(written.values()) + countSteps(read.values()))
+    const [written, read] = this.#pairs.listFields(pair)
     for (const writer of written.values()) {
       const reader = read.get(writer.number)
       if (reader !== undefined) this.#compareFields(pair, writer, reader)
@@ -290,7 +194,7 @@ class Comparison {
   }
 
   #compareFields(pair: Pair, writer: Field, reader: Field): void {
-    const [before, after] = this.#inOrder(writer, reader)
+    const [before, after] = this.#pairs.inOrder(writer, reader)
     const subject = `Field ${after.name} (number ${after.number})`
     const type = findTypeChange(writer, reader)
     if (type !== undefined) {
@@ -298,7 +202,7 @@ class Comparison {
         (messageOf(elementOf(writer))?.fields.length ?? 0) +
           (messageOf(elementOf(reader))?.fields.length ?? 0),
       )
-      this.#report(pair, after.number, after.name, {
+      this.#pairs.report(pair, after.number, after.name, {
         type,
         description: `${subject} has changed from ${describeType(before)} to ${describeType(after)}.`,
         fix: `Keep number ${after.number} as ${describeType(before)}, and give the ${describeType(after)} field a number that was never used.`,
@@ -307,9 +211,9 @@ class Comparison {
       return
     }
     const [written, read] = [messageOf(elementOf(writer)), messageOf(elementOf(reader))]
-    if (written !== undefined) this.#enqueue(written, read!, { pair, field: writer })
+    if (written !== undefined) this.#pairs.enqueue(written, read!, { pair, field: writer })
     else if (scalarKindOf(writer) !== 'string' && describeLabel(writer) !== describeLabel(reader))
-      this.#report(pair, after.number, after.name, {
+      this.#pairs.report(pair, after.number, after.name, {
         type: 'FIELD_NUMERIC_LABEL_CHANGED',
         description: `${subject} has changed from ${describeLabel(before)} to ${describeLabel(after)}, and repeated numbers can have another encoding.`,
         fix: `Keep number ${after.number} ${describeLabel(before)}, and give the ${describeLabel(after)} field a number that was never used.`,
@@ -323,7 +227,7 @@ class Comparison {
     const changes = isInBoth
       ? ['has become required', 'is no longer required']
       : ['was added as required', 'was required and has been removed']
-    this.#report(pair, number, name, {
+    this.#pairs.report(pair, number, name, {
       type: 'REQUIRED_FIELD_ADDED',
       description: `Field ${name} (number ${number}) ${changes[isReaderNew ? 0 : 1]}.`,
       fix: isReaderNew ? `Make ${name} optional.` : `Keep ${name} as a required field.`,
@@ -333,7 +237,7 @@ class Comparison {
 
   #reportRequiredRemoved(pair: Pair, { name, number }: Field): void {
     const { isReaderNew } = this.#options
-    this.#report(pair, number, name, {
+    this.#pairs.report(pair, number, name, {
       type: 'REQUIRED_FIELD_REMOVED',
       description: `Field ${name} (number ${number}) ${isReaderNew ? 'was required and has been removed' : 'was added as required'}.`,
       fix: isReaderNew ? `Keep ${name} as a required field.` : `Make ${name} optional.`,
@@ -344,7 +248,7 @@ class Comparison {
     const { isReaderNew } = this.#options
     const { name, number } = writer
     const oneof = `oneof ${writer.oneof!.name}`
-    this.#report(pair, `${writer.oneof!.name}/${number}`, name, {
+    this.#pairs.report(pair, `${writer.oneof!.name}/${number}`, name, {
       type: 'ONEOF_FIELD_REMOVED',
       description: `Field ${name} (number ${number}) was ${isReaderNew ? 'removed from' : 'added to'} ${oneof}, so a reader can find none of its fields set.`,
       fix: isReaderNew
@@ -370,7 +274,7 @@ class Comparison {
       home === undefined
         ? `Move at most one existing field into oneof ${oneof.name}`
         : `Keep ${listNames(moved)} outside oneof ${oneof.name}`
-    this.#report(pair, oneof.name, oneof.name, {
+    this.#pairs.report(pair, oneof.name, oneof.name, {
       type: moved.length > 1 ? 'MULTIPLE_FIELDS_MOVED_TO_ONEOF' : 'FIELD_MOVED_TO_EXISTING_ONEOF',
       description: `${subject} moved ${isReaderNew ? 'into' : 'out of'} oneof ${oneof.name}, which holds only one of its fields.`,
       fix: isReaderNew
@@ -382,8 +286,4 @@ class Comparison {
           : sources.slice(0, 2).map(([field]) => [field!, examples.buildElement(field!)]),
     })
   }
-}
-
-function pathOf(message: Message): string {
-  return `#/${localNameOf(message).replaceAll('.', '/')}`
 }

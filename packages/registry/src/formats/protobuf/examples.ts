@@ -14,8 +14,13 @@ import { scalarFormOf, SPECIAL_FORMS } from './json-mapping.ts'
 /** Required fields can form a cycle, or a tree of exponential size. */
 const MESSAGES_MAX = 200
 
-/** A field with one of its values, which for a map or a repeated field is an element, and how often that is repeated. */
-export type Member = readonly [field: Field, element: Json | undefined, count?: number]
+/** A field with one of its values, which for a map or a repeated field is an element, how often that is repeated, and its key. */
+export type Member = readonly [
+  field: Field,
+  element: Json | undefined,
+  count?: number,
+  key?: string | undefined,
+]
 
 /** Returns the steps for visiting fields and searching their options. */
 export function countSteps(fields: Iterable<Field>): number {
@@ -39,9 +44,9 @@ export class ExampleBuilder {
     this.#budget.spend(countSteps(message.fields))
     const given = new Set(members.map(([field]) => field))
     const object: Record<string, Json> = {}
-    const add = (...[field, element, count = 1]: Member): boolean => {
+    const add = (...[field, element, count = 1, key]: Member): boolean => {
       if (element !== undefined)
-        setMember(object, jsonKeyOf(field), wrapElement(field, element, count))
+        setMember(object, jsonKeyOf(field), wrapElement(field, element, count, key))
       return element !== undefined
     }
     const isComplete =
@@ -65,8 +70,8 @@ export class ExampleBuilder {
   }
 }
 
-function wrapElement(field: Field, element: Json, count: number): Json {
-  if (field.form === 'map') return { [scalarKeyOf(entryOf(field)[0].type)]: element }
+function wrapElement(field: Field, element: Json, count: number, key: string | undefined): Json {
+  if (field.form === 'map') return { [key ?? scalarKeyOf(entryOf(field)[0].type)]: element }
   return field.label === 'repeated' ? Array.from({ length: count }, () => element) : element
 }
 

@@ -1,9 +1,11 @@
 import { assert } from '@samsa/base'
 import {
   createOptionCodec,
+  describeLayout,
   isDescriptor,
   type LoadedFile,
   loadFile,
+  type MessageLayout,
 } from '@samsa/serde/protobuf-parser'
 import {
   type CompareOptions,
@@ -14,6 +16,7 @@ import {
   StepBudget,
 } from '../parsed-schema.ts'
 import { compareFiles } from './compare.ts'
+import { listWarnings } from './warnings.ts'
 import { writeDescriptor } from './write-descriptor.ts'
 import { writeText } from './write-text.ts'
 import { writeTypeScript } from './write-typescript.ts'
@@ -57,6 +60,15 @@ class ProtobufSchema implements ParsedSchema {
   compare(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[] {
     assert(writer instanceof ProtobufSchema, 'compared schemas have the same format')
     return compareFiles(this.#loaded, writer.#loaded, options)
+  }
+
+  listWarnings(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[] {
+    assert(writer instanceof ProtobufSchema, 'compared schemas have the same format')
+    return listWarnings(this.#loaded, writer.#loaded, options)
+  }
+
+  describeLayout(): MessageLayout {
+    return describeLayout(this.#loaded.file)
   }
 
   toTypeScript(): string {
