@@ -5,7 +5,7 @@ import type { SchemaSource } from '@samsa/serde'
 import { writeVarints } from '@samsa/serde/wire'
 import { installPeer } from '../peers/releases.ts'
 import { runProgram } from '../peers/run-program.ts'
-import { generateCase } from './protobuf-cases.ts'
+import { generateCase, type ProtobufCase } from './protobuf-cases.ts'
 
 export interface PeerValue {
   readonly name: string
@@ -30,12 +30,16 @@ export function toPayload({ indexes }: PeerValue, base64: string): Buffer {
   return Buffer.concat([prefix, Buffer.from(base64, 'base64')])
 }
 
-/** Returns the generated schemas that protoc accepts, with values. `SAMSA_PROTOBUF_SEEDS=1-500` chooses other seeds. */
-export async function compileCases(count: number): Promise<CompiledCase[]> {
+/** `SAMSA_PROTOBUF_SEEDS=1-500` chooses other seeds than the first `count`. */
+export function listGeneratedCases(count: number): ProtobufCase[] {
   const [first = 1, last = first] = (process.env['SAMSA_PROTOBUF_SEEDS'] ?? `1-${count}`)
     .split('-')
     .map(Number)
-  const cases = Array.from({ length: last - first + 1 }, (_, index) => generateCase(first + index))
+  return Array.from({ length: last - first + 1 }, (_, index) => generateCase(first + index))
+}
+
+/** Returns the schemas that protoc accepts, with values. */
+export async function compileCases(cases: readonly ProtobufCase[]): Promise<CompiledCase[]> {
   const python = join(await installPeer('protobuf'), 'bin/python')
   const folder = await mkdtemp(join(tmpdir(), 'samsa-protobuf-'))
   try {

@@ -4,12 +4,12 @@ import { parseSchema, StepBudget } from '@samsa/registry/formats'
 import { parseJson } from '@samsa/serde'
 import { protobufFromJson, ProtobufSchema } from '@samsa/serde/protobuf'
 import { beforeAll, expect, test } from 'vitest'
-import { compileCases, type CompiledCase, toPayload } from './protobuf-peer.ts'
+import { compileCases, type CompiledCase, listGeneratedCases, toPayload } from './protobuf-peer.ts'
 
 let cases: CompiledCase[] = []
 
 beforeAll(async () => {
-  cases = await compileCases(150)
+  cases = await compileCases(listGeneratedCases(150))
 })
 
 test("a text has the normal form of protoc's descriptor, in which all names are resolved", () => {

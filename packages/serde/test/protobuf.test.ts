@@ -119,6 +119,12 @@ test.for([
     '{"a_b":1,"aB":2}',
     '08011002',
   ],
+  [
+    'a part of descriptor.proto',
+    withField('SourceCodeInfo', 'descriptor'),
+    '{"a":{"location":[{}]}}',
+    '0a020a00',
+  ],
   ['a negative zero', withField('float'), '{"a":-0.0}', '0d00000080'],
   ['the largest float', withField('float'), '{"a":3.4028235e+38}', '0dffff7f7f'],
   [
@@ -158,6 +164,8 @@ test.for([
   `${P3} message M { int32 a = 1; } service S { rpc R (X) returns (Y); } extend Z { int32 z = 1; }`,
   `${P3} import "a"; import "a"; message M { int32 a = 1; B b = 2; }`,
   `${P3} import public "a";`,
+  `package p; ${P3} option (a) = "two\nlines"; message M { int32 a = 1 { option (b) = .C; } group g = 2; } message group {}`,
+  `${P3} message M { int32 a = 1; map<string, BEntry> b = 2; message BEntry {} }`,
   'edition = "2026"; export message M { int32 a = 1; }',
 ])('records are read with a schema that only some registries store: %s', (text) => {
   const files = {
@@ -173,7 +181,7 @@ test('values that the schema does not allow are reported with their fields', () 
     'message M { repeated E a = 1; optional string b = 2; map<int32, E> c = 3; } enum E { Z = 0; }'
   const { read } = open(text, {}, { onMismatch: (field) => fields.push(field) })
   expect(read('000a0200071201ff1a0210072001')).toBe('{"a":["Z"],"b":"\ufffd"}')
-  expect(fields).toEqual(['M.a', 'M.b', 'M.CEntry.value', 'number 4 of M'])
+  expect(fields).toEqual(['M.a', 'M.b', 'M.CEntry[].value', 'number 4 of M'])
 })
 
 test.for([

@@ -201,3 +201,25 @@ test.for([
     uses: ['a'],
   })
 })
+
+test('ambiguous message indexes and unknown fields are warnings, and a property settles the indexes', async () => {
+  const schema =
+    'syntax="proto3"; message M { map<bool, bool> m = 1; message A { bool a = 1; } message B { bool b = 1; } }'
+  const url = await serve(() => [200, { schemaType: 'PROTOBUF', schema }])
+  const warnings: string[] = []
+  const decode = (counts: string, fields: string) =>
+    new TextSerde(
+      [
+        ['schema.registry.url', url],
+        ['schema.registry.protobuf.count.map.entries', counts],
+      ],
+      'plain',
+      (warning) => warnings.push(warning),
+    ).decode(Buffer.from(`0000000001040002${fields}`, 'hex'))
+  expect(await decode('', '0801')).toBe('{"b":true}')
+  expect(await decode('true', '08011001')).toBe('{"a":true}')
+  expect(warnings).toEqual([
+    expect.stringContaining('M.B or M.A'),
+    expect.stringContaining('field number 2 of M.A'),
+  ])
+})

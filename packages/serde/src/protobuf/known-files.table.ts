@@ -19,7 +19,11 @@ const message = (name: string, list: string, rest: string = ''): string =>
 const message2 = (name: string, list: string, rest: string = ''): string =>
   `message ${name} { ${fields(list, 'optional ')} ${rest} }`
 const options = (name: string, list: string, rest: string = ''): string =>
-  message2(`${name}Options`, list, `${rest} extensions 990 to 998, 1000 to max;`)
+  message2(
+    `${name}Options`,
+    `${list}, repeated UninterpretedOption uninterpreted_option = 999`,
+    `${rest} extensions 990 to 998, 1000 to max;`,
+  )
 
 /** Declares an enum whose values count up from `first`. */
 function sequence(name: string, values: string, prefix: string = '', first: number = 0): string {
@@ -50,7 +54,8 @@ function features(language: string, number: number, list: string, rest: string):
 const TYPES =
   'DOUBLE FLOAT INT64 UINT64 INT32 FIXED64 FIXED32 BOOL STRING GROUP MESSAGE BYTES UINT32 ENUM SFIXED32 SFIXED64 SINT32 SINT64'
 
-/** The parts of descriptor.proto that declare options, and the descriptors that a schema may use as field types. */
+const PATH = 'repeated int32 path = 1 [packed = true];'
+
 const DESCRIPTOR = [
   'syntax = "proto2"; package google.protobuf;',
   options(
@@ -121,25 +126,31 @@ const DESCRIPTOR = [
       'enum Utf8Validation { UTF8_VALIDATION_UNKNOWN = 0; VERIFY = 2; NONE = 3; }',
       sequence('MessageEncoding', 'MESSAGE_ENCODING_UNKNOWN LENGTH_PREFIXED DELIMITED'),
       sequence('JsonFormat', 'JSON_FORMAT_UNKNOWN ALLOW LEGACY_BEST_EFFORT'),
-      sequence('EnforceNamingStyle', 'ENFORCE_NAMING_STYLE_UNKNOWN STYLE2024 STYLE_LEGACY'),
+      sequence(
+        'EnforceNamingStyle',
+        'ENFORCE_NAMING_STYLE_UNKNOWN STYLE2024 STYLE_LEGACY STYLE2026',
+      ),
       `message VisibilityFeature { ${sequence('DefaultSymbolVisibility', 'DEFAULT_SYMBOL_VISIBILITY_UNKNOWN EXPORT_ALL EXPORT_TOP_LEVEL LOCAL_ALL STRICT')} }`,
       'extensions 1000 to 10000;',
     ].join(' '),
   ),
   `enum Edition { EDITION_UNKNOWN = 0; EDITION_LEGACY = 900; EDITION_PROTO2 = 998; EDITION_PROTO3 = 999; EDITION_2023 = 1000;
-    EDITION_2024 = 1001; EDITION_2026 = 1002; EDITION_UNSTABLE = 9999; }`,
-  message2('FileDescriptorSet', 'repeated FileDescriptorProto file'),
+    EDITION_2024 = 1001; EDITION_2026 = 1002; EDITION_UNSTABLE = 9999; EDITION_MAX = 2147483647;
+    ${[1, 2, 99_997, 99_998, 99_999].map((number) => `EDITION_${number}_TEST_ONLY = ${number};`).join(' ')} }`,
+  message2('FileDescriptorSet', 'repeated FileDescriptorProto file', 'extensions 536000000;'),
   message2(
     'FileDescriptorProto',
     `string name, string package, repeated string dependency, repeated DescriptorProto message_type,
     repeated EnumDescriptorProto enum_type, repeated ServiceDescriptorProto service, repeated FieldDescriptorProto extension,
-    FileOptions options, repeated int32 public_dependency = 10, repeated int32 weak_dependency, string syntax`,
+    FileOptions options, SourceCodeInfo source_code_info, repeated int32 public_dependency, repeated int32 weak_dependency,
+    string syntax, Edition edition = 14, repeated string option_dependency`,
   ),
   message2(
     'DescriptorProto',
     `string name, repeated FieldDescriptorProto field, repeated DescriptorProto nested_type,
     repeated EnumDescriptorProto enum_type, repeated ExtensionRange extension_range, repeated FieldDescriptorProto extension,
-    MessageOptions options, repeated OneofDescriptorProto oneof_decl, repeated ReservedRange reserved_range, repeated string reserved_name`,
+    MessageOptions options, repeated OneofDescriptorProto oneof_decl, repeated ReservedRange reserved_range, repeated string reserved_name,
+    SymbolVisibility visibility`,
     message2('ExtensionRange', 'int32 start, int32 end, ExtensionRangeOptions options') +
       message2('ReservedRange', 'int32 start, int32 end'),
   ),
@@ -154,7 +165,7 @@ const DESCRIPTOR = [
   message2(
     'EnumDescriptorProto',
     `string name, repeated EnumValueDescriptorProto value, EnumOptions options,
-    repeated EnumReservedRange reserved_range, repeated string reserved_name`,
+    repeated EnumReservedRange reserved_range, repeated string reserved_name, SymbolVisibility visibility`,
     message2('EnumReservedRange', 'int32 start, int32 end'),
   ),
   message2('EnumValueDescriptorProto', 'string name, int32 number, EnumValueOptions options'),
@@ -165,6 +176,35 @@ const DESCRIPTOR = [
   message2(
     'MethodDescriptorProto',
     'string name, string input_type, string output_type, MethodOptions options, bool client_streaming, bool server_streaming',
+  ),
+  sequence('SymbolVisibility', 'UNSET LOCAL EXPORT', 'VISIBILITY_'),
+  message2(
+    'UninterpretedOption',
+    `repeated NamePart name = 2, string identifier_value, uint64 positive_int_value, int64 negative_int_value,
+    double double_value, bytes string_value, string aggregate_value`,
+    message2('NamePart', 'required string name_part, required bool is_extension'),
+  ),
+  message2(
+    'FeatureSetDefaults',
+    'repeated FeatureSetEditionDefault defaults, Edition minimum_edition = 4, Edition maximum_edition',
+    message2(
+      'FeatureSetEditionDefault',
+      'Edition edition = 3, FeatureSet overridable_features, FeatureSet fixed_features',
+    ),
+  ),
+  message2(
+    'SourceCodeInfo',
+    'repeated Location location',
+    `extensions 536000000; ${message2('Location', 'string leading_comments = 3, string trailing_comments, repeated string leading_detached_comments = 6', `${PATH} repeated int32 span = 2 [packed = true];`)}`,
+  ),
+  message2(
+    'GeneratedCodeInfo',
+    'repeated Annotation annotation',
+    message2(
+      'Annotation',
+      'string source_file = 2, int32 begin, int32 end, Semantic semantic',
+      PATH + sequence('Semantic', 'NONE SET ALIAS'),
+    ),
   ),
 ].join('\n')
 

@@ -80,7 +80,7 @@ export function loadFile(
     budget.spend(source.length >> 6)
     const isText = !isDescriptor(source)
     const { file, encoded } = isText
-      ? { file: parseText(source, budget), encoded: [] }
+      ? { file: parseText(source, budget, isLenient), encoded: [] }
       : readDescriptor(Buffer.from(source, 'base64'), budget)
     if (name !== undefined) loaded.set(name, file)
     for (const each of file.imports)

@@ -85,7 +85,9 @@ export class OptionCodec {
   }
 
   #typeOf(owner: OptionOwner): Message {
-    return this.#getStandard().findType(`google.protobuf.${owner}Options`) as Message
+    const type = this.#getStandard().findType(`google.protobuf.${owner}Options`) as Message
+    // Text cannot set this field, in which a compiler keeps the options that it has not resolved.
+    return { ...type, fields: type.fields.filter(({ name }) => name !== 'uninterpreted_option') }
   }
 
   #findByName(type: Message, name: string, scope: string): Field | undefined {

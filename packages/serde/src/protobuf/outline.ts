@@ -26,7 +26,7 @@ export function outlineProtobuf(text: string): {
 } {
   const file = createFile()
   try {
-    parseText(text, new StepBudget(), file)
+    parseText(text, new StepBudget(), true, file)
   } catch (error) {
     if (!(error instanceof InvalidSchemaError || error instanceof SchemaTooComplexError))
       throw error

@@ -41,7 +41,8 @@ function parseValue(tokens: Tokens, depth: number): OptionValue {
   // Writing a value indents it once for each level.
   tokens.budget.spend(4 * depth)
   if (tokens.kind === 'string') return { kind: 'string', bytes: tokens.readString() }
-  if (tokens.kind === 'word') return { kind: 'literal', text: tokens.readDottedName('a value') }
+  if (tokens.kind === 'word' || (tokens.isLenient && tokens.text === '.'))
+    return { kind: 'literal', text: tokens.readDottedName('a value') }
   const open = tokens.skipOneOf('{', '<')
   if (open !== undefined) return parseMessage(tokens, open === '{' ? '}' : '>', depth)
   const sign = tokens.skip('-') ? '-' : ''

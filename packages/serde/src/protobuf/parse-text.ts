@@ -31,9 +31,10 @@ import { Tokens } from './tokens.ts'
 export function parseText(
   text: string,
   budget: StepBudget,
+  isLenient: boolean,
   file: ProtoFile = createFile(),
 ): ProtoFile {
-  return new Parser(new Tokens(text, budget), file).parseFile()
+  return new Parser(new Tokens(text, budget, isLenient), file).parseFile()
 }
 
 class Parser {
@@ -64,7 +65,8 @@ class Parser {
         if (tokens.kind !== 'word') tokens.failExpecting('a package name')
         file.fullName = tokens.readDottedName('a package name')
         tokens.expect(';')
-      } else tokens.failExpecting('message, enum, service, extend, import, package or option')
+      } else if (tokens.isLenient && /^(?:syntax|edition)$/.test(tokens.text)) this.#parseSyntax()
+      else tokens.failExpecting('message, enum, service, extend, import, package or option')
     }
     return file
   }
@@ -75,9 +77,10 @@ class Parser {
     if (keyword === undefined) return
     tokens.expect('=')
     const known = keyword === 'syntax' ? ['proto2', 'proto3'] : [...EDITIONS.keys()]
-    if (tokens.kind !== 'string' || !known.includes(tokens.text.slice(1, -1)))
-      tokens.failExpecting(known.map((each) => `"${each}"`).join(' or '))
-    this.#file.syntax = tokens.next().slice(1, -1)
+    const syntax = tokens.kind === 'string' ? tokens.readString().toString() : ''
+    if (!known.includes(syntax))
+      tokens.fail(`expected ${known.map((each) => `"${each}"`).join(' or ')} as the ${keyword}`)
+    this.#file.syntax = syntax
     this.#file.hasSyntaxStatement = true
     tokens.expect(';')
   }
@@ -94,6 +97,7 @@ class Parser {
   }
 
   #parseOption(into: Option[]): boolean {
+    if (this.#tokens.isLenient && this.#tokens.isFollowedBy('=')) return false
     if (!this.#tokens.skip('option')) return false
     parseOption(this.#tokens, into)
     this.#tokens.expect(';')
@@ -173,11 +177,13 @@ class Parser {
     }
     const type = tokens.readDottedName('a field type')
     const field = { ...this.#parseFieldAfterType(type), label }
-    if (type !== 'group') {
-      tokens.expect(';')
+    if (type !== 'group' || (tokens.isLenient && tokens.text === ';')) {
+      if (tokens.isLenient && tokens.text === '{')
+        this.#parseBlock(field.options, () => tokens.failExpecting("option or '}'"))
+      else tokens.expect(';')
       return field
     }
-    if (!/^[A-Z]/.test(field.name))
+    if (!tokens.isLenient && !/^[A-Z]/.test(field.name))
       tokens.fail(`the name of group ${field.name} must begin with a capital letter`)
     this.#parseMessageBody(scope, createMessage(this.#file, field.name, 'group'))
     return { ...field, name: field.name.toLowerCase(), type: field.name, form: 'group' }
@@ -208,7 +214,7 @@ class Parser {
     entry.fields.push(key, value)
     entry.options.push({ path: ['map_entry'], value: { kind: 'literal', text: 'true' } })
     scope.messages.push(entry)
-    return { ...field, type: entry.name, label: 'repeated', form: 'map' }
+    return { ...field, type: entry.name, target: entry, label: 'repeated', form: 'map' }
   }
 
   #parseRange(max: number): Range {
@@ -226,6 +232,7 @@ class Parser {
       else if (tokens.kind === 'word' && EDITIONS.has(this.#file.syntax)) items.push(tokens.next())
       else items.push(this.#parseRange(max))
     } while (tokens.skip(','))
+    if (tokens.isLenient) parseBracketOptions(tokens, [])
     tokens.expect(';')
     return items
   }

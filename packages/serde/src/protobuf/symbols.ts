@@ -80,6 +80,8 @@ export class Symbols {
   #declare(scope: Scope, budget: StepBudget): void {
     for (const type of [...scope.messages, ...scope.enums]) {
       type.fullName = checkLength(joinName(scope.fullName, type.name))
+      // Some parsers give a map no entry type, so its name must not hide or repeat that of a message.
+      if (this.#isLenient && type.kind === 'message' && type.form === 'map') type.fullName += '[]'
       budget.spend(1 + (type.fullName.length >> 4))
       if (this.#types.has(type.fullName))
         throw new InvalidSchemaError(
@@ -93,7 +95,7 @@ export class Symbols {
   #resolveField(field: Field, scope: Scope, budget: StepBudget): void {
     field.fullName = checkLength(joinName(scope.fullName, field.name))
     if (!SCALARS.has(field.type))
-      field.target = this.#resolve(field.type, scope, `field ${field.fullName}`, budget)
+      field.target ??= this.#resolve(field.type, scope, `field ${field.fullName}`, budget)
   }
 
   #resolveExtends(scope: Scope, budget: StepBudget): void {

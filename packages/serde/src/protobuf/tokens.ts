@@ -15,10 +15,13 @@ export class Tokens {
   /** The current token. A string includes its quotes. */
   text = ''
   readonly budget: StepBudget
+  /** Whether to accept text that protoc rejects, but that other parsers and registries accept. */
+  readonly isLenient: boolean
   readonly #source: string
   #start = 0
 
-  constructor(source: string, budget: StepBudget) {
+  constructor(source: string, budget: StepBudget, isLenient: boolean) {
+    this.isLenient = isLenient
     this.#source = source
     this.budget = budget
     this.next()
@@ -140,7 +143,8 @@ export class Tokens {
   }
 
   #findClosingQuote(quote: string): number {
-    for (let at = this.#start + 1; at < this.#source.length && this.#source[at] !== '\n'; at++) {
+    for (let at = this.#start + 1; at < this.#source.length; at++) {
+      if (this.#source[at] === '\n' && !this.isLenient) break
       if (this.#source[at] === quote) return at
       if (this.#source[at] === '\\') at++
     }
