@@ -261,6 +261,26 @@ test('records are decoded, searched and produced with the registry, and one that
   expect(await page.getByRole('alert').textContent()).toContain('searched as bytes')
 })
 
+test("Produce encodes with the topic's schema by default, and warns of plain text", async () => {
+  await fetch(`${kafka.urlOf('registry')}/subjects/counts-value/versions`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ schema: '"int"' }),
+  })
+  await kafka.produce('counts', { value: null })
+  await using tab = await open('counts')
+  const { page } = tab
+  await click(tab, 'Produce')
+  await page.getByRole('textbox', { name: 'Value' }).fill('8')
+  await page.getByRole('dialog').getByRole('button', { name: 'Produce', exact: true }).click()
+  expect((await kafka.read('counts', { count: 2 }))[1]!.value).toHaveLength(6)
+  await click(tab, 'Produce')
+  await page.getByText('encoded with the schema').waitFor()
+  await page.getByLabel('Value format').selectOption('text')
+  await page.getByText("This topic's values have a schema").waitFor()
+  await tab.check('produce-without-schema')
+})
+
 test('a list starts at an offset or a time, and its CSV has no formulas', async () => {
   await kafka.createTopic('sheet', 1)
   const start = Date.now() - 10_000

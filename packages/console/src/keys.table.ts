@@ -56,6 +56,12 @@ export const consoleKeys: readonly ServiceKey[] = [
     null,
     'Whether message indexes count map entries.',
   ),
+  key(
+    'schema.registry.samsa.skip.rules',
+    'string',
+    'false',
+    "Whether to write without running a schema's rules.",
+  ),
   key('connect.url', 'list', null, 'The URLs of the workers of one Kafka Connect cluster.'),
   ...connectionKeys(servicePrefixes.connect, 'Connect'),
   key(

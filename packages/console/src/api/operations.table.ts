@@ -14,7 +14,7 @@ import { listTransactions } from './transactions/list-transactions.ts'
 import { countRecords } from './records/count-records.ts'
 import { exportRecords } from './records/export-records.ts'
 import { draftRecord, getRecord } from './records/get-record.ts'
-import { produceRecord, resendRecord, routeRecord } from './records/produce-record.ts'
+import { findSubjects, produceRecord, resendRecord, routeRecord } from './records/produce-record.ts'
 import { readRecords } from './records/read-records.ts'
 import { getConnection, getQuorum, getStatus, getTraffic, listBrokers } from './cluster/cluster.ts'
 import { alterConfig, getConfigs } from './configs/configs.ts'
@@ -34,6 +34,7 @@ export const operations: Operations<Omit<Contract, keyof SessionContract>> = {
   'records.export': exportRecords,
   'records.get': getRecord,
   'records.draft': draftRecord,
+  'records.subjects': findSubjects,
   'records.route': routeRecord,
   'records.produce': produceRecord,
   'records.resend': resendRecord,

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { Producer, type TopicDescription, UnconfirmedWriteError } from '@samsa/client'
 import { partitionForKey } from '@samsa/protocol'
+import { ignoreStatuses } from '@samsa/service/connect-api'
 import type { Operation, OperationContext } from '../frame/operation.ts'
 import { ProblemError } from '../frame/problem.ts'
 import {
@@ -14,6 +15,7 @@ import {
   type Shape,
   text,
 } from '../frame/shape.ts'
+import { openSubject } from '../services/registry-access.ts'
 import { findTopic, topicName } from '../topics/read-topic.ts'
 import { HEADERS_MAX, knownRecordFields, rejectMarker, withRecord } from './get-record.ts'
 import { SchemaCodec } from './schema-codec.ts'
@@ -48,6 +50,20 @@ function routeKey(key: Uint8Array | null, partitionCount: number): KeyRoute {
     murmur2: key === null ? null : partitionForKey(key, partitionCount),
     crc32: key === null || key.length === 0 ? null : crc32(key) % partitionCount,
   }
+}
+
+export const findSubjects: Operation<RecordContract['records.subjects']> = {
+  kind: 'read',
+  uses: 'registry',
+  input: object<{ readonly topic: string }>({ topic: topicName }),
+  async run({ topic }, context) {
+    const hasSchema = async (part: string): Promise<boolean> => {
+      const send = await openSubject(context, `${topic}-${part}`)
+      return (await send('subjects', '/versions').catch(ignoreStatuses(404))) !== undefined
+    }
+    const [key, value] = await Promise.all([hasSchema('key'), hasSchema('value')])
+    return { key, value }
+  },
 }
 
 export const routeRecord: Operation<RecordContract['records.route']> = {

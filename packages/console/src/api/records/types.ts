@@ -6,6 +6,7 @@ export interface RecordContract {
   'records.export': Stream<ExportInput, ExportEvent>
   'records.get': Read<GetInput, RecordView>
   'records.draft': Read<KnownRecord, RecordDraft>
+  'records.subjects': Read<{ readonly topic: string }, TopicSubjects>
   'records.route': Read<RouteInput, KeyRoute>
   'records.produce': Write<ProduceInput, RecordAddress>
   'records.resend': Write<ResendInput, RecordAddress>
@@ -185,6 +186,9 @@ export type KeyHash = 'murmur2' | 'crc32'
 export interface KeyRoute extends Readonly<Record<KeyHash, number | null>> {
   readonly partitionCount: number
 }
+
+/** Whether the registry has a schema for a topic's keys, and for its values. */
+export type TopicSubjects = Readonly<Record<'key' | 'value', boolean>>
 
 export interface ProduceInput extends RecordDraft {
   readonly topic: string

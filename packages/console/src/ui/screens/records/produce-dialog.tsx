@@ -7,6 +7,7 @@ import type {
   RecordAddress,
   RecordDraft,
   RecordView,
+  TopicSubjects,
 } from '../../../api/records/types.ts'
 import { joinPipeline, quoteWord } from '../../../commands/format-command.ts'
 import { Button, IconButton } from '../../components/button.tsx'
@@ -15,7 +16,7 @@ import { FormDialog } from '../../components/dialog.tsx'
 import { Select, TextArea, TextField } from '../../components/fields.tsx'
 import { Notice } from '../../components/states.tsx'
 import { access } from '../../frame/api.ts'
-import { useQuery, write } from '../../frame/query.ts'
+import { type Query, useQuery, write } from '../../frame/query.ts'
 import { findRoot } from './json-tokens.ts'
 import {
   dropDraft,
@@ -42,9 +43,34 @@ function payloadOf({ format, text, schemaId }: Entry): Payload | null {
     : { encoding: format, text, schemaId: format === 'schema' ? schemaId : undefined }
 }
 
-/** Typing into a null field means that it should be text. */
+const EMPTY: Entry = { format: 'text', text: '', isDefault: true }
+
+/** Typing into a null field gives it the default format. */
 function withText(entry: Entry, text: string): Entry {
-  return { ...entry, text, format: entry.format === 'null' ? 'text' : entry.format }
+  return { ...(entry.format === 'null' ? EMPTY : entry), text }
+}
+
+/** The state of the key or the value, whose default format follows the topic's subject once that has loaded. */
+function useEntry(initial: Entry, hasSchema = false): readonly [Entry, (entry: Entry) => void] {
+  const [entry, setEntry] = useState(initial)
+  return [entry.isDefault && hasSchema ? { ...entry, format: 'schema' } : entry, setEntry]
+}
+
+function SchemaNotice({ subjects, draft }: { subjects: Query<TopicSubjects>; draft: RecordDraft }) {
+  const plain = (['key', 'value'] as const).filter((part) => draft[part]?.encoding === 'text')
+  if (plain.length > 0 && subjects.problem)
+    return (
+      <Notice tone="warning">
+        It is unknown whether this topic has a schema. {subjects.problem.message}
+      </Notice>
+    )
+  const part = plain.find((each) => subjects.data?.[each])
+  if (part === undefined) return null
+  return (
+    <Notice tone="warning">
+      This topic's {part}s have a schema, and its consumers may fail on plain text.
+    </Notice>
+  )
 }
 
 function FormatSelect({
@@ -73,7 +99,7 @@ function FormatSelect({
       label={label}
       value={entry.format}
       options={options}
-      onChange={(format) => onChange({ ...entry, format })}
+      onChange={(format) => onChange({ ...entry, format, isDefault: false })}
     />
   )
 }
@@ -100,9 +126,17 @@ interface ProduceProps {
 
 export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps) {
   const [restored] = useState(findDraft(topic))
-  const [key, setKey] = useState(restored?.key ?? entryOf(copy?.draft.key ?? null))
-  const [value, setValue] = useState(
-    restored?.value ?? entryOf(copy ? copy.draft.value : { encoding: 'text', text: '' }),
+  const hasSchemas = access.value.services.includes('registry')
+  const subjects = useQuery('records.subjects', hasSchemas ? { topic } : undefined, {
+    isPreview: true,
+  })
+  const [key, setKey] = useEntry(
+    restored?.key ?? entryOf(copy?.draft.key ?? null),
+    subjects.data?.key,
+  )
+  const [value, setValue] = useEntry(
+    restored?.value ?? (copy ? entryOf(copy.draft.value) : EMPTY),
+    subjects.data?.value,
   )
   const [headers, setHeaders] = useState<readonly HeaderEntry[]>(
     restored?.headers ??
@@ -116,7 +150,6 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
     { topic, key: key.format === 'schema' && !isJson(key.text) ? null : payloadOf(key) },
     { pollMs: 0, keepsPrevious: true },
   )
-  const hasSchemas = access.value.services.includes('registry')
   const partition = /^\d/.test(choice) ? Number(choice) : (choice as KeyHash)
   const shownPartition = typeof partition === 'number' ? partition : route.data?.[partition]
   const draft = {
@@ -136,23 +169,19 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
       size="wide"
       action="Produce"
       command={formatProduce(topic, draft, shownPartition ?? undefined)}
+      isReady={!hasSchemas || !subjects.isLoading}
       onSubmit={submit}
       onClose={onClose}
     >
       {restored && <p class="muted">This is your draft from before the session ended.</p>}
-      <div class="produce-row">
-        <TextField
-          label="Key"
-          value={shownText(key)}
-          placeholder={key.format === 'null' ? 'No key' : 'Empty'}
-          error={route.problem?.field === 'key' ? route.problem.message : undefined}
-          onChange={(text) =>
-            setKey(text === '' && key.format === 'text' ? entryOf(null) : withText(key, text))
-          }
-        />
-        <FormatSelect label="Key format" entry={key} hasSchemas={hasSchemas} onChange={setKey} />
-      </div>
+      <KeyFields
+        entry={key}
+        error={route.problem?.field === 'key' ? route.problem.message : undefined}
+        hasSchemas={hasSchemas}
+        onChange={setKey}
+      />
       <ValueFields value={value} hasSchemas={hasSchemas} onChange={setValue} />
+      <SchemaNotice subjects={subjects} draft={draft} />
       <HeaderFields headers={headers} onChange={setHeaders} />
       <PartitionSelect
         choice={choice}
@@ -166,6 +195,34 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
 
 function isJson(text: string): boolean {
   return findRoot(`[${text}]`) !== undefined && text.trim() !== ''
+}
+
+function KeyFields({
+  entry,
+  error,
+  hasSchemas,
+  onChange,
+}: {
+  entry: Entry
+  error: string | undefined
+  hasSchemas: boolean
+  onChange: (key: Entry) => void
+}) {
+  const clearsToNull = entry.isDefault === true || entry.format === 'text'
+  return (
+    <div class="produce-row">
+      <TextField
+        label="Key"
+        value={shownText(entry)}
+        placeholder={entry.format === 'null' ? 'No key' : 'Empty'}
+        error={error}
+        onChange={(text) =>
+          onChange(text === '' && clearsToNull ? entryOf(null) : withText(entry, text))
+        }
+      />
+      <FormatSelect label="Key format" entry={entry} hasSchemas={hasSchemas} onChange={onChange} />
+    </div>
+  )
 }
 
 function ValueFields({

@@ -10,6 +10,8 @@ export type Format = Payload['encoding'] | 'null'
 export interface Entry {
   readonly format: Format
   readonly text: string
+  /** Set while the user has chosen no format, so that the topic's schema applies if it has one. */
+  readonly isDefault?: boolean
   readonly schemaId?: number | undefined
 }
 
