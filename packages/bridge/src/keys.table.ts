@@ -27,6 +27,12 @@ export const registryKeys: readonly ServiceKey[] = [
     'If false, a schema in a request must be registered already.',
   ),
   key(
+    `${R}samsa.skip.rules`,
+    'string',
+    'false',
+    "Whether to write without running a schema's rules.",
+  ),
+  key(
     `${R}key.subject.name.strategy`,
     'string',
     'TopicNameStrategy',

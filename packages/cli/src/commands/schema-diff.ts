@@ -81,9 +81,10 @@ async function loadBoth(
   const { isFileName, loadFileOrVersion, loadVersion } = await import('../schemas/load-schema.ts')
   if (second !== undefined) {
     const named = [first, second].find((name) => !isFileName(name))
+    const { inOwnTree } = await import('../schemas/earlier-files.ts')
     return [
-      await loadFileOrVersion(registry, first, given),
-      await loadFileOrVersion(registry, second, given),
+      await loadFileOrVersion(registry, first, inOwnTree(given, first, second)),
+      await loadFileOrVersion(registry, second, inOwnTree(given, second, first)),
       named && parseSubjectVersion(named).subject,
     ]
   }

@@ -7,7 +7,7 @@ import { flag, word } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { formatConflicts } from '../schemas/conflicts.ts'
+import { formatConflicts, formatWarnings } from '../schemas/conflicts.ts'
 import { checkSubject, fileOptions, registryOptions } from '../schemas/options.ts'
 import { withRegistry } from '../schemas/with-registry.ts'
 
@@ -70,6 +70,8 @@ subject has already is left as it is.`,
           `${rejected.schema.label} is not compatible with ${rejected.conflicts[0]!.earlier} (${rejected.level}). Nothing was registered.`,
         )
       }
+      const { warnings } = candidates.at(-1)!
+      if (warnings.length > 0) terminal.printMessage(formatWarnings(warnings))
       const versions = new Map<string, number>()
       for (const each of candidates) {
         const isNew = each.stored === undefined

@@ -19,6 +19,7 @@ import {
   type StoredVersion,
 } from './schema-registry.ts'
 
+const NO_DETAILS = { direction: null, field: '', example: null, fix: null }
 const REASON_LENGTH_MAX = 2000
 /** The comparison's advice is written for users of the REST API. */
 const LENIENT_ADVICE = "set the subject's compatibilityPolicy to LENIENT"
@@ -37,6 +38,7 @@ export interface CheckedCandidate extends Candidate {
   readonly stored: StoredVersion | undefined
   readonly isSubjectNew: boolean
   readonly conflicts: readonly Conflict[]
+  readonly warnings: readonly Conflict[]
 }
 
 export interface CheckOptions {
@@ -50,12 +52,14 @@ export function compareSchemas(
   proposed: LoadedSchema,
   old: LoadedSchema,
   { level, policy }: Rules,
+  method: 'compare' | 'listWarnings' = 'compare',
 ): readonly Conflict[] {
   const directions = ['backward', 'forward'].filter(
     (direction) => level.startsWith('FULL') || level.toLowerCase().startsWith(direction),
   )
   const earlier = old.label
   if (proposed.parsed.format !== old.parsed.format) {
+    if (method === 'listWarnings') return []
     const description = `The format has changed from ${old.parsed.format} to ${proposed.parsed.format}.`
     const change = { earlier, type: 'SCHEMA_TYPE_CHANGED', field: '', description, example: null }
     return directions.map((direction) => ({ ...change, direction, fix: 'Use a new subject.' }))
@@ -63,8 +67,11 @@ export function compareSchemas(
   return directions.flatMap((direction) => {
     const isReaderNew = direction === 'backward'
     const [reader, writer] = isReaderNew ? [proposed, old] : [old, proposed]
-    const found = explainSchemaErrors(`cannot compare ${proposed.label} with ${earlier}`, () =>
-      reader.parsed.compare(writer.parsed, { policy, isReaderNew, budget: new StepBudget() }),
+    const found = explainSchemaErrors(
+      `cannot compare ${proposed.label} with ${earlier}`,
+      () =>
+        reader.parsed[method]?.(writer.parsed, { policy, isReaderNew, budget: new StepBudget() }) ??
+        [],
     )
     return found.map(({ type, field, description, example = null, fix }) => {
       return {
@@ -80,6 +87,11 @@ export function compareSchemas(
   })
 }
 
+/** Returns the earlier schemas that a level compares with, the newest first. */
+function chooseEarlier<Earlier>(earlier: readonly Earlier[], { level }: Rules): readonly Earlier[] {
+  return level === 'NONE' ? [] : earlier.slice(level.endsWith('_TRANSITIVE') ? 0 : -1).toReversed()
+}
+
 /** Returns the conflicts with the newest earlier schema that has any. `earlier` begins with the oldest. */
 export async function findConflicts<Earlier>(
   proposed: LoadedSchema,
@@ -87,12 +99,35 @@ export async function findConflicts<Earlier>(
   load: (each: Earlier) => Promise<LoadedSchema>,
   rules: Rules,
 ): Promise<readonly Conflict[]> {
-  if (rules.level === 'NONE') return []
-  for (const each of earlier.slice(rules.level.endsWith('_TRANSITIVE') ? 0 : -1).toReversed()) {
+  for (const each of chooseEarlier(earlier, rules)) {
     const conflicts = compareSchemas(proposed, await load(each), rules)
     if (conflicts.length > 0) return conflicts
   }
   return []
+}
+
+/**
+ * Lists the compatible changes that alter or reject values, each once. An earlier schema that cannot be compared, as
+ * one from another registry may be, is a warning too and does not fail the command.
+ */
+export async function findWarnings<Earlier>(
+  proposed: LoadedSchema,
+  earlier: readonly Earlier[],
+  load: (each: Earlier) => Promise<LoadedSchema>,
+  rules: Rules,
+): Promise<readonly Conflict[]> {
+  const warnings = new Map<string, Conflict>()
+  for (const each of chooseEarlier(earlier, rules).toReversed()) {
+    const found = await load(each)
+      .then((old) => compareSchemas(proposed, old, rules, 'listWarnings'))
+      .catch((error: unknown): readonly Conflict[] => {
+        if (!(error instanceof CommandError)) throw error
+        return [{ ...NO_DETAILS, type: 'NOT_COMPARED', earlier: '', description: error.message }]
+      })
+    for (const warning of found)
+      warnings.set(`${warning.direction} ${warning.field} ${warning.description}`, warning)
+  }
+  return [...warnings.values()]
 }
 
 /** Checks the files that a schema imports against their own subjects, and last the schema itself. Changes nothing. */
@@ -114,18 +149,16 @@ export async function checkCandidates(
     const own = await registry.getRules(subject)
     const rules = { level: level ?? own.level, policy: policy ?? own.policy }
     const hasOwnRules = rules.level === own.level && rules.policy === own.policy
-    const compare = (): Promise<readonly Conflict[]> =>
-      findConflicts(
-        schema,
-        numbers,
-        (version) => loadVersion(registry, { subject, version }),
-        rules,
-      )
+    const load = (version: number): Promise<LoadedSchema> =>
+      loadVersion(registry, { subject, version })
+    const compare = (): Promise<readonly Conflict[]> => findConflicts(schema, numbers, load, rules)
     let conflicts: readonly Conflict[] = []
     if (!hasOwnRules || body === undefined) conflicts = await compare()
     else if (stored === undefined && !isSubjectNew)
       conflicts = await explain(subject, await registry.listObjections(subject, body), compare)
-    checked.push({ ...candidate, level: rules.level, stored, isSubjectNew, conflicts })
+    const isAccepted = stored === undefined && conflicts.length === 0
+    const warnings = isAccepted ? await findWarnings(schema, numbers, load, rules) : []
+    checked.push({ ...candidate, level: rules.level, stored, isSubjectNew, conflicts, warnings })
   }
   return checked
 }
@@ -144,11 +177,11 @@ async function explain(
     throw error
   })
   if (found.length > 0) return found
-  const unknown = { direction: null, type: 'INCOMPATIBLE', field: '', example: null, fix: null }
   return objections
     .filter((reason, index) => index === 0 || !reason.startsWith('{oldSchema:'))
     .map((reason) => ({
-      ...unknown,
+      ...NO_DETAILS,
+      type: 'INCOMPATIBLE',
       earlier: subject,
       description: reason.slice(0, REASON_LENGTH_MAX),
     }))

@@ -1,8 +1,6 @@
 /** Reads and parses a schema from a file or from the registry, with everything that it references. */
 import { existsSync, statSync } from 'node:fs'
 import { extname } from 'node:path'
-import { decodeTextFile } from '@samsa/base'
-import { readSmallFile } from '@samsa/base/node'
 import {
   InvalidSchemaError,
   type ParsedSchema,
@@ -11,7 +9,7 @@ import {
   StepBudget,
 } from '@samsa/registry/formats'
 import { type SchemaFormat, type SchemaImport, type SchemaSource, withImports } from '@samsa/serde'
-import { findImports } from '@samsa/serde/imports'
+import { DISK, type FileAccess, findImports } from '@samsa/serde/imports'
 import { CommandError } from '../frame/command-error.ts'
 import { describeSystemError } from '../frame/system-error.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -56,23 +54,31 @@ export function parseWithImports(
   return { label, source, parsed }
 }
 
-/** `subject` is where the file will be registered, and `usualFormat` is for a name without a known extension. */
+interface LoadOptions {
+  /** Where the file will be registered. */
+  readonly subject?: string | undefined
+  /** The format of a file whose name has no known extension. */
+  readonly usualFormat?: SchemaFormat
+  readonly access?: FileAccess
+  readonly label?: string
+}
+
 export async function loadFile(
   registry: SchemaRegistry,
   path: string,
   given: FileArgs,
-  { subject = '', usualFormat }: { subject?: string | undefined; usualFormat?: SchemaFormat } = {},
+  { subject = '', usualFormat, access = DISK, label = path }: LoadOptions = {},
 ): Promise<LoadedSchema> {
-  const text = await readSmallFile(path).then(decodeTextFile, (error: unknown) => {
-    throw new UsageError(`cannot read ${path}: ${describeSystemError(error, 'no such file')}.`)
+  const text = await access.readText(path).catch((error: unknown) => {
+    throw new UsageError(`cannot read ${label}: ${describeSystemError(error, 'no such file')}.`)
   })
   const format = FORMATS.get(given.format ?? '') ?? detectFormat(path, text) ?? usualFormat
   if (format === undefined)
     throw new UsageError(`Set --format, because the name ${path} does not show the format.`)
   const registered = await registry.resolveReferences(given.reference, subject)
   const folders = given['import-path']
-  const imports = await findImports({ path, format, text, folders, registered })
-  return parseWithImports(path, format, { text, imports })
+  const imports = await findImports({ path, format, text, folders, registered }, access)
+  return parseWithImports(label, format, { text, imports })
 }
 
 export async function loadVersion(

@@ -26,7 +26,7 @@ export interface FileAccess {
   listFolder(path: string): Promise<readonly string[]>
 }
 
-const DISK: FileAccess = {
+export const DISK: FileAccess = {
   readText: (path) => readSmallFile(path).then(decodeTextFile),
   isFile: (path) =>
     stat(path).then(

@@ -121,7 +121,7 @@ export class RegistryClient {
     if (schema.writeRule === undefined || this.settings.skipsRules) return schema
     throw new SerdeError(
       'subject',
-      `Schema ${schema.id} has the ${schema.writeRule}, and Samsa runs no rules. Write with a client that does. If the values may be stored unchecked and unencrypted, set samsa.skip.rules=true.`,
+      `Schema ${schema.id} has the ${schema.writeRule}, and Samsa runs no rules. Write with a client that does. If the values may be stored unchecked and unencrypted, set schema.registry.samsa.skip.rules=true.`,
     )
   }
 
