@@ -37,6 +37,8 @@ const groups: readonly (readonly [page: string, title: string, firstWords: reado
 
 /** An option that so many commands have is described only in docs/command-line.md. */
 const COMMON_COMMANDS_MIN = 7
+/** A shorter text is repeated, because that is easier to read than a link. */
+const LINKED_LENGTH_MIN = 120
 
 type OptionRow = readonly [label: string, about: string]
 
@@ -68,7 +70,11 @@ function optionTable(
   findEarlier: FindEarlier,
 ): string {
   const byEarlier = Map.groupBy(options, (row) => findEarlier(keyOf(row)))
-  const described = [...words, ...(byEarlier.get(undefined) ?? [])].map(formatRow)
+  const linkedWords = words.map(([label, about]): OptionRow => {
+    const earlier = about.length < LINKED_LENGTH_MIN ? undefined : findEarlier(about)
+    return [label, earlier === undefined ? about : `see ${earlier}`]
+  })
+  const described = [...linkedWords, ...(byEarlier.get(undefined) ?? [])].map(formatRow)
   const shared = [...byEarlier].flatMap(([link, rows]) =>
     link === undefined ? [] : [[codeList(rows.map(flagOf)), `see ${link}`]],
   )
@@ -76,12 +82,13 @@ function optionTable(
 }
 
 /** Converts a command's help notes to Markdown. A paragraph with indented lines becomes a code block. */
-function notesText(notes: string): string {
-  return joinBlocks(
-    notes
-      .split('\n\n')
-      .map((text) => (/^ {2}/m.test(text) ? codeBlock('text', text) : escapeTags(text))),
-  )
+function notesText(notes: string, findEarlier: FindEarlier): string {
+  const paragraphs = notes.split('\n\n').map((text) => {
+    const earlier = text.length < LINKED_LENGTH_MIN ? undefined : findEarlier(text)
+    if (earlier !== undefined) return `See also the notes on ${earlier}.`
+    return /^ {2}/m.test(text) ? codeBlock('text', text) : escapeTags(text)
+  })
+  return joinBlocks([...new Set(paragraphs)])
 }
 
 /** Renders a JSON output format as an example with comments. `comma` is the separator before the next field. */
@@ -137,7 +144,7 @@ function commandText(
       options.filter((row) => !isCommon(row)),
       findEarlier,
     ),
-    notesText(command.notes ?? ''),
+    notesText(command.notes ?? '', findEarlier),
     outputText(described, findEarlier),
   ])
 }

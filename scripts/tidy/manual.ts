@@ -14,8 +14,8 @@ const wordBudgets: Readonly<Record<string, number>> = {
   Kubernetes: 17_700,
   Services: 27_400,
   Performance: 4000,
-  Reference: 55_575,
-  Contributors: 49_625,
+  Reference: 56_275,
+  Contributors: 48_925,
 }
 
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0

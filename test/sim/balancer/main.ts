@@ -1,7 +1,7 @@
 /**
  * `pnpm suite sim-balancer [SEED OPTIONS]`: plans operations for random clusters, and checks that no proposal breaks a
  * hard goal, that no goal undoes an earlier one, and that a second run proposes nothing. Also fails if too many
- * requests are refused although a solution plainly exists. docs/internals/campaigns.md has the seed options.
+ * requests are refused although a solution plainly exists. test/sim/README.md has the seed options.
  */
 import { parseCommandLine } from '../../support/command-line.ts'
 import { runSeeds, seedOptions } from '../support/run-seeds.ts'

@@ -1,7 +1,7 @@
 /**
  * `pnpm suite sim-cluster [--nodes N] [--moves | --disasters] [--transactions] [--network-threads] [SEED OPTIONS]`:
  * simulates clusters of complete nodes under faults, and checks the history of their clients' operations.
- * docs/internals/campaigns.md has the seed options.
+ * test/sim/README.md has the seed options.
  *
  * - `--moves` reassigns partitions and changes voters throughout the run, on four nodes.
  * - `--disasters` fails several nodes at once and tampers with their disks.

@@ -1,6 +1,6 @@
 /**
  * `pnpm suite sim-mirror [SEED OPTIONS]`: simulates MirrorMaker between two clusters while consumer groups fail over and
- * back, and workers and brokers fail. Even seeds use exactly-once delivery. docs/internals/campaigns.md has the seed options.
+ * back, and workers and brokers fail. Even seeds use exactly-once delivery. test/sim/README.md has the seed options.
  */
 import { parseCommandLine } from '../../support/command-line.ts'
 import { runSeeds, seedOptions } from '../support/run-seeds.ts'

@@ -1,6 +1,6 @@
 /**
  * `pnpm suite sim-operator [--steps N] [--actions A,B] [SEED OPTIONS]`: changes a simulated cluster at random while all
- * of the operator's reconcilers run. docs/internals/campaigns.md has the seed options.
+ * of the operator's reconcilers run. test/sim/README.md has the seed options.
  */
 import { count, exitWithUsageError, parseCommandLine, text } from '../../support/command-line.ts'
 import { runSeeds, seedOptions } from '../support/run-seeds.ts'

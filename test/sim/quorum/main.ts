@@ -1,6 +1,6 @@
 /**
  * `pnpm suite sim-quorum [--scenario NAME] [SEED OPTIONS]`: simulates every scenario of the KRaft quorum with each
- * seed. `--trace` prints each replica's state changes. docs/internals/campaigns.md has the seed options.
+ * seed. `--trace` prints each replica's state changes. test/sim/README.md has the seed options.
  */
 import { oneOf, parseCommandLine } from '../../support/command-line.ts'
 import { runSeeds, seedOptions } from '../support/run-seeds.ts'

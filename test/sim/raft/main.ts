@@ -1,6 +1,6 @@
 /**
  * `pnpm suite sim-raft [SEED OPTIONS]`: runs in-memory quorums through faults generated from each seed.
- * docs/internals/campaigns.md has the seed options.
+ * test/sim/README.md has the seed options.
  */
 import { RARITIES, survive, traceOf } from '@samsa/raft/test-support'
 import { parseCommandLine } from '../../support/command-line.ts'

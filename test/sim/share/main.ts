@@ -1,6 +1,6 @@
 /**
  * `pnpm suite sim-share [SEED OPTIONS]`: simulates a share group on three nodes while workers, leaders and
- * coordinators fail. docs/internals/campaigns.md has the seed options.
+ * coordinators fail. test/sim/README.md has the seed options.
  */
 import { parseCommandLine } from '../../support/command-line.ts'
 import { runSeeds, seedOptions } from '../support/run-seeds.ts'

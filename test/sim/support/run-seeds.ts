@@ -21,7 +21,7 @@ const WORKER_VARIABLE = 'SAMSA_SEED_WORKER'
  */
 const WORKER_FLAGS = ['--max-semi-space-size=64', '--stack-trace-limit=0']
 
-/** The options of every simulation that runs seeds. docs/internals/campaigns.md explains them. */
+/** The options of every simulation that runs seeds. test/sim/README.md explains them. */
 export const seedOptions: {
   readonly [Name in 'seed' | 'seeds' | 'seconds']: Option<number | undefined>
 } & {

@@ -1,6 +1,6 @@
 /**
  * `pnpm suite sim-tiered [SEED OPTIONS]`: simulates a tiered topic on three brokers while they and the bucket
- * fail. docs/internals/campaigns.md has the seed options.
+ * fail. test/sim/README.md has the seed options.
  */
 import { parseCommandLine } from '../../support/command-line.ts'
 import { runSeeds, seedOptions } from '../support/run-seeds.ts'
