@@ -13,6 +13,7 @@ import { formatResults, formatSuites } from './suites/format.ts'
 import { reasonToSkip, runAlone, runSuites, type Size } from './suites/run-suites.ts'
 import { describeSources, loadRun, type SavedRun, saveRun } from './suites/saved-run.ts'
 import { type Suite, suites } from './suites/suites.table.ts'
+import './test/isolate-from-clouds.ts'
 import { formatSummary, zeroCounts } from './test/outcome.ts'
 
 const USAGE = `pnpm suite NAME [--long]          run one suite

@@ -77,7 +77,11 @@ const bucket = new S3mini({
 })
 const launcher = copyProgram(s3.directory)
 const commandOptions = {
-  env: { AWS_ACCESS_KEY_ID: s3.accessKey, AWS_SECRET_ACCESS_KEY: s3.secretKey },
+  env: {
+    AWS_EC2_METADATA_DISABLED: 'true',
+    AWS_ACCESS_KEY_ID: s3.accessKey,
+    AWS_SECRET_ACCESS_KEY: s3.secretKey,
+  },
   timeout: COMMAND_MS_MAX,
 }
 
