@@ -111,12 +111,23 @@ test.for([
 test('a deletion reports the keys that failed', async () => {
   const errors =
     errorOf('AccessDenied', 'a&amp;') + errorOf('InternalError', 'b') + errorOf('NoSuchKey', 'c')
-  const { url } = await startHttpServer(() => ({ body: `<DeleteResult>${errors}</DeleteResult>` }))
+  const { url } = await startHttpServer(() => ({
+    body: `<DeleteResult>${errors}<Deleted><Key>d</Key></Deleted></DeleteResult>`,
+  }))
   expect(await open(url).delete(['a&', 'b', 'c', 'd'])).toMatchObject([
     { key: 'a&', isRetriable: false },
     { key: 'b', isRetriable: true },
   ])
   await expect(open(url).delete(['b'])).rejects.toThrow('AccessDenied')
+})
+
+test('a key that the result of DeleteObjects does not name is deleted with its own request', async () => {
+  const body = '<DeleteResult><Deleted><Key>a</Key></Deleted></DeleteResult>'
+  const { url, requests } = await startHttpServer((_, index) =>
+    index === 0 ? { body } : { status: 204 },
+  )
+  expect(await open(url).delete(['a', 'k'])).toEqual([])
+  expect(requests.slice(1)).toMatchObject([{ method: 'DELETE', path: '/b/k' }])
 })
 
 test('HTTP 200 without a result is no empty listing, no deletion and no completed upload', async () => {

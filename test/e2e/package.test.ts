@@ -86,7 +86,7 @@ const scripts = {
   'schema-worker': { kibMax: 450, marks: [] },
   'search-worker': { kibMax: 480, marks: [] },
   remote: { kibMax: 1200, marks: [] },
-  tier: { kibMax: 1550, marks: [] },
+  tier: { kibMax: 1650, marks: [] },
   'remote-worker': { kibMax: 100, marks: [] },
   connectors: { kibMax: 3800, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 930, marks: [] },

@@ -98,7 +98,12 @@ export async function buildGoProgram(
 ): Promise<void> {
   await writeFile(join(directory, 'go.mod'), `module peer\n\nrequire ${module} ${version}\n`)
   const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=mod' }
-  await runProgram('go', ['build', '-o', 'bin/', `${module}/${program}`], { cwd: directory, env })
+  await runProgram('go', ['build', '-o', 'bin/', join(module, program)], { cwd: directory, env })
+}
+
+export async function installNpmPackage(directory: string, name: string): Promise<void> {
+  await writeFile(join(directory, 'package.json'), '{}')
+  await runProgram('npm', ['install', '--ignore-scripts', '--no-audit', name], { cwd: directory })
 }
 
 export async function createPythonEnvironment(

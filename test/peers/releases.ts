@@ -6,6 +6,7 @@ import {
   createCondaEnvironment,
   createPythonEnvironment,
   installJars,
+  installNpmPackage,
   unpackDebianPackages,
 } from './installers.ts'
 import { installPeerWithKit } from './kits.ts'
@@ -16,6 +17,9 @@ export type ReleaseName =
   | 'mysql'
   | 'mariadb'
   | 's3'
+  | 'minio'
+  | 'gcs'
+  | 'azurite'
   | 'registry'
   | 'prometheus'
   | 'python'
@@ -52,6 +56,19 @@ export const releases: Readonly<Record<ReleaseName, Release>> = {
   s3: {
     version: '4.18',
     install: (directory, version) => createCondaEnvironment(directory, [`seaweedfs=${version}`]),
+  },
+  minio: {
+    version: '2025.01.20.14.49.07',
+    install: (directory, version) => createCondaEnvironment(directory, [`minio-server=${version}`]),
+  },
+  gcs: {
+    version: 'v1.56.1',
+    install: (directory, version) =>
+      buildGoProgram(directory, 'github.com/fsouza/fake-gcs-server', version, ''),
+  },
+  azurite: {
+    version: '3.37.0',
+    install: (directory, version) => installNpmPackage(directory, `azurite@${version}`),
   },
   registry: {
     version: 'v0.2.1',

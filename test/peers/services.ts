@@ -187,7 +187,7 @@ export async function preparePrometheus({
   return [launch, { url }]
 }
 
-async function respondsOk(url: string): Promise<boolean> {
+export async function respondsOk(url: string): Promise<boolean> {
   const request = new AbortController()
   const timer = setTimeout(() => request.abort(), REQUEST_MS_MAX)
   return (await fetch(url, { signal: request.signal }).finally(() => clearTimeout(timer))).ok

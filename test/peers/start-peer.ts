@@ -21,10 +21,14 @@ import {
   type S3Info,
 } from './services.ts'
 import type { PeerOptions, PeerSetup, Settings } from './settings.ts'
+import { type AzureInfo, prepareAzurite, prepareGcs, prepareMinio } from './stores.ts'
 
 /** What a client needs to reach each peer. */
 interface PeerInfos extends Record<DatabaseName, DatabaseInfo> {
+  azurite: AzureInfo
   connect: HttpInfo
+  gcs: HttpInfo
+  minio: S3Info
   mirror: object
   prometheus: HttpInfo
   registry: HttpInfo
@@ -57,8 +61,11 @@ export type Database = Peer<DatabaseName>
 const preparations: {
   readonly [Name in keyof PeerInfos]: (setup: PeerSetup) => Promise<[Launch, PeerInfos[Name]]>
 } = {
+  azurite: prepareAzurite,
   connect: prepareConnect,
+  gcs: prepareGcs,
   mariadb: prepareMariadb,
+  minio: prepareMinio,
   mirror: prepareMirror,
   mysql: prepareMysql,
   postgres: preparePostgres,

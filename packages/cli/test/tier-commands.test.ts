@@ -98,7 +98,11 @@ test('damage fails the check and stops a restore, and topics of one name need an
     recursive: true,
   })
   expect((await node.samsa(line)).stderr).toMatch(/2 topics named t: choose --topic-id=/)
-  for (const bad of [`tier list ${copy}/none`, 'tier list gs://bucket', `tier check ${store} typo`])
+  for (const bad of [
+    `tier list ${copy}/none`,
+    'tier list ftp://bucket',
+    `tier check ${store} typo`,
+  ])
     expect(await node.samsa(bad)).toMatchObject({
       code: 1,
       stdout: expect.not.stringContaining('at '),
@@ -152,9 +156,21 @@ test('a wrong prefix is reported as such, and not as missing segments', async ()
   mkdirSync(empty)
   for (const line of [`tier list ${empty}`, `tier check ${empty}`, `tier restore ${empty} t`])
     expect(await node.samsa(line)).toMatchObject({
-      stdout: '',
+      stdout: expect.stringMatching(/^(Store: .*: ok\.\n)?$/),
       stderr: expect.stringContaining('rsm.config.key.prefix'),
     })
+})
+
+test('the check probes the store first, and leaves no scratch object', async () => {
+  expect((await node.samsa(`tier check ${store} t`)).stdout).toMatch(
+    /^Store: list, read, delete, write, .*: ok\.\nChecked/,
+  )
+  expect(globSync(join(store, 'samsa-probe*'))).toEqual([])
+  expect(await node.json(`tier check ${store} t --read-only`)).toMatchObject({
+    capabilities: expect.arrayContaining([
+      expect.objectContaining({ name: 'write', status: 'skipped' }),
+    ]),
+  })
 })
 
 test("the check does not call another cluster's objects garbage", async () => {
@@ -168,7 +184,7 @@ test("the check does not call another cluster's objects garbage", async () => {
 
 test.for([
   ['', 'Name the store'],
-  ['gs://bucket', 'Other services are not supported'],
+  ['ftp://bucket', 'Other services are not supported'],
   ['s3:/bucket', 'two slashes'],
   ['s3://bucket?endpoint=127.0.0.1:1', 'The endpoint must be an http'],
 ] as const)('--tier "%s" fails with advice', async ([place, advice]) => {

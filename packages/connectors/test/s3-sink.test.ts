@@ -240,7 +240,7 @@ describe('s3.credentials.provider.class', () => {
   })
 
   test.for<[string, Properties, string]>([
-    ['com.amazonaws.auth.InstanceProfileCredentialsProvider', {}, 'metadata service'],
+    ['com.amazonaws.auth.ContainerCredentialsProvider', {}, 'EKS Pod Identity'],
     ['com.amazonaws.auth.profile.ProfileCredentialsProvider', {}, '~/.aws'],
     ['com.example.Provider', {}, 'no Java classes'],
     ['', role, 'needs s3.credentials.provider.class'],

@@ -1,11 +1,10 @@
-export {
-  assumeRole,
-  type CredentialsSource,
-  type Environment,
-  findAccessKeys,
-  findCredentials,
-  findWebIdentity,
-} from './credentials.ts'
+export { AWS_PROVIDER_CLASSES } from './config/aws-providers.ts'
 export * from './core.ts'
-export { type S3Options, S3Store } from './s3-store.ts'
-export { type AccessKeys, signPost } from './signature.ts'
+export type { Environment } from './http/proxy.ts'
+export { openService, type ServiceSettings, settingsOfService } from './open-service.ts'
+export { type Capability, probeStore } from './probe-store.ts'
+export { awsProviders, findCredentials } from './s3/credentials.ts'
+export { type S3Options, S3Store } from './s3/s3-store.ts'
+export { findEndpoint } from './s3/shared-config.ts'
+export { signPost } from './s3/signature.ts'
+export { assumeRole, type CredentialsSource } from './s3/sts.ts'

@@ -9,7 +9,7 @@ const KEY_BYTES_MAX = 1024
 export const KEYS_PER_REQUEST_MAX = 1000
 
 /**
- * A bucket in a store such as S3. Each method is one request, and can be repeated. It rejects with `ObjectStoreError`.
+ * A bucket in a store such as S3. Each method can be repeated. It rejects with `ObjectStoreError`.
  * A request that failed or was cancelled may have taken effect, or may still do so. Bytes that are passed in must not
  * change until the call ends, and bytes that are returned belong to the caller.
  */
@@ -20,7 +20,10 @@ export interface ObjectStore {
   check(signal?: AbortSignal): Promise<void>
   /** Creates or replaces an object, atomically and durably. */
   put(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void>
-  /** Creates an object. Returns false if one exists, which may come from an earlier attempt of the same call. */
+  /**
+   * Creates an object. Returns false if one exists, which may come from an earlier attempt of the same call. Some S3
+   * services ignore the condition, so use `createOnce`.
+   */
   putIfAbsent(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<boolean>
   /** Reads a range of at least one byte. The result is shorter, or empty, only if the object ends before the range. */
   read(key: string, range: ReadRange, signal?: AbortSignal): Promise<Uint8Array>
@@ -31,13 +34,13 @@ export interface ObjectStore {
 
   /** Starts a multipart upload. Its parts take up space, but are no object, until it is completed or aborted. */
   createUpload(key: string, signal?: AbortSignal): Promise<UploadId>
-  /** Creates or replaces a part, and returns its tag. */
+  /** Uploads the next part, or repeats the last one, and returns its tag. */
   putPart(upload: UploadId, part: Part, signal?: AbortSignal): Promise<string>
   /** Joins the parts with these tags. A repetition after a success may reject with STORE_NOT_FOUND. */
   completeUpload(upload: UploadId, tags: readonly string[], signal?: AbortSignal): Promise<void>
   /** Deletes the parts of an upload. An unknown upload counts as aborted. */
   abortUpload(upload: UploadId, signal?: AbortSignal): Promise<void>
-  /** Lists one page of the uploads that are neither completed nor aborted. */
+  /** Lists one page of the uploads that are neither completed nor aborted, as far as the store can list them. */
   listUploads(query: PageQuery, signal?: AbortSignal): Promise<UploadPage>
 
   /** Releases connections and threads. No call may follow. */
@@ -116,11 +119,22 @@ export interface ObjectWriter extends Pick<ObjectStore, 'check' | 'put' | 'close
 
 /** A multipart upload of one object. Its methods must not be called concurrently. */
 export interface Upload {
+  /** If set, every part must have this size, and the last at most this size. */
+  readonly partBytes?: number | undefined
   addPart(bytes: Uint8Array): Promise<void>
   complete(): Promise<void>
   /** Cancels the multipart upload, and deletes the parts uploaded so far. */
   abort(): Promise<void>
 }
+
+/** The parts of S3's API that have a fallback, because some services lack them. */
+export type OptionalFeature =
+  | 'abortUpload'
+  | 'batchDelete'
+  | 'conditionalPut'
+  | 'headBucket'
+  | 'listV2'
+  | 'md5'
 
 export type StoreFailure =
   | 'STORE_CANCELLED'

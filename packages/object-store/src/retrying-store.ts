@@ -11,11 +11,13 @@ import {
 export interface RetryOptions {
   readonly clock: Clock
   readonly random: Random
-  /** The time limit of a call with all its attempts. */
+  /** The time limit of a call with all its attempts, or Infinity if the store ends stalled requests itself. */
   readonly callMsMax: number
 }
 
 const ATTEMPTS_MAX = 4
+/** A call without a time limit is not repeated after this time, so that its failure is reported. */
+const RETRY_MS_MAX = 150_000
 const FIRST_DELAY_MS = 100
 const FIRST_THROTTLED_DELAY_MS = 500
 const DELAY_MS_MAX = 5000
@@ -52,7 +54,7 @@ class Retrier {
     const { clock, callMsMax } = this.#options
     const controller = new AbortController()
     const abort = (): void => controller.abort()
-    const timer = clock.setTimer(callMsMax, abort)
+    const timer = callMsMax === Infinity ? undefined : clock.setTimer(callMsMax, abort)
     signal?.addEventListener('abort', abort)
     this.#running.add(controller)
     try {
@@ -62,7 +64,7 @@ class Retrier {
       const message = `A request to ${location} did not succeed within ${callMsMax} ms.`
       throw new ObjectStoreError('STORE_UNAVAILABLE', message)
     } finally {
-      timer.cancel()
+      timer?.cancel()
       signal?.removeEventListener('abort', abort)
       this.#running.delete(controller)
     }
@@ -76,7 +78,8 @@ class Retrier {
   }
 
   async #attempt(first: StoreCall, signal: AbortSignal): Promise<unknown> {
-    const { clock, random } = this.#options
+    const { clock, random, callMsMax } = this.#options
+    const retriesEndMs = callMsMax === Infinity ? clock.monotonicMs() + RETRY_MS_MAX : Infinity
     const refused: DeleteFailure[] = []
     let call = first
     for (let attempt = 1, delayMs = 0; ; attempt++) {
@@ -96,7 +99,8 @@ class Retrier {
           const pauseMs = backoffMs(attempt, FIRST_THROTTLED_DELAY_MS, DELAY_MS_MAX, random)
           this.#pausedUntilMs = Math.max(this.#pausedUntilMs, clock.monotonicMs() + pauseMs)
         }
-        if (!isStoreError(error) || !error.isRetriable || attempt === ATTEMPTS_MAX) throw error
+        const isLast = attempt === ATTEMPTS_MAX || clock.monotonicMs() > retriesEndMs
+        if (!isStoreError(error) || !error.isRetriable || isLast) throw error
       }
       delayMs = backoffMs(attempt, FIRST_DELAY_MS, DELAY_MS_MAX, random)
     }

@@ -18,18 +18,24 @@ const codeOf = (call: Promise<unknown>): Promise<string | undefined> =>
     ({ code }: { code: string }) => code,
   )
 
+/** What the `ObjectStore` interface allows a store to lack. */
+export interface StoreLimits {
+  readonly lacksConditions?: boolean
+  readonly listsUploads?: 'byPrefix' | 'byKey' | 'never'
+}
+
 /** Declares the tests that every store must pass. Each test works under its own prefix. */
-export function testObjectStore(open: () => ObjectStore): void {
+export function testObjectStore(open: () => ObjectStore, limits: StoreLimits = {}): void {
   let count = 0
   const setUp: SetUp = () => [open(), `test-${(count += 1)}/`]
-  testObjects(setUp)
+  testObjects(setUp, limits)
   testListings(setUp)
-  testUploads(setUp)
+  testUploads(setUp, limits)
 }
 
 type SetUp = () => [store: ObjectStore, prefix: string]
 
-function testObjects(setUp: SetUp): void {
+function testObjects(setUp: SetUp, { lacksConditions = false }: StoreLimits): void {
   test('a read returns its range, cut at the end of the object', async () => {
     const [store, at] = setUp()
     await store.check()
@@ -62,7 +68,8 @@ function testObjects(setUp: SetUp): void {
 
   test('of concurrent conditional puts, exactly one creates the object', async () => {
     const [store, at] = setUp()
-    const values = ['a', 'b', 'c']
+    // Without conditional writes, only a later `createOnce` is sure to keep the object.
+    const values = lacksConditions ? ['a'] : ['a', 'b', 'c']
     const created = await Promise.all(
       values.map((one) => store.putIfAbsent(`${at}k`, Buffer.from(one))),
     )
@@ -141,7 +148,7 @@ function testListings(setUp: SetUp): void {
   })
 }
 
-function testUploads(setUp: SetUp): void {
+function testUploads(setUp: SetUp, { listsUploads = 'byPrefix' }: StoreLimits): void {
   test('an upload becomes an object when it is completed', async () => {
     const [store, at] = setUp()
     const key = `${at}k`
@@ -164,7 +171,9 @@ function testUploads(setUp: SetUp): void {
     const [store, at] = setUp()
     const uploads = []
     for (const name of ['d/a', 'd/b', 'd/c']) uploads.push(await store.createUpload(at + name))
-    expect(await listUploads(store, `${at}d/b`)).toEqual([uploads[1]])
+    expect(await listUploads(store, `${at}d/b`)).toEqual(
+      listsUploads === 'never' ? [] : [uploads[1]],
+    )
     const found = []
     let token: string | undefined
     do {
@@ -172,9 +181,12 @@ function testUploads(setUp: SetUp): void {
       found.push(...page.uploads)
       token = page.next
     } while (token !== undefined)
-    expect(found.toSorted((a, b) => a.key.localeCompare(b.key))).toEqual(uploads)
+    expect(found.toSorted((a, b) => a.key.localeCompare(b.key))).toEqual(
+      listsUploads === 'byPrefix' ? uploads : [],
+    )
     for (const upload of uploads) await store.abortUpload(upload)
     expect(await listUploads(store, at)).toEqual([])
+    if (listsUploads === 'never') return
     const part = { number: 1, position: 0, bytes: Uint8Array.of(1) }
     expect(await codeOf(store.putPart(uploads[0]!, part))).toBe('STORE_NOT_FOUND')
   })

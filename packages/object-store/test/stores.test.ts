@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { NodeClock, NodeDisk, NodeRandom } from '@samsa/base/node'
 import { crashModes, Prng, Simulation } from '@samsa/testkit'
 import { listObjects, listUploads, openFolderStore, readObject, withRetries } from '../src/core.ts'
-import { signRequest } from '../src/signature.ts'
+import { signRequest } from '../src/s3/signature.ts'
 import { type BucketFault, SimulatedBucket } from '../src/simulated-bucket.ts'
 import { testObjectStore } from './conformance.ts'
 

@@ -10,6 +10,11 @@ const KEYS = {
   'storage.aws.access.key.id': 'hidden-id',
   'storage.aws.secret.access.key': 'hidden-key',
 }
+const GCS = { 'storage.backend.class': `${AIVEN}.gcs.GcsStorage`, 'storage.gcs.bucket.name': 'b' }
+const AZURE = {
+  'storage.backend.class': `${AIVEN}.azure.AzureBlobStorage`,
+  'storage.azure.container.name': 'c',
+}
 
 function read(keys: Record<string, string>, place = 's3://bucket') {
   const more = Object.entries(keys).map(([key, value]): [string, string] => [
@@ -22,13 +27,11 @@ function read(keys: Record<string, string>, place = 's3://bucket') {
 test.for([
   ['./tier', '', { kind: 'folder', root: './tier' }],
   ['C:\\tier', '', { kind: 'folder', root: 'C:\\tier' }],
-  ['s3://b', '', { kind: 's3', bucket: 'b', isPathStyle: false }],
-  ['s3://a.b/x/y?region=eu-west-1', 'x/y/', { region: 'eu-west-1', isPathStyle: true }],
-  [
-    's3://b/x/?endpoint=http://store:9000',
-    'x/',
-    { endpoint: 'http://store:9000', isPathStyle: true },
-  ],
+  ['s3://b', '', { kind: 's3', bucket: 'b' }],
+  ['gs://b/x', 'x/', { kind: 'gcs', bucket: 'b' }],
+  ['az://c/x?account=a', 'x/', { kind: 'azure', container: 'c' }],
+  ['s3://a.b/x/y?region=eu-west-1', 'x/y/', { region: 'eu-west-1' }],
+  ['s3://b/x/?endpoint=http://store:9000', 'x/', { endpoint: 'http://store:9000' }],
   ['s3://b?prefix=x-&endpoint=https://store&path-style=false', 'x-', { isPathStyle: false }],
 ] as const)('%s names a store with the prefix "%s"', ([place, prefix, backend]) => {
   expect(read({}, place)).toMatchObject({ prefix, backend, warnings: [] })
@@ -36,7 +39,8 @@ test.for([
 
 test.for([
   ['', 'Name the store'],
-  ['gs://b', 'Other services are not supported'],
+  ['az://c?sig=hidden', 'unknown or repeated parameter'],
+  ['ftp://b', 'Other services are not supported'],
   ['s3://id:hidden@b', 'Put credentials into'],
   ['s3://id:hid/den@b', 'Put credentials into'],
   ['s3://b?secret=hidden', 'unknown or repeated parameter'],
@@ -54,8 +58,21 @@ test.for([
     { [MANAGER]: 'org.apache.kafka.server.log.remote.storage.LocalTieredStorage' },
     'rsm.config.storage.root',
   ],
-  [{ 'storage.backend.class': `${AIVEN}.gcs.GcsStorage` }, 'Google Cloud Storage'],
-  [{ 'storage.backend.class': `${AIVEN}.azure.AzureBlobStorage` }, 'Azure Blob Storage'],
+  [{ 'storage.backend.class': `${AIVEN}.gcs.GcsStorage` }, 'gcs.bucket.name must be set'],
+  [
+    { 'storage.backend.class': `${AIVEN}.azure.AzureBlobStorage` },
+    'azure.container.name must be set',
+  ],
+  [{ ...GCS, 'storage.gcs.credentials.json': '{' }, 'must be a JSON object'],
+  [
+    { ...GCS, 'storage.gcs.credentials.path': 'f', 'storage.gcs.credentials.default': 'true' },
+    'Set only one',
+  ],
+  [{ ...AZURE, 'storage.azure.connection.string': 'AccountName=a' }, 'AccountName and AccountKey'],
+  [
+    { ...AZURE, 'storage.azure.connection.string': 'x', 'storage.azure.sas.token': 's' },
+    'Set either',
+  ],
   [{ 'encryption.enabled': 'TRUE' }, 'rsm.config.encryption.enabled is not supported'],
   [{ 'encryption.enabled': 'yes' }, 'true or false'],
   [{ 'segment.format': 'iceberg' }, 'Iceberg'],
@@ -89,10 +106,19 @@ test('keys without effect are named, and a printed config has no secret', () => 
   expect(inspect(config, { depth: null }) + JSON.stringify(config)).not.toContain('hidden')
 })
 
+test('a request to a service has a deadline only if one is set', () => {
+  expect(read({})).toMatchObject({ callMsMax: Infinity, backend: { requestMsMax: undefined } })
+  expect(
+    read({ 'storage.s3.api.call.timeout': '9', 'storage.s3.api.call.attempt.timeout': '3' }),
+  ).toMatchObject({ callMsMax: 9, backend: { requestMsMax: 3 } })
+})
+
 test('S3 cannot be opened without a region or credentials', () => {
   const doors = { clock: new NodeClock(), random: new NodeRandom() }
   expect(() => openSegmentStore(read(KEYS), doors, { env: {} })).toThrow('AWS_REGION')
-  expect(() => openSegmentStore(read({}), doors, { env: { AWS_REGION: 'r' } })).toThrow(
-    'No credentials',
-  )
+  expect(() =>
+    openSegmentStore(read({}), doors, {
+      env: { AWS_REGION: 'r', AWS_EC2_METADATA_DISABLED: 'true' },
+    }),
+  ).toThrow('No credentials')
 })

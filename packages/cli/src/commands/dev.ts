@@ -84,7 +84,8 @@ export const devCommand: Command = command({
     ),
     tier: text({
       value: 'DIR-OR-URL',
-      about: 'enable tiered storage, in a folder or at s3://BUCKET/PREFIX?endpoint=URL',
+      about:
+        'enable tiered storage, in a folder or at s3://BUCKET/PREFIX?endpoint=URL, gs://… or az://…',
       completes: 'folder',
       elsewhere: ['tiered-storage', 'remote-storage', 's3'],
     }),

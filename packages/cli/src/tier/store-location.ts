@@ -8,6 +8,12 @@ const URL_PARTS: Readonly<Record<string, string>> = {
   'rsm.config.storage.s3.endpoint.url': 'The endpoint',
   'rsm.config.storage.s3.path.style.access.enabled': 'path-style',
   'rsm.config.storage.s3.region': 'The region',
+  'rsm.config.storage.gcs.bucket.name': 'The bucket name',
+  'rsm.config.storage.gcs.endpoint.url': 'The endpoint',
+  'rsm.config.storage.gcs.credentials.default': 'credentials',
+  'rsm.config.storage.azure.container.name': 'The container name',
+  'rsm.config.storage.azure.account.name': 'The account',
+  'rsm.config.storage.azure.endpoint.url': 'The endpoint',
 }
 
 export interface StoreLocation {
@@ -25,8 +31,9 @@ export function readStoreLocation(
   propertiesOf: (location: string) => ReadonlyMap<string, string>,
 ): StoreLocation {
   const isFolder = location.trim() !== '' && !location.includes('://')
-  if (isFolder && /^s3:/i.test(location))
-    throw new CommandError('the URL of a store starts with s3://, with two slashes.')
+  const scheme = /^(s3|gc?s|az|azure):/i.exec(location)?.[0]
+  if (isFolder && scheme !== undefined)
+    throw new CommandError(`the URL of a store starts with ${scheme}//, with two slashes.`)
   const folder = isFolder ? resolve(location) : undefined
   try {
     return { folder, properties: propertiesOf(folder ?? location) }

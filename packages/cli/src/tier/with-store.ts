@@ -1,6 +1,7 @@
 import { createNodeDoors } from '@samsa/base/node'
 import {
   openSegmentStore,
+  type OptionalFeature,
   readStoreConfig,
   type SegmentStore,
   storePropertiesOf,
@@ -11,31 +12,37 @@ import { readStoreLocation } from './store-location.ts'
 
 export const storeWord: Word<string> = word(
   'STORE',
-  'a folder, or s3://BUCKET/PREFIX with the optional parameters endpoint, region and path-style; for a prefix that does not end in a slash, write s3://BUCKET?prefix=PREFIX',
+  'a folder, s3://BUCKET/PREFIX?region=REGION, gs://BUCKET/PREFIX or az://CONTAINER/PREFIX?account=NAME, optionally with endpoint=URL; for a prefix that does not end in a slash, write s3://BUCKET?prefix=PREFIX',
   { completes: 'folder' },
 )
 
-export const CREDENTIALS_NOTE: string = `S3's credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from AWS_WEB_IDENTITY_TOKEN_FILE.
-The store is only read.`
+export const CREDENTIALS_NOTE: string = `The store's credentials are found as by its vendor's SDK.`
 
 /** The advice for a store in which a command finds nothing. */
 export function describeEmpty({ objects, prefix }: SegmentStore): string {
   const where = prefix === '' ? objects.location : `${objects.location} under the prefix ${prefix}`
   const bare =
-    prefix === '' ? '' : ` If that does not end in a slash, write s3://BUCKET?prefix=PREFIX.`
+    prefix === ''
+      ? ''
+      : ` If that does not end in a slash, write ${objects.location}?prefix=PREFIX.`
   return `There are no topics in ${where}. Name the brokers' folder or bucket, followed by their rsm.config.key.prefix.${bare}`
 }
 
+/** `lacking` collects the features of S3 that the store turns out not to have. */
 export async function withStore<Value>(
   terminal: Terminal,
   location: string,
-  task: (store: SegmentStore) => Promise<Value>,
+  task: (store: SegmentStore, lacking: ReadonlySet<OptionalFeature>) => Promise<Value>,
 ): Promise<Value> {
   const config = readStoreConfig(readStoreLocation(location, storePropertiesOf).properties)
-  const store = openSegmentStore(config, createNodeDoors(), { env: terminal.environment })
+  const lacking = new Set<OptionalFeature>()
+  const store = openSegmentStore(config, createNodeDoors(), {
+    env: terminal.environment,
+    onFallback: (feature) => lacking.add(feature),
+  })
   try {
     await store.objects.check()
-    return await task(store)
+    return await task(store, lacking)
   } finally {
     store.close()
   }

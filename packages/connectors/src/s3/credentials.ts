@@ -1,11 +1,10 @@
 import { ConfigError, type Properties } from '@samsa/connect/api'
 import {
   assumeRole,
+  AWS_PROVIDER_CLASSES,
+  awsProviders,
   type CredentialsSource,
   type Environment,
-  findAccessKeys,
-  findCredentials,
-  findWebIdentity,
 } from '@samsa/object-store'
 import { type S3Config, s3Keys } from './keys.table.ts'
 
@@ -13,65 +12,27 @@ const PREFIX = 's3.credentials.provider.'
 const CLASS_KEY = 's3.credentials.provider.class'
 const ROLE_KEY = 's3.credentials.provider.sts.role.arn'
 const ASSUME_ROLE = 'io.confluent.connect.s3.auth.AwsAssumeRoleCredentialsProvider'
-const V1 = 'com.amazonaws.auth'
-const V2 = 'software.amazon.awssdk.auth.credentials'
-const ACCESS_KEYS = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
-const WEB_IDENTITY = 'AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN'
-
-interface Provider {
-  /** The classes of the AWS SDK for Java, in its versions 1 and 2. */
-  readonly classes: readonly string[]
-  readonly find: (env: Environment, region: string) => CredentialsSource | undefined
-  /** The worker's variables that `find` reads. */
-  readonly variables?: string
-}
-
-const providers: readonly Provider[] = [
-  {
-    classes: [
-      `${V1}.DefaultAWSCredentialsProviderChain`,
-      `${V2}.DefaultCredentialsProvider`,
-      ASSUME_ROLE,
-    ],
-    find: findCredentials,
-    variables: `${ACCESS_KEYS}, or ${WEB_IDENTITY}`,
-  },
-  {
-    classes: [V1, V2].map((sdk) => `${sdk}.EnvironmentVariableCredentialsProvider`),
-    find: findAccessKeys,
-    variables: ACCESS_KEYS,
-  },
-  {
-    classes: [
-      `${V1}.WebIdentityTokenCredentialsProvider`,
-      `${V2}.WebIdentityTokenFileCredentialsProvider`,
-    ],
-    find: findWebIdentity,
-    variables: WEB_IDENTITY,
-  },
-  {
-    classes: [`${V1}.AWSStaticCredentialsProvider`, `${V2}.StaticCredentialsProvider`],
-    find: () => undefined,
-  },
-]
+/** These providers take only the keys in the config. */
+const STATIC_CLASSES = new Set([
+  'com.amazonaws.auth.AWSStaticCredentialsProvider',
+  'software.amazon.awssdk.auth.credentials.StaticCredentialsProvider',
+])
 
 /** Why the SDK's other providers are rejected. Falling back to the worker's keys would write under another identity. */
 const reasons: readonly (readonly [RegExp, string])[] = [
-  [/InstanceProfile|Container/, 'it never contacts a metadata service'],
-  [/Profile/, 'it does not read ~/.aws'],
   [/SystemPropert|Classpath|PropertiesFile/, 'it has no Java properties'],
   [/Anonymous/, 'it signs every request'],
 ]
 
-/** Chooses the S3 sink's credentials without contacting anything. Throws `ConfigError`. */
+/** Chooses the S3 sink's credentials without contacting anything. Throws `ConfigError` or `ObjectStoreError`. */
 export function readCredentials(
   config: S3Config,
   properties: Properties,
   env: Environment,
 ): CredentialsSource {
   const name = config[CLASS_KEY] || s3Keys[CLASS_KEY].default
-  const provider = providers.find(({ classes }) => classes.includes(name))
-  if (provider === undefined) {
+  const kind = name === ASSUME_ROLE ? 'default' : AWS_PROVIDER_CLASSES.get(name)
+  if (kind === undefined && !STATIC_CLASSES.has(name)) {
     const reason =
       reasons.find(([pattern]) => pattern.test(name))?.[1] ?? 'it loads no Java classes'
     throw new ConfigError(
@@ -85,7 +46,7 @@ export function readCredentials(
     if (name !== ASSUME_ROLE)
       throw new ConfigError(key, `${key} needs ${CLASS_KEY}=${ASSUME_ROLE}.`)
   }
-  const own = findOwnCredentials(config, provider, env)
+  const own = findOwnCredentials(config, kind && awsProviders[kind], env)
   if (name !== ASSUME_ROLE) return own
   const arn = config[ROLE_KEY]
   if (!arn) throw new ConfigError(ROLE_KEY, `AwsAssumeRoleCredentialsProvider needs ${ROLE_KEY}.`)
@@ -99,7 +60,7 @@ export function readCredentials(
 
 function findOwnCredentials(
   config: S3Config,
-  { find, variables }: Provider,
+  provider: typeof awsProviders.default | undefined,
   env: Environment,
 ): CredentialsSource {
   const { 'aws.access.key.id': accessKeyId, 'aws.secret.access.key': secretAccessKey } = config
@@ -107,11 +68,12 @@ function findOwnCredentials(
     const keys = { accessKeyId, secretAccessKey }
     return () => Promise.resolve(keys)
   }
-  const found = accessKeyId || secretAccessKey ? undefined : find(env, config['s3.region'])
+  const found =
+    accessKeyId || secretAccessKey ? undefined : provider?.find(env, config['s3.region'])
   if (found !== undefined) return found
-  const other = variables === undefined ? '' : `, or give the worker ${variables}`
+  const other = provider === undefined ? '' : `, or give the worker ${provider.needs}`
   throw new ConfigError(
     'aws.access.key.id',
-    `No credentials for S3. Set both aws.access.key.id and aws.secret.access.key${other}. Instance profiles are not supported.`,
+    `No credentials for S3. Set both aws.access.key.id and aws.secret.access.key${other}.`,
   )
 }

@@ -60,9 +60,9 @@ export const s3Keys = {
   },
   'samsa.s3.request.timeout.ms': {
     type: 'int',
-    default: 60000,
+    default: null,
     min: 1,
-    about: 'The time limit of a request, including the upload of a part.',
+    about: "A request's time limit. By default, only stalled requests time out.",
   },
   'format.class': {
     type: 'string',

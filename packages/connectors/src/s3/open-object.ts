@@ -63,19 +63,31 @@ export class OpenObject {
 
   async uploadPart(store: ObjectWriter): Promise<void> {
     this.#upload ??= await store.startUpload(this.key)
-    await this.#upload.addPart(this.#joinReady())
-    this.#ready = []
-    this.readyBytes = 0
+    const { partBytes = this.readyBytes } = this.#upload
+    if (this.readyBytes < partBytes) return
+    while (this.readyBytes > 0 && this.readyBytes >= partBytes)
+      await this.#addPart(this.#upload, partBytes)
+    // The rest is copied, because a view would keep the uploaded parts in memory.
+    this.#ready = [Buffer.concat(this.#ready)]
   }
 
   async complete(store: ObjectWriter): Promise<void> {
-    if (this.#upload === undefined) return store.put(this.key, this.#joinReady())
-    if (this.readyBytes > 0) await this.uploadPart(store)
-    await this.#upload.complete()
+    const upload = this.#upload
+    if (upload === undefined) return store.put(this.key, this.#joinReady())
+    while (this.readyBytes > 0)
+      await this.#addPart(upload, Math.min(upload.partBytes ?? Infinity, this.readyBytes))
+    await upload.complete()
   }
 
   async abort(): Promise<void> {
     await this.#upload?.abort()
+  }
+
+  async #addPart(upload: Upload, sizeBytes: number): Promise<void> {
+    const ready = this.#joinReady()
+    await upload.addPart(ready.subarray(0, sizeBytes))
+    this.#ready = [ready.subarray(sizeBytes)]
+    this.readyBytes -= sizeBytes
   }
 
   #endBlock(): void {

@@ -1,11 +1,23 @@
 import { ConfigError, type Properties, type SinkContext, type SinkTask } from '@samsa/connect/api'
-import { type S3Options, S3Store } from '@samsa/object-store'
+import {
+  findEndpoint,
+  isStoreError,
+  PART_BYTES_MIN,
+  type S3Options,
+  S3Store,
+} from '@samsa/object-store'
 import { parseHttpUrl } from '../sinks/records.ts'
 import { readCredentials } from './credentials.ts'
 import { extensionOf, loadFormat } from './formats.ts'
 import type { S3Config } from './keys.table.ts'
 import { compileLayout } from './layout.ts'
 import { S3Task, translateStoreError } from './task.ts'
+
+/**
+ * Cloudflare R2 rejects parts of unequal sizes, and only when the upload is completed. So all services but AWS get equal
+ * parts. They are this fraction of `s3.part.size`, so that a task that is short of memory can still upload early.
+ */
+const EQUAL_PARTS = 5
 
 /** Validates the S3 sink's config without contacting S3, so that a connector can be created during an outage. */
 export function checkS3Config(config: S3Config, properties: Properties): void {
@@ -34,15 +46,33 @@ function readStoreOptions(config: S3Config, properties: Properties): S3Options {
     'x-amz-server-side-encryption': config['s3.ssea.name'],
     'x-amz-server-side-encryption-aws-kms-key-id': config['s3.sse.kms.key.id'],
   }
+  const { env } = process
+  const endpoint = config['store.url']
+    ? parseHttpUrl('store.url', config['store.url']).href
+    : attributeErrorTo('store.url', () => findEndpoint('s3', env))
+  const equalPartBytes = Math.max(PART_BYTES_MIN, Math.floor(config['s3.part.size'] / EQUAL_PARTS))
   return {
+    env,
     bucket: config['s3.bucket.name'],
     region: config['s3.region'],
-    endpoint: config['store.url'] ? parseHttpUrl('store.url', config['store.url']).href : undefined,
+    endpoint,
+    equalPartBytes: endpoint === undefined ? undefined : equalPartBytes,
     isPathStyle: config['s3.path.style.access.enabled'],
-    credentials: readCredentials(config, properties, process.env),
+    credentials: attributeErrorTo('s3.credentials.provider.class', () =>
+      readCredentials(config, properties, env),
+    ),
     objectHeaders: Object.fromEntries(
       Object.entries(headers).flatMap(([name, value]) => (value ? [[name, value]] : [])),
     ),
     requestMsMax: config['samsa.s3.request.timeout.ms'],
+  }
+}
+
+/** Reports a mistake in the worker's AWS settings at the key that would replace them. */
+function attributeErrorTo<Value>(key: string, read: () => Value): Value {
+  try {
+    return read()
+  } catch (error) {
+    throw isStoreError(error) ? new ConfigError(key, error.message) : error
   }
 }

@@ -71,3 +71,15 @@ test('a store with which a broker would not start is rejected, but not a placeho
     planWith({ config: { ...S3, 'storage.s3.bucket.name': '${strimzienv:B}' } }),
   ).not.toThrow()
 })
+
+test.for([
+  ['gcs.GcsStorage', 'storage.gcs.bucket.name', 'storage.gcs.credentials.json'],
+  ['azure.AzureBlobStorage', 'storage.azure.container.name', 'storage.azure.connection.string'],
+] as const)('%s needs %s, and takes a placeholder in %s', ([name, bucketKey, secretKey]) => {
+  const config = {
+    'storage.backend.class': `${AIVEN}.storage.${name}`,
+    [secretKey]: '${strimzienv:SECRET}',
+  }
+  expect(() => planWith({ config })).toThrow(`${bucketKey} must be set`)
+  expect(() => planWith({ config: { ...config, [bucketKey]: 'tier' } })).not.toThrow()
+})

@@ -3,17 +3,25 @@ import { promisify } from 'node:util'
 import { zstdDecompress } from 'node:zlib'
 import type { Clock, Random } from '@samsa/base'
 import { NodeDisk } from '@samsa/base/node'
-import { type Environment, type ObjectStore, openFolderStore } from '@samsa/object-store'
+import {
+  type Environment,
+  type ObjectStore,
+  openFolderStore,
+  openService,
+  type OptionalFeature,
+  settingsOfService,
+} from '@samsa/object-store'
 import type { StoreConfig } from '@samsa/object-store/config'
 import { createSegmentStore } from '../segments/segment-store.ts'
 import type { SegmentStore } from '../segments/types.ts'
-import { openS3 } from './open-s3.ts'
-import { openS3InThread } from './store-thread.ts'
+import { openInThread } from './store-thread.ts'
 
 export interface OpenOptions {
-  /** Whether S3's requests run in a worker thread, as they should in a node. */
+  /** Whether HTTP requests run in a worker thread, as they should in a node. */
   readonly usesThread?: boolean
   readonly env?: Environment
+  /** Called when an S3 service turns out to lack a feature. A thread does not call it. */
+  readonly onFallback?: (lacking: OptionalFeature) => void
 }
 
 /** Opens a real store without contacting it; `objects.check` does that. Throws REMOTE_STORE_CONFIG. */
@@ -29,18 +37,16 @@ export function openSegmentStore(
 function openBucket(
   { backend }: StoreConfig,
   random: Random,
-  { usesThread = false, env = process.env }: OpenOptions,
+  { usesThread = false, env = process.env, onFallback }: OpenOptions,
 ): ObjectStore {
   // With a disk of its own, the folder's syncs do not queue with those of the logs.
   if (backend.kind === 'folder') return openFolderStore(backend.root, new NodeDisk(), random)
-  const { readCredentials, ...plain } = backend
-  const variables = Object.entries(env).filter(([name]) => name.startsWith('AWS_'))
-  const settings = { ...plain, credentials: readCredentials(), env: Object.fromEntries(variables) }
+  const settings = settingsOfService(backend, env)
   // This also checks the settings before a thread gets them.
-  const store = openS3(settings)
+  const store = openService(settings, onFallback)
   if (!usesThread) return store
   store.close()
-  return openS3InThread(findWorker(), settings, store.location)
+  return openInThread(findWorker(), settings, store.location)
 }
 
 function findWorker(): URL {

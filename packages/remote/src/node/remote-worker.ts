@@ -1,8 +1,13 @@
-/** The entry point of the thread that talks to S3. */
+/** The entry point of the thread that talks to the object store. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { isInSharedMemory, messageOf } from '@samsa/base'
-import { isStoreError, type ObjectStore, performCall } from '@samsa/object-store/core'
-import { openS3, type S3Settings } from './open-s3.ts'
+import {
+  isStoreError,
+  type ObjectStore,
+  openService,
+  performCall,
+  type ServiceSettings,
+} from '@samsa/object-store'
 import type { ThreadReply, ThreadRequest } from './store-thread.ts'
 
 function serveCalls(port: MessagePort, store: ObjectStore): void {
@@ -26,4 +31,4 @@ function serveCalls(port: MessagePort, store: ObjectStore): void {
   port.on('message', (request: ThreadRequest) => void serve(request))
 }
 
-serveCalls(parentPort!, openS3(workerData as S3Settings))
+serveCalls(parentPort!, openService(workerData as ServiceSettings))

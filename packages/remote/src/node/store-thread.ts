@@ -5,10 +5,10 @@ import {
   forwardStore,
   type ObjectStore,
   ObjectStoreError,
+  type ServiceSettings,
   type StoreCall,
   type StoreFailure,
-} from '@samsa/object-store/core'
-import type { S3Settings } from './open-s3.ts'
+} from '@samsa/object-store'
 
 /** A message without a call cancels the call with its ID. */
 export interface ThreadRequest {
@@ -23,10 +23,10 @@ export interface ThreadReply {
 }
 
 /**
- * Runs S3's requests in a worker thread, which keeps TLS and hashing off the event loop. The thread starts with the
+ * Runs a store's requests in a worker thread, which keeps TLS and hashing off the event loop. The thread starts with the
  * first call, and again after a crash. A call ends only when the thread is done with its bytes, which may be shared.
  */
-export function openS3InThread(entry: URL, settings: S3Settings, location: string): ObjectStore {
+export function openInThread(entry: URL, settings: ServiceSettings, location: string): ObjectStore {
   const pending = new Map<number, (reply: ThreadReply) => void>()
   let worker: Worker | undefined
   let lastId = 0

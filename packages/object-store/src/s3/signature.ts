@@ -16,7 +16,7 @@ interface Post {
 
 interface Request {
   readonly method: string
-  /** The path and the query must be encoded with `encodeForAws`, and the parameters sorted by name. */
+  /** The path and the query must be encoded and sorted as by `buildUrl`. */
   readonly url: string
   /** Headers with lower-case names. */
   readonly headers: Readonly<Record<string, string>>
@@ -27,14 +27,6 @@ interface Scope {
   readonly region: string
   readonly service: string
   readonly timeMs: number
-}
-
-/** Percent-encodes all but the unreserved characters of RFC 3986, as the signature requires. */
-export function encodeForAws(text: string): string {
-  return encodeURIComponent(text.toWellFormed()).replaceAll(
-    /[!'()*]/g,
-    (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`,
-  )
 }
 
 export function signPost(post: Post, keys: AccessKeys, scope: Scope): Record<string, string> {

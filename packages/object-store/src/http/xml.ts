@@ -1,4 +1,5 @@
-/** Enough XML for the responses of S3 and STS, whose elements of interest have no attributes. */
+/** Enough XML for the responses of S3, STS and Azure, whose elements of interest have no attributes. */
+import { type FailedRequest, rejectIncomplete } from './errors.ts'
 
 const ENTITIES: Readonly<Record<string, string>> = {
   amp: '&',
@@ -17,6 +18,16 @@ export function readXmlElement(xml: string, name: string): string | undefined {
       (_, code, entity: string) =>
         code === undefined ? ENTITIES[entity]! : String.fromCodePoint(Number(`0${code}`)),
     )
+}
+
+/** Like `readXmlElement`, for an element that this piece of a response must have. */
+export function requireXmlElement(response: FailedRequest, xml: string, name: string): string {
+  return readXmlElement(xml, name) || rejectIncomplete(response, name)
+}
+
+/** Whether the element is there up to its end. It may have attributes. */
+export function hasXmlElement(xml: string, name: string): boolean {
+  return new RegExp(`</${name}>|<${name}[^<>]*/>`).test(xml)
 }
 
 /** Returns the content of each element with this name. */

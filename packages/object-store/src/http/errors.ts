@@ -1,0 +1,48 @@
+import { ObjectStoreError, type StoreFailure } from '../object-store.ts'
+
+export interface FailedRequest {
+  /** The request's method and URL, without the query, which may be secret. */
+  readonly subject: string
+  readonly status: number
+}
+
+interface Explanation {
+  /** The service's own error code and message. */
+  readonly details: readonly unknown[]
+  /** By default, the HTTP status decides. It never means STORE_NOT_FOUND, because a wrong endpoint also sends 404. */
+  readonly failure?: StoreFailure | undefined
+  readonly advice?: string | undefined
+}
+
+export function errorOfStatus(
+  { subject, status }: FailedRequest,
+  { details, failure, advice }: Explanation,
+): ObjectStoreError {
+  const lines = details.map((one) => typeof one === 'string' && /.{0,300}/.exec(one)![0])
+  const reason = [`HTTP ${status}`, ...lines].filter(Boolean).join(', ').replace(/\.$/, '')
+  const isBusy = status === 408 || (status >= 500 && status !== 501)
+  const usual = status === 429 ? 'STORE_THROTTLED' : isBusy ? 'STORE_UNAVAILABLE' : 'STORE_REFUSED'
+  const isDenied = status === 401 || status === 403
+  const remedy = advice ?? (isDenied ? 'Check the credentials and their permissions.' : '')
+  return new ObjectStoreError(failure ?? usual, `${subject} failed: ${reason}. ${remedy}`.trim())
+}
+
+export function errorOfNetwork(subject: string, error: unknown): ObjectStoreError {
+  const { message, code = '' } = error as NodeJS.ErrnoException
+  const isFatal = /CERT|SIGNATURE|NET_PERMISSION|ERR_INVALID|EPROTO/.test(code)
+  const isPlainHttp =
+    code === 'EPROTO' && /wrong version number|packet length too long/.test(message)
+  const reason = isPlainHttp
+    ? 'the server does not use TLS. The endpoint may need http:// instead'
+    : message.trim() || code
+  return new ObjectStoreError(
+    isFatal ? 'STORE_REFUSED' : 'STORE_UNAVAILABLE',
+    `${subject} failed: ${reason}.`,
+  )
+}
+
+/** A response that is truncated, or comes from another service, must not pass as an empty list or as a success. */
+export function rejectIncomplete({ subject }: FailedRequest, lacking: string): never {
+  const message = `The response to ${subject} has no ${lacking}. Check the endpoint.`
+  throw new ObjectStoreError('STORE_UNAVAILABLE', message)
+}

@@ -1,0 +1,299 @@
+/** Each vendor's credentials. Every store, token service and metadata service here is a mock on loopback. */
+import { generateKeyPairSync, verify } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { type Received, type Reply, startHttpServer } from '@samsa/connectors/sink-testing'
+import { NodeClock, NodeRandom } from '@samsa/base/node'
+import { openSegmentStore, readStoreConfig, storePropertiesOf } from '@samsa/remote/node'
+
+type Variables = Record<string, string>
+
+const HOUR_MS = 3_600_000
+const folder = mkdtempSync(join(tmpdir(), 'samsa-credentials-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+function write(name: string, content: string | object): string {
+  writeFileSync(join(folder, name), typeof content === 'string' ? content : JSON.stringify(content))
+  return join(folder, name)
+}
+
+const json = (value: object): Reply => ({ body: JSON.stringify(value) })
+const formOf = ({ body }: Received) => Object.fromEntries(new URLSearchParams(body))
+const inAnHour = () => new Date(Date.now() + HOUR_MS).toISOString()
+const stsKeys = (id: string): Reply => ({
+  headers: { date: new Date().toUTCString() },
+  body: `<AccessKeyId>${id}</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken><Expiration>${inAnHour()}</Expiration>`,
+})
+const roleKeys = () =>
+  json({ AccessKeyId: 'role', SecretAccessKey: 's', Token: 't', Expiration: inAnHour() })
+const startTokenService = () =>
+  startHttpServer((_, index) => json({ access_token: `token-${index}`, expires_in: '3600' }))
+
+/** Returns a function that reads an object, and resolves with the key ID or token that the store received. */
+async function connect(scheme: string, env: Variables, firstReply?: Reply) {
+  const { url, requests } = await startHttpServer(
+    (_, index) => (index === 0 && firstReply) || { status: 416 },
+  )
+  const config = readStoreConfig(storePropertiesOf(`${scheme}://b?endpoint=${url}`))
+  const { objects } = openSegmentStore(
+    config,
+    { clock: new NodeClock(), random: new NodeRandom() },
+    { env },
+  )
+  onTestFinished(() => objects.close())
+  return async () => {
+    await objects.read('k', { position: 0, sizeBytes: 1 })
+    return /(?:Credential=|Bearer |SharedKey )([\w-]+)/.exec(
+      requests.at(-1)!.headers.authorization!,
+    )![1]
+  }
+}
+
+const identify = async (...input: Parameters<typeof connect>) => (await connect(...input))()
+
+const webIdentity = (url: string) => ({
+  AWS_WEB_IDENTITY_TOKEN_FILE: write('jwt', 'secret-jwt\n'),
+  AWS_ROLE_ARN: 'arn',
+  AWS_ENDPOINT_URL_STS: url,
+})
+
+describe('AWS', () => {
+  test('keys stay in use while their renewal fails, until they expire', async () => {
+    vi.useFakeTimers({ toFake: ['Date'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const sts = await startHttpServer((_, index) =>
+      index === 0 ? stsKeys('first') : { status: 403 },
+    )
+    const read = await connect('s3', webIdentity(sts.url))
+    await read()
+    vi.setSystemTime(Date.now() + HOUR_MS - 60_000)
+    expect(await read()).toBe('first')
+    while (sts.requests.length < 2) await read()
+    expect(await read()).toBe('first')
+    vi.setSystemTime(Date.now() + 120_000)
+    await expect(read()).rejects.toThrow('HTTP 403')
+  })
+
+  test('ExpiredToken renews the keys and repeats the request', async () => {
+    const sts = await startHttpServer((_, index) => stsKeys(`key-${index}`))
+    const expired = { status: 400, body: '<Error><Code>ExpiredToken</Code></Error>' }
+    expect(await identify('s3', webIdentity(sts.url), expired)).toBe('key-1')
+  })
+
+  test('an instance role is read with IMDSv2, without a proxy, unless it is disabled', async () => {
+    const proxy = await startHttpServer()
+    const imds = await startHttpServer(
+      (_, index) => [{ body: 'session' }, { body: 'name' }][index] ?? roleKeys(),
+    )
+    const env = {
+      AWS_EC2_METADATA_SERVICE_ENDPOINT: imds.url.replace('127.0.0.1', 'localhost'),
+      HTTP_PROXY: proxy.url,
+      NO_PROXY: '127.0.0.1',
+    }
+    await expect(connect('s3', { ...env, AWS_EC2_METADATA_DISABLED: 'TRUE' })).rejects.toThrow(
+      'No credentials',
+    )
+    expect(await identify('s3', env)).toBe('role')
+    const headers = { 'x-aws-ec2-metadata-token': 'session' }
+    expect(imds.requests).toMatchObject([
+      { method: 'PUT', path: '/latest/api/token' },
+      { headers },
+      { headers, path: '/latest/meta-data/iam/security-credentials/name' },
+    ])
+  })
+
+  test("EKS Pod Identity sends the pod's token", async () => {
+    const agent = await startHttpServer(roleKeys)
+    const env = {
+      AWS_CONTAINER_CREDENTIALS_FULL_URI: `${agent.url}/v1/credentials`,
+      AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: write('pod', 'pod-token\n'),
+    }
+    expect(await identify('s3', env)).toBe('role')
+    expect(agent.requests).toMatchObject([
+      { path: '/v1/credentials', headers: { authorization: 'pod-token' } },
+    ])
+  })
+
+  test('a profile has keys, a role or a process', async () => {
+    const sts = await startHttpServer(() => stsKeys('assumed'))
+    const config = [
+      '[profile role]\nrole_arn = arn\nsource_profile = default',
+      '[profile loop]\nrole_arn = arn\nsource_profile = loop',
+      `[profile process]\ncredential_process = cat ${write('output', roleKeys().body!)}`,
+      '[profile sso]\nsso_session = x',
+    ]
+    const env = {
+      AWS_CONFIG_FILE: write('config', config.join('\n')),
+      AWS_SHARED_CREDENTIALS_FILE: write(
+        'keys',
+        '[default]\r\naws_access_key_id = own # mine\r\naws_secret_access_key=s',
+      ),
+      AWS_ENDPOINT_URL_STS: sts.url,
+    }
+    const use = (AWS_PROFILE: string) => identify('s3', { ...env, AWS_PROFILE })
+    expect(await Promise.all(['', 'role', 'process'].map(use))).toEqual(['own', 'assumed', 'role'])
+    expect(sts.requests[0]!.headers.authorization).toContain('Credential=own/')
+    await expect(use('loop')).rejects.toThrow('its own source_profile')
+    await expect(use('typo')).rejects.toThrow('Check AWS_PROFILE')
+    await expect(use('sso')).rejects.toThrow('export-credentials')
+  })
+})
+
+const googleFile = (content: string | object) => ({
+  GOOGLE_APPLICATION_CREDENTIALS: write('google.json', content),
+})
+
+describe('Google', () => {
+  test('a service account signs an assertion, and HTTP 401 renews its token', async () => {
+    const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 1024 })
+    const { url, requests } = await startTokenService()
+    const env = googleFile({
+      type: 'service_account',
+      client_email: 'tier@example.test',
+      private_key: privateKey.export({ type: 'pkcs8', format: 'pem' }),
+      token_uri: url,
+    })
+    expect(await identify('gs', env, { status: 401 })).toBe('token-1')
+    const [head, claims, signature] = formOf(requests[0]!)['assertion']!.split('.')
+    expect(
+      verify(
+        'sha256',
+        Buffer.from(`${head}.${claims}`),
+        publicKey,
+        Buffer.from(signature!, 'base64url'),
+      ),
+    ).toBe(true)
+    expect(Buffer.from(claims!, 'base64url').toString()).toContain('"iss":"tier@example.test"')
+  })
+
+  test("gcloud's login comes before the metadata server", async () => {
+    const { url, requests } = await startTokenService()
+    const env = { CLOUDSDK_CONFIG: folder, GCE_METADATA_HOST: new URL(url).host }
+    await expect(connect('gs', { ...env, NO_GCE_CHECK: 'true' })).rejects.toThrow('No credentials')
+    expect(await identify('gs', env)).toBe('token-0')
+    const login = { client_id: 'c', client_secret: 's', refresh_token: 'r' }
+    write('application_default_credentials.json', {
+      type: 'authorized_user',
+      token_uri: url,
+      ...login,
+    })
+    await identify('gs', env)
+    expect(requests[0]).toMatchObject({
+      path: '/computeMetadata/v1/instance/service-accounts/default/token',
+      headers: { 'metadata-flavor': 'Google' },
+    })
+    expect(formOf(requests[1]!)).toEqual({ grant_type: 'refresh_token', ...login })
+  })
+
+  test.for(['file', 'url'] as const)(
+    'federation exchanges the token in a %s, and impersonates',
+    async (kind) => {
+      const sts = await startTokenService()
+      const iam = await startHttpServer(() =>
+        json({ accessToken: 'impersonated', expireTime: inAnHour() }),
+      )
+      const sources = {
+        file: write('subject', { id: 'jwt' }),
+        url: (await startHttpServer(() => json({ id: 'jwt' }))).url,
+      }
+      const env = googleFile({
+        type: 'external_account',
+        audience: 'pool',
+        subject_token_type: 'type',
+        token_url: sts.url,
+        service_account_impersonation_url: iam.url,
+        credential_source: {
+          [kind]: sources[kind],
+          format: { type: 'json', subject_token_field_name: 'id' },
+        },
+      })
+      expect(await identify('gs', env)).toBe('impersonated')
+      expect(formOf(sts.requests[0]!)).toMatchObject({ audience: 'pool', subject_token: 'jwt' })
+      expect(iam.requests[0]!.headers.authorization).toBe('Bearer token-0')
+    },
+  )
+})
+
+const azureApplication = (url: string) => ({
+  AZURE_AUTHORITY_HOST: `${url}/`,
+  AZURE_TENANT_ID: 't',
+  AZURE_CLIENT_ID: 'c',
+})
+
+describe('Azure', () => {
+  test.for<[string, (url: string) => Variables, RegExp, object?]>([
+    [
+      'a client secret',
+      () => ({ AZURE_CLIENT_SECRET: 's' }),
+      /^\/t\/oauth2\/v2.0\/token .*client_secret=s$/,
+    ],
+    [
+      'workload identity',
+      () => ({ AZURE_FEDERATED_TOKEN_FILE: write('aks', 'jwt') }),
+      /client_assertion=jwt$/,
+    ],
+    [
+      "a machine's identity",
+      (url) => ({ AZURE_POD_IDENTITY_AUTHORITY_HOST: url }),
+      /^\/metadata\/identity\/oauth2\/token\?.*client_id=c/,
+      { metadata: 'true' },
+    ],
+    [
+      "App Service's identity",
+      (url) => ({ IDENTITY_ENDPOINT: `${url}/msi`, IDENTITY_HEADER: 'h' }),
+      /^\/msi\?api-version=2019/,
+      { 'x-identity-header': 'h' },
+    ],
+  ])('%s gets one token for all requests', async ([, variables, request, headers = {}]) => {
+    const { url, requests } = await startTokenService()
+    const read = await connect('az', { ...azureApplication(url), ...variables(url) })
+    expect([...(await Promise.all([read(), read()])), await read()]).toEqual([
+      'token-0',
+      'token-0',
+      'token-0',
+    ])
+    expect(requests).toMatchObject([{ headers }])
+    expect(`${requests[0]!.path} ${requests[0]!.body}`).toMatch(request)
+  })
+
+  test('a connection string supplies the account and its key', async () => {
+    const { url } = await startHttpServer()
+    const env = {
+      AZURE_STORAGE_CONNECTION_STRING: `AccountName=own;AccountKey=aw==;BlobEndpoint=${url};`,
+    }
+    expect(await identify('az', env)).toBe('own')
+  })
+})
+
+test('no error has a secret, even if a server repeats it or it is in the wrong setting', async () => {
+  const { url } = await startHttpServer(({ body }) => ({
+    status: 400,
+    ...json({ error_description: `<Message>${body}</Message>` }),
+  }))
+  const denied = { status: 403, body: '<Error><Message>secret-sig%3D</Message></Error>' }
+  const results = await Promise.allSettled([
+    identify('s3', webIdentity(url)),
+    identify('az', { ...azureApplication(url), AZURE_CLIENT_SECRET: 'secret-of~client' }),
+    identify('az', { AZURE_STORAGE_SAS_TOKEN: '?sv=1&sig=secret-sig%3D' }, denied),
+    identify('az', { AZURE_STORAGE_CONNECTION_STRING: 'AccountKey=secret-key' }),
+    identify('gs', googleFile('{"private_key": secret-key}')),
+    identify('gs', { GOOGLE_APPLICATION_CREDENTIALS: '{"private_key":"secret-key"}' }),
+  ])
+  for (const result of results)
+    expect(result).toMatchObject({
+      reason: {
+        code: expect.stringContaining('STORE_'),
+        message: expect.not.stringContaining('secret-'),
+      },
+    })
+})
+
+// Opening a store sends no request, so this test contacts nothing even if it fails.
+test.for(['s3', 'gs', 'az'])(
+  'in tests, the default chain of %s has no metadata service',
+  async (scheme) => {
+    await expect(connect(scheme, {})).rejects.toThrow('No credentials')
+  },
+)
