@@ -12,7 +12,7 @@ import { generateValues } from './avro-values.ts'
 
 const PAIRS = 2000
 /** Java's generic reader ignores logical types, and only the user knows whether a field was renamed. */
-const UNSEEN_BY_JAVA = /^(LOGICAL|DECIMAL|FIELD_)/
+const UNSEEN_BY_JAVA = /^(LOGICAL|DECIMAL|FIELD_RENAMED)/
 
 type Members = Record<string, unknown>
 

@@ -227,6 +227,7 @@ describe('the SQL sink', () => {
       Buffer.from('0404d204', 'hex'),
     ],
     ['"k"=>"[1,2]"', 'hstore', { type: 'map', values: array('int') }, { k: [1, 2] }],
+    ['{"{}"}', 'new', array({ type: 'map', values: 'int' }), [{}]],
   ])('writes %s to a column that is %s', async ([cell, ...given]) => {
     expect(await writeSql(...given)).toEqual({ cell, reports: [] })
   })

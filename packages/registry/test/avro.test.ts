@@ -349,11 +349,6 @@ describe('warnings', () => {
     ['INVALID_DEFAULT_VALUE Order.x.b {"x":{}}', record('R'), added(['string', 'null'], null)],
     ['INVALID_DEFAULT_VALUE Order.x.b {"x":{}}', record('R'), added(decimal(9, 2), '0.00')],
     [
-      'UNION_BRANCH_CHANGED Order.x {"x":"A"}',
-      ['null', color('A')],
-      ['null', { ...color('A'), namespace: 'n' }],
-    ],
-    [
       'UNION_BRANCH_CHANGED Order.x {"x":{"n.R":{}}}',
       [record('m.R'), record('n.R')],
       [record('m.R')],
@@ -373,6 +368,7 @@ describe('warnings', () => {
     ['a new branch before the matching one', 'long', ['float', 'long']],
     ['a UUID as a string', logical('string', 'uuid'), 'string'],
     ['an unknown logical type', 'int', logical('int', 'age')],
+    ['a branch in another namespace', [color('A')], [{ ...color('A'), namespace: 'n' }]],
     ['a new symbol', color('A'), { ...color('B', 'A'), default: 'B' }],
     ['a rename with an alias', record('R', a), record('R', renamed)],
     ['a field that replaces one of another type', record('R', a), added('string', '')],

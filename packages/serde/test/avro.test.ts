@@ -110,6 +110,7 @@ test.for<[string, unknown, string, string]>([
     '{"null":null}',
     '0202086e756c6c00',
   ],
+  ['an invalid precision', { type: 'bytes', logicalType: 'decimal', precision: -1 }, '12', '0c'],
   ['a long in a union', ['int', 'long'], '{"long":1}', '0202'],
   ['an empty union', { type: 'array', items: [] }, '[]', '00'],
   ['the smallest long', '"long"', '-9223372036854775808', 'ffffffffffffffffff01'],

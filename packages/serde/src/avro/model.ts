@@ -133,9 +133,10 @@ export function printedScaleOf(type: AvroType): number | undefined {
   return Number.isInteger(scale) && scale >= 0 && scale <= PRINTED_SCALE_MAX ? scale : undefined
 }
 
-/** A decimal's number of digits, or NaN if it declares none. */
+/** A decimal's number of digits, or NaN if it declares no valid one. */
 export function precisionOf(type: AvroType): number {
-  return type.kind === 'union' ? NaN : Number(type.properties.get('precision'))
+  const precision = type.kind === 'union' ? NaN : Number(type.properties.get('precision'))
+  return Number.isInteger(precision) && precision > 0 ? precision : NaN
 }
 
 /** Shortens text from a schema for a message. */

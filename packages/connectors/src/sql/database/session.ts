@@ -10,6 +10,7 @@ export interface TableColumn {
   readonly name: string
   /** The column's SQL type without a size, such as `int8` or `datetime`. For an array, the type of its items. */
   readonly type: string
+  readonly isArray: boolean
   /** The first number in a column type such as `varchar(20)`, `decimal(10,2)` or `time(3)`. */
   readonly size?: number | undefined
   /** A decimal column's number of digits after the point, if its type limits them. */
@@ -23,6 +24,7 @@ export function parseColumnType(text: string): Omit<TableColumn, 'name'> {
   const [, size, scale] = /^[\w ]*\((\d+)(?:,(-?\d+))?\)/.exec(text) ?? []
   return {
     type: /^\w*/.exec(text)![0],
+    isArray: text.endsWith('[]'),
     size: size === undefined ? undefined : Number(size),
     scale: scale === undefined ? undefined : Number(scale),
   }

@@ -26,7 +26,7 @@ export function createBinder(column: BoundColumn, schema: Schema): Binder {
   if (logical !== undefined) return logical
   if (schema.type === 'map' && type === 'hstore') return (value) => formatHstore(value, schema)
   if (schema.type === 'array' && dialect === 'postgres')
-    if (!/^(jsonb?|vector|halfvec)$/.test(type) || schema.items.name?.endsWith('.Json'))
+    if (/^jsonb?$/.test(type) ? column.isArray : !/^(vector|halfvec)$/.test(type))
       return bindArray(column, schema.items)
   const bind = bindPlain(column, schema)
   return isComposite(schema) ? (value) => bind(formatJson(value, schema)) : bind

@@ -84,14 +84,14 @@ function findEffect(reader: AvroType, writer: AvroType): Effect | undefined {
   if (readScale !== undefined && writtenScale !== undefined) {
     const [digits, writtenDigits] = [precisionOf(reader), precisionOf(writer)]
     if (readScale !== writtenScale) {
-      const unscaled = '1234'.slice(0, writtenDigits > 0 ? writtenDigits : 1)
+      const unscaled = '1234'.slice(0, writtenDigits || 1)
       const [value, misread] = [
         formatDecimal(unscaled, writtenScale),
         formatDecimal(unscaled, readScale),
       ]
       return ['DECIMAL_SCALE_CHANGED', `reads ${shorten(value)} as ${shorten(misread)}`, value]
     }
-    if (!(digits > 0 && digits < writtenDigits)) return undefined
+    if (!(digits < writtenDigits)) return undefined
     const value =
       digits > EXAMPLE_DIGITS_MAX
         ? `1e${digits - writtenScale}`

@@ -141,11 +141,11 @@ class WarningFinder {
     if (reader === undefined) return
     this.#visit({ ...pair, reader, path: `${pair.path}/${branches.indexOf(reader)}` })
     if (!isNamed(reader) || !isNamed(writer)) return
-    const report = (effect: string, fix?: string): void =>
+    const report = (effect: string, fix: string): void =>
       this.#report(pair, (subject) => ({
         type: 'UNION_BRANCH_CHANGED',
         description: `The branch ${shorten(writer.name.full)} of ${subject.name} ${effect} in ${nameReader(subject)}.`,
-        fix: fix ?? fixName(reader, writer, subject),
+        fix,
       }))
     const last = route.at(-1)
     const siblings = last?.kind === 'branch' ? last.writer.branches : []
@@ -157,9 +157,7 @@ class WarningFinder {
           'cannot be read by the branch of that name, which decoders choose,',
           `Undo the changes to ${shorten(reader.name.full)}.`,
         )
-    } else if (reader.kind !== 'record')
-      report('is rejected by Avro for Java, because it has another namespace')
-    else if (
+    } else if (
       candidates.length > 1 ||
       siblings.some((each) => each !== writer && matches(reader, each))
     )
