@@ -24,6 +24,7 @@ export type ReleaseName =
   | 'prometheus'
   | 'python'
   | 'protobuf'
+  | 'jsonschema'
   | 'avro'
   | 'parquet'
 
@@ -88,6 +89,10 @@ export const releases: Readonly<Record<ReleaseName, Release>> = {
     version: 'grpcio-tools-1.86.1-protobuf-7.37.1',
     install: (directory) =>
       createPythonEnvironment(directory, ['grpcio-tools==1.86.1', 'protobuf==7.37.1']),
+  },
+  jsonschema: {
+    version: '4.25.1',
+    install: (directory, version) => createPythonEnvironment(directory, [`jsonschema==${version}`]),
   },
   python: {
     version: '2.16.1',

@@ -289,8 +289,8 @@ describe('samsa schema', () => {
     }
     await write('urls/span.json', span)
     await write('urls/spans.json', { items: { $ref: 'file://span.json' } })
-    expect((await samsa('schema check ~/urls/spans.json')).stderr).toContain(
-      'add "$id": "file://span.json"',
+    expect((await samsa('schema register spans ~/urls/spans.json')).stdout).toContain(
+      'file://span.json.bundle',
     )
     await write('urls/span.json', { $id: 'file://span.json', ...span })
     expect((await samsa('schema types ~/urls/spans.json')).stdout).toContain('Id = number')

@@ -151,6 +151,33 @@ test.each<[string, Record<string, object>]>([
       'any.json': { $dynamicRef: '#t', $defs: { t: { $dynamicAnchor: 't' } } },
     },
   ],
+  [
+    'their own file',
+    {
+      'main.json': {
+        ...pair('main.json#/$defs/a', 'main.json#/$defs/b'),
+        $defs: { a: string, b: integer },
+      },
+    },
+  ],
+  [
+    'files in a cycle',
+    {
+      'main.json': {
+        ...pair('y/t.json#/$defs/a', 'y/t.json#/$defs/b'),
+        $defs: { a: string, b: { $ref: 'y/t.json' }, c: string },
+      },
+      'y/t.json': {
+        $schema: 'http://json-schema.org/draft-07/schema#',
+        $ref: '#/$defs/c',
+        $defs: {
+          a: { $ref: '../main.json#/$defs/a' },
+          b: { $ref: '../main.json#/$defs/b' },
+          c: integer,
+        },
+      },
+    },
+  ],
 ])('references reach %s', async (_, files) => {
   const paths = Object.keys(files)
   const text = JSON.stringify(files[paths[0]!])

@@ -110,8 +110,12 @@ export function loadFileOrVersion(
 export function listStoredTexts({ source, parsed }: LoadedSchema): ReadonlyMap<string, string> {
   const texts = new Map([['', parsed.text]])
   const visit = (imported: SchemaImport): void => {
-    if (texts.has(imported.name)) return
-    texts.set(imported.name, parseWithImports(imported.name, source.format, imported).parsed.text)
+    // Two JSON schemas can have one relative name.
+    const isFirst =
+      source.format !== 'JSON' || source.references?.get(imported.name) === imported.text
+    const name = isFirst ? imported.name : `${imported.name} (${imported.subject})`
+    if (texts.has(name)) return
+    texts.set(name, parseWithImports(imported.name, source.format, imported).parsed.text)
     imported.imports.forEach(visit)
   }
   source.imports?.forEach(visit)

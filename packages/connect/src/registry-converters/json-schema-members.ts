@@ -11,6 +11,7 @@ import {
   createNode,
   listBranches,
   listTypes,
+  NOTHING,
   type SchemaNode,
   selectKind,
   VALUE_TYPES,
@@ -53,12 +54,12 @@ export function hasNames(constraint: Constraint): constraint is Properties {
 }
 
 /** Returns the schema of the members that a list does not describe by name, pattern or position. */
-export function restOf(list: ConstraintOf<'items' | 'properties'>): SchemaNode {
+function restOf(list: ConstraintOf<'items' | 'properties'>): SchemaNode {
   return list.unevaluated?.schema ?? list.rest
 }
 
 /** Whether a schema is neither like `true` nor like `false`. */
-export function describesValues({ all }: SchemaNode): boolean {
+function describesValues({ all }: SchemaNode): boolean {
   return all.length > 0 && listTypes(all).length > 0
 }
 
@@ -86,16 +87,41 @@ export class Members {
   }
 
   /** Whether every value meets a constraint that passes the test, whichever branches it takes. */
-  alwaysHas(
+  #alwaysHas(
     test: (constraint: Constraint) => boolean,
     constraints: Constraints = this.certain,
   ): boolean {
     return (
       constraints.some(test) ||
       selectKind(constraints, 'union').some((union) =>
-        this.#listBranches(union).every(({ all }) => this.alwaysHas(test, all)),
+        this.#listBranches(union).every(({ all }) => this.#alwaysHas(test, all)),
       )
     )
+  }
+
+  /** Lists the properties that a value can have by name, and says whether the schema describes others too. */
+  listProperties(): { readonly names: ReadonlySet<string>; readonly hasRest: boolean } {
+    const listNames = (constraints: Constraints): string[] =>
+      constraints.filter(hasNames).flatMap(({ properties }) => [...properties.keys()])
+    const closed = selectKind(this.certain, 'properties').filter(
+      ({ patterns, rest }) => patterns.length === 0 && rest === NOTHING,
+    )
+    const required = selectKind(this.certain, 'required').flatMap(({ names, declared }) =>
+      declared.size > 0 ? names : [],
+    )
+    const others = [...listNames(this.all), ...required].filter((name) =>
+      closed.every(({ properties }) => properties.has(name)),
+    )
+    const describesRest =
+      selectKind(this.all, 'properties').some(
+        (list) => list.patterns.length > 0 || describesValues(restOf(list)),
+      ) ||
+      // The object is free-form in some branches.
+      (this.all.some(hasNames) && !this.#alwaysHas(hasNames))
+    return {
+      names: new Set([...listNames(this.certain), ...others]),
+      hasRest: describesRest && closed.length === 0,
+    }
   }
 
   declareProperty(name: string): Declaration {
@@ -143,7 +169,7 @@ export class Members {
             : [restOf(list)]),
         ]),
       ...selectKind(this.all, 'contains').map(({ schema }) => schema),
-      ...(this.alwaysHas((constraint) => closing.has(constraint)) ? [] : [ANYTHING]),
+      ...(this.#alwaysHas((constraint) => closing.has(constraint)) ? [] : [ANYTHING]),
     ]
     return combine(
       uniform.map(restOf),

@@ -19,14 +19,8 @@ import {
 } from '@samsa/serde/json-schema-parser'
 import type { Field, PrimitiveSchema, Schema } from '../api/index.ts'
 import { readParameters, textOf } from '../converters/json-reader.ts'
-import {
-  type Declaration,
-  describesValues,
-  hasNames,
-  inferTypes,
-  Members,
-  restOf,
-} from './json-schema-members.ts'
+import { fitsInteger } from '../converters/values.ts'
+import { type Declaration, hasNames, inferTypes, Members } from './json-schema-members.ts'
 
 export const NAMESPACE = 'io.confluent.connect.json'
 export const ONE_OF: string = `${NAMESPACE}.OneOf`
@@ -205,6 +199,10 @@ class TypeMapper {
     const { isOptional, depth, containers } = position
     const connectType = node.json['connect.type']
     if (type !== 'array' && type !== 'object') {
+      const listed = node.json['type'] === undefined ? selectKind(constraints, 'enum') : []
+      const isTooLarge = (value: Json): boolean =>
+        typeof value === 'bigint' && !fitsInteger(value, 64)
+      if (listed.some(({ values }) => values.values().some(isTooLarge))) return undefined
       const types = SCALARS.get(type)
       return types && { type: types.find((each) => each === connectType) ?? types[0]!, isOptional }
     }
@@ -234,10 +232,7 @@ class TypeMapper {
   }
 
   #mapFields(members: Members, depth: number): readonly Field[] {
-    const lists = selectKind(members.all, 'properties')
-    const hasRest =
-      lists.some((list) => list.patterns.length > 0 || describesValues(restOf(list))) ||
-      (lists.some(hasNames) && !members.alwaysHas(hasNames))
+    const { names, hasRest } = members.listProperties()
     const key = [
       this.#identify(members.certain),
       this.#identify(members.all),
@@ -249,10 +244,6 @@ class TypeMapper {
     const fields: Field[] = []
     this.#fields.set(key, fields)
     const required = new Set(selectKind(members.certain, 'required').flatMap(({ names }) => names))
-    const names = new Set([
-      ...lists.filter(hasNames).flatMap((list) => [...list.properties.keys()]),
-      ...required,
-    ])
     const properties = Array.from(names, (name) => {
       const declaration = members.declareProperty(name)
       const index = declaration.node.json['connect.index']

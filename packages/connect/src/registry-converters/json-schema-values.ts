@@ -253,7 +253,10 @@ function isRounded(json: Json, value: number, { type }: Schema): boolean {
   if (written === undefined || written.sign === 0) return false
   const shortest = type === 'float32' ? shortenFloat(value) : value
   const asLong = new JsonNumber(value.toPrecision(Math.min(written.digits.length, 100)))
-  return [shortest, asLong].every((printed) => compareDecimals(toDecimal(printed)!, written) !== 0)
+  // A long integer is often an ID, and sinks would print other digits for it even if its double is exact.
+  return (typeof json === 'bigint' ? [shortest] : [shortest, asLong]).every(
+    (printed) => compareDecimals(toDecimal(printed)!, written) !== 0,
+  )
 }
 
 /** Rates how well the top level of a value fits a branch of its type. */

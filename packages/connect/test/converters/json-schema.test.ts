@@ -54,6 +54,7 @@ test.each<[unknown, string]>([
   [{ type: 'array', items: { $ref: '#/properties/v' } }, '[[[]]]'],
   [{ type: ['object', 'string'] }, '{"a":1}'],
   [{ enum: [1, 'x'] }, '1'],
+  [{ const: 1e20 }, '100000000000000000000'],
 ])('a value of %j is JSON text', (v, text) => {
   expect(read(object({ v }), `{"v":${text}}`)).toMatchObject({
     value: { v: text },
@@ -64,6 +65,7 @@ test.each<[unknown, string]>([
 test.each<[object, string, unknown]>([
   [{ ...string, nullable: true }, 'null', null],
   [{ const: 2 }, '2', 2],
+  [{ ...hasA, additionalProperties: false, anyOf: [hasB] }, '{}', { a: null }],
   [{ ...string, anyOf: [{ format: 'date' }, { maxLength: 1 }] }, '"x"', 'x'],
   [
     { allOf: [object({ o: hasA }), object({ o: hasB })] },

@@ -6,7 +6,8 @@ import { decodeTextFile, messageOf } from '@samsa/base'
 import { readSmallFile } from '@samsa/base/node'
 import { KNOWN_FILES } from '../protobuf/known-files.table.ts'
 import type { SchemaFormat, SchemaImport } from '../schema-source.ts'
-import { SerdeError } from '../serde-error.ts'
+import { SerdeError, translateErrors } from '../serde-error.ts'
+import { type BundledFile, bundleJsonSchemas } from './bundle-json.ts'
 import { type Outline, outlineSchema } from './outline.ts'
 
 const FILES_MAX = 200
@@ -62,10 +63,11 @@ class ImportFinder {
   readonly #file: SchemaFile
   readonly #access: FileAccess
   readonly #folders: readonly string[]
-  /** The imports that were read, by name and path. */
+  /** The imports that were read, by path. */
   readonly #imports = new Map<string, SchemaImport>()
   /** For each folder that was searched, its files by the name that they define. */
   readonly #indexes = new Map<string, ReadonlyMap<string, readonly string[]>>()
+  readonly #bundles = new Map<string, SchemaImport>()
   readonly #pathsBySubject = new Map<string, string>()
 
   constructor(file: SchemaFile, access: FileAccess) {
@@ -110,20 +112,23 @@ class ImportFinder {
   ): Promise<SchemaImport | undefined> {
     const path = await this.#locate(name, importer, outline)
     if (path === undefined) return undefined
-    if (resolve(path) === resolve(importer)) return this.#checkSelfReference(name, path)
     const importers = [...outer, importer]
     if (importers.some((each) => resolve(each) === resolve(path))) {
+      if (this.#file.format === 'JSON') return this.#bundle(name, path)
+      if (resolve(path) === resolve(importer)) return undefined
       const cycle = [...importers, path].join(', ')
       throw new SerdeError(
         'schema',
         `The imports form a cycle: ${cycle}. A registry cannot store that, so move the shared types into one file.`,
       )
     }
-    const key = `${name}\0${resolve(path)}`
+    const key = resolve(path)
     const known = this.#imports.get(key)
-    if (known !== undefined) return known
-    if (this.#imports.size + importers.length > FILES_MAX)
-      throw new SerdeError('schema', `${this.#file.path} imports more than ${FILES_MAX} files.`)
+    if (known !== undefined)
+      return known.name === name
+        ? known
+        : { ...known, name, subject: this.#nameSubject(name, path) }
+    this.#checkFileCount(this.#imports.size + importers.length)
     const text = await this.#readText(path)
     const imports = await this.listImports(path, text, importers)
     const found = { name, subject: this.#nameSubject(name, path), path, text, imports }
@@ -131,15 +136,40 @@ class ImportFinder {
     return found
   }
 
-  /** A registry knows no file names, so a `$ref` to a schema's own file resolves only through its `$id`. */
-  async #checkSelfReference(name: string, path: string): Promise<undefined> {
-    const { format } = this.#file
-    if (format !== 'JSON' || outlineSchema(format, await this.#readText(path)).name !== undefined)
-      return
-    throw new SerdeError(
-      'schema',
-      `${path} refers to itself as ${name}. Start those references with #, or add "$id": ${JSON.stringify(name)}.`,
+  /** Returns a JSON schema with all files that it uses, for the reference that closes a cycle. */
+  async #bundle(name: string, first: string): Promise<SchemaImport> {
+    const known = this.#bundles.get(resolve(first))
+    if (known !== undefined) return { ...known, name }
+    const paths = [first]
+    const files: BundledFile[] = []
+    const imports = new Set<SchemaImport>()
+    for (const path of paths) {
+      this.#checkFileCount(paths.length)
+      const text = await this.#readText(path)
+      const outline = outlineSchema('JSON', text)
+      const targets = new Map<string, number>()
+      for (const used of outline.uses) {
+        const registered = this.#file.registered?.find((each) => each.name === used)
+        if (registered !== undefined) imports.add(registered)
+        const target = registered ? undefined : await this.#locate(used, path, outline)
+        if (target === undefined) continue
+        const position = paths.findIndex((each) => resolve(each) === resolve(target))
+        targets.set(used, position < 0 ? paths.push(target) - 1 : position)
+      }
+      files.push({ text, targets })
+    }
+    const subject = `${this.#nameSubject(name, first)}.bundle`
+    const text = translateErrors('schema', `${first} uses an invalid file`, () =>
+      bundleJsonSchemas(subject, files),
     )
+    const bundle = { name, subject, path: first, text, imports: [...imports] }
+    this.#bundles.set(resolve(first), bundle)
+    return bundle
+  }
+
+  #checkFileCount(count: number): void {
+    if (count > FILES_MAX)
+      throw new SerdeError('schema', `${this.#file.path} imports more than ${FILES_MAX} files.`)
   }
 
   /** As in Confluent's serializers, the subject is the import's name. A relative `$ref` differs between its users. */

@@ -33,7 +33,16 @@ interface Document {
   /** By name, and by the URI of that name. */
   readonly imports: Map<string, Resource>
   /** The references in the document, also those in unused definitions. */
-  readonly uses: { readonly name: string; readonly from: Resource }[]
+  readonly uses: Use[]
+}
+
+/** A reference in `json[keyword]`. `name` is its text without the fragment. */
+interface Use {
+  readonly name: string
+  readonly uri: string
+  readonly from: Resource
+  readonly json: JsonObject
+  readonly keyword: string
 }
 
 export interface Resolved {
@@ -89,8 +98,7 @@ export class ReferenceResolver {
     const { uses, resources } = this.root.document
     const folder = this.#resolveUri('.', this.root.uri)
     const isNested = (from: Resource): number => Number(from !== this.root)
-    for (const { name, from } of uses.toSorted((a, b) => isNested(a.from) - isNested(b.from))) {
-      const uri = this.#resolveUri(name, from.uri)
+    for (const { name, uri } of uses.toSorted((a, b) => isNested(a.from) - isNested(b.from))) {
       const isAboveBase = uri.startsWith(DEFAULT_URI) && name.startsWith('../')
       if (resources.has(uri) && !isAboveBase) continue
       // Below another `$id`, the same name can mean a second document.
@@ -236,9 +244,18 @@ export class ReferenceResolver {
       uri === outer.uri
         ? outer
         : this.#addResource(json, uri, readDraft(json) ?? outer.draft, outer)
-    for (const reference of [json['$ref'], json['$dynamicRef']]) {
+    for (const keyword of ['$ref', '$dynamicRef']) {
+      const reference = json[keyword]
       const used = typeof reference === 'string' ? reference.split('#')[0] : undefined
-      if (used) outer.document.uses.push({ name: used, from: findBase(json, resource) })
+      if (!used) continue
+      const from = findBase(json, resource)
+      outer.document.uses.push({
+        name: used,
+        uri: this.#resolveUri(used, from.uri),
+        from,
+        json,
+        keyword,
+      })
     }
     if (typeof json['$dynamicAnchor'] === 'string')
       resource.dynamicAnchors.set(json['$dynamicAnchor'], json)

@@ -11,7 +11,6 @@ import {
   toValueKey,
   typeOf,
   type UnevaluatedKeyword,
-  type ValueType,
 } from './schema-node.ts'
 import type { SchemaPattern } from './schema-pattern.ts'
 
@@ -57,9 +56,11 @@ export class Validator {
     let validity: Validity = true
     this.#depth++
     for (const constraint of constraints) {
+      // Most constraints are types, and this check is the fastest.
+      if (constraint.kind === 'type' && constraint.types.includes(type)) continue
       if ('target' in constraint && constraint.target !== target) continue
       this.violation = undefined
-      const result = this.#meets(constraint, value, type)
+      const result = this.#meets(constraint, value)
       if (result === true) continue
       validity = result
       if (result === undefined) continue
@@ -103,13 +104,13 @@ export class Validator {
     )
   }
 
-  /** The value has the constraint's target type. */
-  #meets(constraint: Constraint, value: Json, type: ValueType): Validity {
+  /** The value has the constraint's target type, and is of none of its `types`. */
+  #meets(constraint: Constraint, value: Json): Validity {
     const items = value as readonly Json[]
     const object = value as JsonObject
     switch (constraint.kind) {
       case 'type':
-        return constraint.types.includes(type) || (value === null && constraint.isNullable === true)
+        return value === null && constraint.isNullable === true
       case 'enum':
         return constraint.values.has(this.#keyOf(value))
       case 'limit': {
