@@ -697,9 +697,6 @@ importers:
       '@samsa/service':
         specifier: workspace:*
         version: link:../service
-      ajv:
-        specifier: ^8.20.0
-        version: 8.20.0
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*

@@ -173,7 +173,7 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/registry\/src\/formats\//,
-    may: only('base serde', 'node:buffer ajv(/.+)?'),
+    may: only('base serde', 'node:buffer'),
     within: /^packages\/registry\/src\/formats\//,
   },
   { files: /^packages\/registry\/src\/node\//, may: only(`${ground} service`, 'node:.+') },

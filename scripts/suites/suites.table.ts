@@ -376,8 +376,9 @@ export const suites: readonly Suite[] = [
   },
   {
     name: 'registry',
-    description: "The schema registry's Avro checks, against Avro for Java",
-    command: 'node test/peers/main.ts install avro protobuf; vitest run --project registry',
+    description: 'The three schema formats, against their Java and Python libraries',
+    command:
+      'node test/peers/main.ts install avro protobuf jsonschema; vitest run --project registry',
     short: '',
     long: '',
     budgetSeconds: 25,

@@ -257,9 +257,8 @@ class ImportFinder {
     if (known !== undefined) return known
     const { format } = this.#file
     const pathsByName = new Map<string, string[]>()
-    for (const entry of (
-      await this.#access.listFolder(folder).catch((): string[] => [])
-    ).toSorted()) {
+    const entries: readonly string[] = await this.#access.listFolder(folder).catch(() => [])
+    for (const entry of entries.toSorted()) {
       const path = join(folder, entry)
       if (extname(entry) !== EXTENSIONS[format] || !(await this.#access.isFile(path))) continue
       // A folder may also have files that are unreadable or not schemas, such as large JSON data.
