@@ -392,7 +392,10 @@ describe('samsa schema', () => {
       policy: 'LENIENT',
       isInherited: false,
     })
-    await json('schema register open ~/open.json')
+    expect(await samsa('schema register open ~/open.json')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('Example  {"b":1}'),
+    })
     for (const mistake of ['--set NONE', 'NONE', 'open --global', 'open --set NONE --reset'])
       expect((await samsa(`schema compatibility ${mistake}`)).code).toBe(2)
     expect((await samsa('schema compatibility opne')).stderr).toContain('Did you mean open?')
