@@ -66,7 +66,8 @@ export class S3Store implements ObjectStore, ObjectWriter {
     if (errorOfAws(head).isRetriable) throw errorOfAws(head)
     // A listing replaces HeadBucket, and its error has a body that says what is wrong.
     const listing = await this.#client.send({ method: 'GET', query: { 'max-keys': 1 }, signal })
-    if (passes(listing)) return this.#recordLack('headBucket')
+    // HTTP 400 is also the response to a wrong region or expired keys, which the listing has then corrected.
+    if (passes(listing)) return head.status === 400 ? undefined : this.#recordLack('headBucket')
     if (listing.status !== 404) throw errorOfAws(listing)
     const message = `Bucket ${this.#options.bucket} does not exist at ${this.#client.origin}. Create it first.`
     throw new ObjectStoreError('STORE_REFUSED', message)
