@@ -48,7 +48,7 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 | Feature | Behavior |
 | --- | --- |
 | Topology descriptions of streams groups | StreamsGroupTopologyDescriptionUpdate returns UNSUPPORTED_VERSION, as in Apache Kafka without a plug-in. |
-| Kerberos; tiered storage with client-side encryption, Google Cloud Storage or Azure; custom Java classes (login modules, authorizers, principal builders, other remote storage plug-ins) | The node does not start if they are configured. |
+| Kerberos; tiered storage with client-side encryption; custom Java classes (login modules, authorizers, principal builders, other remote storage plug-ins) | The node does not start if they are configured. |
 | Message formats 0 and 1 (before Kafka 0.11) | Producers cannot write them. In existing segments they can be read but are not replicated, and [log recovery](formats/segment.md#recovery-after-an-unclean-shutdown) fails with \`LOG_OLD_FORMAT\` if it finds one. |
 
 Samsa keeps all KRaft metadata records, even those of features that it does not support.
