@@ -31,6 +31,7 @@ import {
   isList,
   joinPath,
   scaleOf,
+  timeMsOf,
 } from '../converters/values.ts'
 import { scrubName, simpleNameOf } from './names.ts'
 
@@ -266,11 +267,13 @@ function convertTimeUnit(
   value: Value,
   schema: Schema | undefined,
 ): Value | undefined {
-  const isDate = value instanceof Date
-  const given = isDate ? value.getTime() : value
+  const dateMs = timeMsOf(value, undefined)
+  const given = dateMs ?? value
   const to = unitNanosOf(logicalTypeOf(type))
   if (to === undefined) return given
-  const from = unitNanosOf(isDate ? 'timestamp-millis' : schema && avroLogicalTypeOf(schema))
+  const from = unitNanosOf(
+    dateMs === undefined ? schema && avroLogicalTypeOf(schema) : 'timestamp-millis',
+  )
   if (from === undefined || from === to || !fitsInteger(given, 64)) return given
   const nanos = BigInt(given) * from
   return nanos % to === 0n ? nanos / to : undefined
