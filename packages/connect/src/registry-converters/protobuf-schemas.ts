@@ -330,6 +330,35 @@ function nameMap(entry: MessageType): string {
     .toLowerCase()
 }
 
+/** Adds a message's fields to its struct, with each oneof as a struct before the others. */
+function addFields(
+  message: MessageType,
+  fields: Field[],
+  readField: (field: FieldType) => Schema,
+): void {
+  const groups = Map.groupBy(message.fields, ({ oneof }) => oneof)
+  const plain = groups.get(undefined) ?? []
+  for (const [oneof, group] of groups) {
+    if (oneof === undefined) continue
+    const members = group.map((field) => ({
+      name: field.name,
+      schema: { ...readField(field), isOptional: true },
+    }))
+    let name = `${oneof.name}_${fields.length}`
+    while (plain.some((field) => field.name === name)) name += '_'
+    fields.push({
+      name,
+      schema: {
+        type: 'struct',
+        name: `${PROTOBUF_UNION}.${oneof.name}`,
+        isOptional: true,
+        fields: members,
+      },
+    })
+  }
+  for (const field of plain) fields.push({ name: connectNameOf(field), schema: readField(field) })
+}
+
 export function fromProtobufSchema(root: MessageType, options: ProtobufOptions): Schema {
   const fieldsByMessage = new Map<MessageType, Field[]>()
   const nameOf = (type: MessageType | EnumType): string =>
@@ -338,31 +367,8 @@ export function fromProtobufSchema(root: MessageType, options: ProtobufOptions):
     const known = fieldsByMessage.get(message)
     const fields = known ?? []
     fieldsByMessage.set(message, fields)
-    if (known === undefined) addFields(message, fields)
+    if (known === undefined) addFields(message, fields, readField)
     return { type: 'struct', name: nameOf(message), isOptional: false, fields }
-  }
-  const addFields = (message: MessageType, fields: Field[]): void => {
-    const groups = Map.groupBy(message.fields, ({ oneof }) => oneof)
-    const plain = groups.get(undefined) ?? []
-    for (const [oneof, group] of groups) {
-      if (oneof === undefined) continue
-      const members = group.map((field) => ({
-        name: field.name,
-        schema: { ...readField(field), isOptional: true },
-      }))
-      let name = `${oneof.name}_${fields.length}`
-      while (plain.some((field) => field.name === name)) name += '_'
-      fields.push({
-        name,
-        schema: {
-          type: 'struct',
-          name: `${PROTOBUF_UNION}.${oneof.name}`,
-          isOptional: true,
-          fields: members,
-        },
-      })
-    }
-    for (const field of plain) fields.push({ name: connectNameOf(field), schema: readField(field) })
   }
   const readItem = (field: FieldType): Schema => {
     const { message, enum: enumeration } = field
