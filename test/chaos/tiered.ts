@@ -399,9 +399,9 @@ class Campaign {
     await Promise.all(old.ids.map((id) => old.start(id)))
     this.#connect(old)
     await this.#admin.deleteTopic(TOPIC)
-    await waitUntil('only samsa-cluster.json is left', async () => {
+    await waitUntil('only the objects of the cluster and its brokers are left', async () => {
       const objects = await bucket.listObjects('/', 'old/')
-      return objects?.length === 1
+      return objects?.length === 1 + old.ids.length
     })
     print(`After the topic's deletion: ${await checkStore(old, 'old')}`)
   }

@@ -184,7 +184,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'local-retention-ignores-copies',
     file: `${log}/tier/tiered-retention.ts`,
-    find: 'else if (nextOffset > findCopiedEnd(core)) break',
+    find: 'else if (nextOffset > copiedEnd) break',
     replace: '',
     likeliestSuite: 'tiered log tests',
   },

@@ -6,6 +6,8 @@ const DELETIONS = 'remote deletions'
 const READS = 'remote reads'
 const LOST_STATE = 'lost tiered state'
 const REPLICAS = 'tiered replicas'
+const LOCAL = 'local deletions'
+const CLONES = 'tiered clones'
 export const TIERED_SIMULATION = 'tiered simulation'
 
 /** The test files by the names of their suites, fastest first. */
@@ -15,11 +17,14 @@ export const tieredTests: Readonly<Record<string, string>> = {
   [DELETIONS]: 'test/sim/remote-tasks/delete.test.ts',
   [READS]: 'test/sim/tiered/reads.test.ts',
   [LOST_STATE]: 'test/sim/tiered/lost-state.test.ts',
+  [LOCAL]: 'test/sim/tiered/local-deletion.test.ts',
+  [CLONES]: 'test/sim/tiered/clones.test.ts',
   [REPLICAS]: 'test/sim/tiered/replicas.test.ts',
 }
 
 const log = 'packages/log/src/tier'
 const tasks = 'packages/remote/src/tasks'
+const check = 'packages/remote/src/check'
 const metadata = 'packages/remote/src/metadata'
 const read = 'packages/remote/src/read'
 const replica = 'packages/replica/src/tier'
@@ -148,9 +153,86 @@ export const tieredMutants: readonly Mutant[] = [
   {
     name: 'emptied-folder-is-claimed-again',
     file: `${tasks}/prefix-claim.ts`,
-    find: '    if (this.#wasSeen) {',
-    replace: '    if (false) {',
+    find: 'if (this.#seenIn === this.#location || isMoved) {',
+    replace: 'if (false) {',
     likeliestSuite: COPIES,
+  },
+  {
+    name: 'local-retention-trusts-the-metadata',
+    file: `${log}/tiered-retention.ts`,
+    find: 'core.copyCheck?.(wantedEnd) ?? 0',
+    replace: 'wantedEnd',
+    likeliestSuite: LOCAL,
+  },
+  {
+    name: 'copy-of-any-size-is-intact',
+    file: `${tasks}/inspect-copies.ts`,
+    find: 'position + tail.length !== storedBytes[kind]',
+    replace: 'false',
+    likeliestSuite: LOCAL,
+  },
+  {
+    name: 'damaged-copy-is-forgotten-before-it-is-replaced',
+    file: `${tasks}/local-deletion.ts`,
+    find: 'findUncovered(intact, { from, to: offset(endOffset + 1) }).length === 0',
+    replace: 'true',
+    likeliestSuite: LOCAL,
+  },
+  {
+    name: 'follower-restarts-without-seeing-copies',
+    file: `${read}/tier.ts`,
+    find: 'await this.#checkFollowerStart(log, start)',
+    replace: '',
+    likeliestSuite: LOCAL,
+  },
+  {
+    name: 'earlier-copy-of-the-bucket-counts-as-shared',
+    file: `${tasks}/ownership.ts`,
+    find: ' && object.knownIncarnationIds.includes(ownId)',
+    replace: '',
+    likeliestSuite: LOCAL,
+  },
+  {
+    name: 'new-prefix-is-claimed',
+    file: `${tasks}/prefix-claim.ts`,
+    find: ' || isMoved',
+    replace: '',
+    likeliestSuite: LOCAL,
+  },
+  {
+    name: 'conflict-is-not-saved',
+    file: `${tasks}/ownership.ts`,
+    find: 'await writeOwnObject(this.#host.store, CONFLICT_OBJECT, { evidence }, signal)',
+    replace: '',
+    likeliestSuite: CLONES,
+  },
+  {
+    name: 'starting-broker-deletes-objects',
+    file: `${tasks}/ownership.ts`,
+    find: 'nowMs - this.#firstWriteMs < STARTING_MS',
+    replace: 'false',
+    likeliestSuite: CLONES,
+  },
+  {
+    name: 'second-broker-is-ignored',
+    file: `${tasks}/ownership.ts`,
+    find: 'stored.brokerEpoch >= this.#requireRegistration().epoch',
+    replace: 'false',
+    likeliestSuite: CLONES,
+  },
+  {
+    name: 'repair-ignores-a-running-original',
+    file: `${check}/repair-store.ts`,
+    find: 'hasRecord === false',
+    replace: 'false',
+    likeliestSuite: CLONES,
+  },
+  {
+    name: 'repair-deletes-the-only-copy-of-a-gap',
+    file: `${check}/plan-repair.ts`,
+    find: ' && !needed.has(it)',
+    replace: '',
+    likeliestSuite: CLONES,
   },
   {
     name: 'copy-claims-one-more-offset',

@@ -481,7 +481,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning:
       'The objects in remote storage belong to another cluster, or to another copy of this one. Nothing is copied or deleted there.',
     remedy:
-      'Give each cluster its own rsm.config.key.prefix. If the other cluster is gone for good, delete the object that the message names.',
+      'Give each cluster its own rsm.config.key.prefix. After a restore, or once a clone is stopped, run "samsa tier repair".',
   },
   REMOTE_OBJECT_CORRUPT: {
     meaning: 'An object of a remote segment is truncated or does not have the expected format.',

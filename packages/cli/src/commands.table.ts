@@ -86,6 +86,12 @@ export const commands: readonly CommandEntry[] = [
     module: './commands/tier-check.ts',
   },
   {
+    words: ['tier', 'repair'],
+    summary: 'make tiered storage and a restored cluster agree, and delete unused objects',
+    script: 'tier',
+    module: './commands/tier-repair.ts',
+  },
+  {
     words: ['tier', 'restore'],
     summary: 'recreate a topic from tiered storage alone',
     elsewhere: ['restore', 'topic restore'],

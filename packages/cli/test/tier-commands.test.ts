@@ -50,6 +50,27 @@ test('describe and status show the remote size and the backlog', async () => {
   expect(JSON.parse(stdout)).toMatchObject({ tier: { partitions: 1, backlogBytes: 0 } })
 })
 
+test(
+  'tier repair shows its changes, and makes them only with --yes',
+  { tags: 'thorough', timeout: 90_000 },
+  async () => {
+    const [directory] = globSync(join(store, 't-*/0'))
+    const extra = join(directory!, `${'0'.repeat(20)}-G762ZT7jSg-DpwWPe7l2nA.log`)
+    writeFileSync(extra, 'extra')
+    expect(await node.samsa(`tier repair ${store}`)).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/t-0:\n {2}delete 1 segment \(5 B\)[^]*Use --yes/),
+    })
+    for (const flag of ['--dry-run', '--yes'])
+      expect(await node.json(`tier repair ${store} ${flag}`)).toMatchObject({
+        partitions: [{ topic: 't', deletedSegments: 1 }],
+      })
+    expect((await node.samsa(`tier repair ${store}`)).stdout).toBe(
+      'The store and the cluster agree.\n',
+    )
+  },
+)
+
 test('kafka-dump-log decodes the metadata topic as Apache Kafka does', async () => {
   const [file] = globSync(join(node.folder, 'data/__remote_log_metadata-0/*.log'))
   const { stdout } = await node.samsa(

@@ -53,6 +53,12 @@ export interface RemoteProducers {
   readonly transactionIndex: Uint8Array
 }
 
+/**
+ * Called when local retention is about to delete the segments below an offset. Returns the offset below which this
+ * replica has just seen their copies, and only those are deleted. It may look at the others, and call `applyRetention`.
+ */
+export type CopyCheck = (wantedEnd: Offset) => Offset
+
 /** The part of a log that tiered storage uses. The log itself knows nothing of object stores. */
 export interface LogTier {
   /** The leader epochs from the log start offset on. The first starts later only if earlier ones were lost. */
@@ -60,7 +66,7 @@ export interface LogTier {
   /**
    * The last offset that is known to be in remote storage; −1 if there is none. It is undefined after a start, a
    * truncation, `forgetHighestRemoteOffset` and a change of `remote.storage.enable`. Local retention deletes only
-   * segments that end at or below it.
+   * segments that end at or below it, and that pass the `CopyCheck`.
    */
   readonly highestRemoteOffset: Offset | undefined
   /**
@@ -71,6 +77,12 @@ export interface LogTier {
   setHighestRemoteOffset(at: Offset, epoch: LeaderEpoch): boolean
   /** Call when the replica's role or leader epoch changes. */
   forgetHighestRemoteOffset(): void
+  /** Without a check, local retention deletes nothing. */
+  setCopyCheck(check: CopyCheck | undefined): void
+  /** Applies retention now to the segments below an offset, which is at most the high watermark. */
+  applyRetention(upTo: Offset): Promise<void>
+  /** Rolls the active segment if its records are older than `segment.ms`, which otherwise only an append does. */
+  rollIfOld(): Promise<void>
 
   /** Lists the closed segments that have records at or above both `from` and the log start offset. */
   closedSegments(from: Offset): readonly ClosedSegment[]

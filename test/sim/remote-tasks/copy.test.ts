@@ -1,6 +1,6 @@
 import { leaderEpoch, offset } from '@samsa/base'
 import { CLUSTER_OBJECT, METADATA_TOPIC, readPartitionObject } from '@samsa/remote'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { inTierWorld, SEGMENT_BYTES } from './world.ts'
 
 describe('copying to remote storage', () => {
@@ -129,7 +129,7 @@ describe('copying to remote storage', () => {
       first.replica.fill(1)
       await first.start()
       await world.until(() => first.problems.join().includes('check that it is mounted'))
-      expect([world.bucket.objects.size, first.replica.highest]).toEqual([0, undefined])
+      expect([world.bucket.objects.size, first.replica.highest]).toEqual([0, 9])
       for (const [key, bytes] of mounted) world.bucket.objects.set(key, bytes)
       await world.until(() => first.replica.highest === 19)
     }),
@@ -148,28 +148,53 @@ describe('copying to remote storage', () => {
       }
       first.replica.fill(1)
       await world.pass()
-      expect([await world.states(), first.replica.highest]).toEqual(['0 1 0 2', undefined])
+      expect([await world.states(), first.replica.highest]).toEqual(['0 1 0 2', 9])
       expect(bucket.objects.has(CLUSTER_OBJECT)).toBe(false)
       expect(first.problems.join()).toContain('check that it is mounted')
     }),
   )
 
   it(
-    'stops, and keeps the local segments, on a leader whose store lacks the earlier copies',
+    'stops on a leader whose store lacks the earlier copies',
     { tags: 'thorough' },
     inTierWorld(async (world) => {
       const { second, bucket } = world
       await (await world.first.startWithRemote(2)).stop()
       bucket.objects.clear()
       second.replica.fill(3)
+      second.replica.segments.splice(0, 2)
       second.replica.lead(1)
       await second.start()
       await world.pass()
-      expect([await world.states(), second.replica.highest]).toEqual(['0 1 0 1', undefined])
-      expect(second.problems.join()).toContain('delete the records below offset 20')
+      expect([await world.states(), second.replica.highest]).toEqual(['0 1 0 1', 19])
+      expect(second.problems.join()).toContain('lacks the segments that were copied')
       await second.replica.deleteRecordsBefore(offset(20))
       await world.until(() => second.replica.highest === 29 && second.problems.length === 0)
     }),
+  )
+
+  it.each([
+    ['an upload that hangs', 'no upload has advanced'],
+    ['a transaction that never ends', 'last stable offset stays at 15'],
+  ])('reports %s', { tags: 'thorough' }, (cause, text) =>
+    inTierWorld(async (world) => {
+      const first = await world.first.startWithRemote(1)
+      const upload = Promise.withResolvers<{ customMetadata: Uint8Array }>()
+      if (cause.includes('upload'))
+        vi.spyOn(first.store, 'upload').mockReturnValueOnce(upload.promise)
+      else first.replica.openTransaction = 15
+      first.replica.fill(1)
+      await world.pass(60_000)
+      expect(first.problems).toEqual([])
+      // The broker's clock skips the rest of the wait.
+      const { clock } = world.client.simulation.host(`tier${world.client.node.nodeId}`).doors
+      const readClock = clock.monotonicMs.bind(clock)
+      vi.spyOn(clock, 'monotonicMs').mockImplementation(() => readClock() + 1_200_000)
+      await world.until(() => first.problems.join().includes(text))
+      upload.resolve({ customMetadata: new Uint8Array() })
+      first.replica.openTransaction = Infinity
+      await world.until(() => first.problems.length === 0)
+    })(),
   )
 
   it(
@@ -218,7 +243,7 @@ describe('copying to remote storage', () => {
         bucket.faults = {}
         await world.pass(60_000)
         expect(world.stored).toEqual([70, 80, 90, 100, 110])
-        expect([bucket.objects.size, first.problems]).toEqual([5 * 3 + 2, []])
+        expect([world.keys.length, first.problems]).toEqual([5 * 3 + 2, []])
         expect(await readPartitionObject(first.store, first.replica)).toMatchObject({
           logStartOffset: 70,
           leaderEpoch: 6,

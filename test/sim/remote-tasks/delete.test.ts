@@ -56,7 +56,11 @@ describe('expiry of remote segments', () => {
     'deletes an object that a late request of its upload creates again',
     { tags: 'thorough' },
     inTierWorld(async (world) => {
-      const first = await world.first.startWithRemote(1)
+      const first = await world.first.start()
+      // A broker that has just started deletes nothing.
+      await world.pass()
+      first.replica.fill(1)
+      await world.until(() => first.replica.highest === 9)
       const late = [...world.bucket.objects].find(([key]) => key.endsWith('.log'))!
       await first.replica.deleteRecordsBefore(offset(10))
       await world.until(() => world.stored.length === 0)
@@ -328,9 +332,9 @@ describe('the objects of a topic', () => {
       await Promise.all([first.start(), second.start()])
       await world.until(() => first.problems.join().includes('cannot be deleted'))
       bucket.faults = {}
-      await world.until(() => bucket.objects.size === 2)
+      await world.until(() => world.keys.length === 2)
       await world.pass()
-      expect([...bucket.objects.keys()].sort()).toEqual(['other/object', CLUSTER_OBJECT])
+      expect(world.keys).toEqual(['other/object', CLUSTER_OBJECT])
       expect([await world.states(), first.problems]).toEqual(['0 1 0 1 0 1 2 2 3 3 2', []])
     }),
   )
@@ -347,7 +351,7 @@ describe('the objects of a topic', () => {
         else
           bucket.onRequest = ({ operation }) => (operation === 'listUploads' ? 'refuse' : undefined)
         deleteTopic(world, first)
-        await world.until(() => bucket.objects.size === 1, 40_000)
+        await world.until(() => world.keys.length === 1, 40_000)
         expect(bucket.uploads.size).toBe(0)
       })(),
   )
@@ -375,7 +379,7 @@ describe('the objects of a topic', () => {
       await world.pass()
       expect(world.stored).toEqual([0, 10])
       world.tiering = { ...world.tiering, deletesOnDisable: true }
-      await world.until(() => world.bucket.objects.size === 1)
+      await world.until(() => world.keys.length === 1)
     }),
   )
 
@@ -428,17 +432,17 @@ describe('the objects of a topic', () => {
           bookmark: { ...object.bookmark!, crc32: 1 },
         })
       else world.bucket.objects.set(CLUSTER_OBJECT, Buffer.from('{"clusterId":"other"}'))
-      const before = new Map(world.bucket.objects)
+      const listObjects = () => [...world.bucket.objects].filter(([key]) => key.startsWith('t-'))
+      const before = listObjects()
       first.replica.fill(1)
       await first.replica.deleteRecordsBefore(offset(10))
       await world.pass()
       expect(first.problems.join()).toContain(text)
       deleteTopic(world, first)
       await world.pass()
-      expect(world.bucket.objects).toEqual(before)
-      for (const key of before.keys())
-        if (key.endsWith(who === 'a clone' ? PARTITION_OBJECT : CLUSTER_OBJECT))
-          world.bucket.objects.delete(key)
+      expect(listObjects()).toEqual(before)
+      const evidence = who === 'a clone' ? /samsa-(partition|conflict)/ : /samsa-cluster/
+      for (const key of world.keys) if (evidence.test(key)) world.bucket.objects.delete(key)
       await world.until(() => world.stored.length === 0)
     })(),
   )

@@ -82,6 +82,9 @@ export class FakeReplica implements TieredReplica, TieredLog {
       highestRemoteOffset: this.highest,
       setHighestRemoteOffset: (at) => (this.highest = at) === at,
       forgetHighestRemoteOffset: () => (this.highest = undefined),
+      setCopyCheck: () => {},
+      applyRetention: async () => {},
+      rollIfOld: async () => {},
       closedSegments: (from) =>
         this.segments.filter(({ nextOffset }) => nextOffset > Math.max(from, this.logStartOffset)),
       bytesFrom: (from) =>
@@ -193,11 +196,19 @@ export class TierBroker {
     const world = this.#world
     const { doors } = world.client.simulation.host(`tier${this.#id}`)
     if ((await doors.disk.status('/tier')) === undefined) await doors.disk.makeDirectory('/tier')
+    const own = {
+      id: nodeId(this.#id),
+      incarnationId: doors.random.uuid(),
+      epoch: doors.clock.wallMs(),
+      isFenced: false,
+    }
     this.manager = startRemoteLogManager({
       ...doors,
       logger: silentLogger,
       nodeId: nodeId(this.#id),
+      incarnationId: own.incarnationId,
       clusterId: 'cluster',
+      brokers: () => [own],
       store: this.store,
       client: world.client.options(doors.net),
       directory: '/tier',
@@ -264,6 +275,11 @@ export class TierWorld {
       (key) => /(\d{20})-.*\.log$/.exec(key)?.[1] ?? [],
     )
     return names.map(Number).sort((one, other) => one - other)
+  }
+
+  /** The keys of all objects but those of the brokers. */
+  get keys(): string[] {
+    return [...this.bucket.objects.keys()].filter((key) => !key.startsWith('samsa-brokers/')).sort()
   }
 
   /** The states of all records in the metadata topic, such as `0 1 0 2 3`. */

@@ -192,6 +192,7 @@ export class LogDriver {
       this.#lastCopied.set(name, view)
     }
     const epoch = this.#lastCopied.get(name)?.leaderEpochs.at(-1)?.epoch
+    log.tier.setCopyCheck((wantedEnd) => wantedEnd)
     if (epoch !== undefined) log.tier.setHighestRemoteOffset(offset(copiedEnd() - 1), epoch)
   }
 

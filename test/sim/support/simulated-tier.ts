@@ -16,7 +16,7 @@ export function tieringProperties(brokerCount: number): string[] {
 }
 
 /** The `openTier` option of `startNode` for a simulated bucket. */
-export function simulatedTier(bucket: SimulatedBucket): OpenTier {
+export function simulatedTier(bucket: SimulatedBucket, prefix = ''): OpenTier {
   return (host) =>
-    createTier({ ...host, store: createSegmentStore(bucket.connect(host.clock), host) })
+    createTier({ ...host, store: createSegmentStore(bucket.connect(host.clock), host, { prefix }) })
 }

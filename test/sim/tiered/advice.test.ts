@@ -4,30 +4,14 @@ import { readObject } from '@samsa/object-store/core'
 import { createSegmentStore } from '@samsa/remote'
 import { chooseConfigs, planRestore, readSourceTopic, restoreTopic } from '@samsa/remote/tools'
 import { expect, test } from 'vitest'
-import { copy, removeRecursively } from '../cluster/cluster-node.ts'
+import { removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'
 import { problemsOf, untilAdvised, untilHealthy } from './problems.ts'
+import { repair } from './repair.ts'
 import { withoutIndexes } from './stored-log.ts'
-import { inTieredCluster, labels, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
+import { inTieredCluster, labels, range, type TieredCluster } from './tiered-cluster.ts'
 
 const thorough = { tags: 'thorough' }
-
-function deleteObjects({ bucket }: TieredCluster, keys: RegExp): void {
-  for (const key of bucket.objects.keys()) if (keys.test(key)) bucket.objects.delete(key)
-}
-
-const countSegments = ({ bucket }: TieredCluster): number =>
-  [...bucket.objects.keys()].filter((key) => key.endsWith('rsm-manifest')).length
-
-async function copyAllNodes(cluster: TieredCluster, from: string, to: string): Promise<void> {
-  for (const name of ['b2', 'c1']) {
-    await cluster.stop(name)
-    const { disk } = cluster.simulation.host(name).restart()
-    if (to === DATA) await removeRecursively(disk, DATA)
-    await copy(disk, from, to)
-  }
-  for (const name of ['c1', 'b2']) await cluster.boot(name)
-}
 
 async function produceAfterRestart(
   cluster: TieredCluster,
@@ -59,19 +43,19 @@ async function restoreAs(cluster: TieredCluster, name: string): Promise<string[]
 async function loseHistory(cluster: TieredCluster, restarts = 0): Promise<void> {
   await cluster.fill('t')
   await cluster.untilMoved('t', 20)
-  await copyAllNodes(cluster, DATA, '/backup')
+  await cluster.copyAllNodes(DATA, '/backup')
   for (const _ of range(0, restarts)) {
     await cluster.stop('b2')
     await cluster.boot('b2')
   }
   await produceAfterRestart(cluster, labels(21, 41, 'lost'))
   await cluster.untilMoved('t', 40)
-  await copyAllNodes(cluster, '/backup', DATA)
-  await untilAdvised(cluster, 'delete that object.')
+  await cluster.copyAllNodes('/backup', DATA)
+  await untilAdvised(cluster, 'samsa tier repair')
 }
 
 test.for([0, 2])(
-  'a cluster from a backup copies again once the partition object is deleted, and serves and restores nothing of a lost history with %i restarts',
+  'a cluster from a backup copies again after a repair, and serves and restores nothing of a lost history with %i restarts',
   thorough,
   (restarts) =>
     inTieredCluster(['b2'], async (cluster) => {
@@ -80,8 +64,11 @@ test.for([0, 2])(
         ...labels(0, 21),
         ...labels(21, 40, 'lost'),
       ])
-      deleteObjects(cluster, /^t-.*samsa-partition/)
+      await repair(cluster)
       await untilHealthy(cluster)
+      await cluster.until('the partition object is written', () =>
+        cluster.bucket.objects.keys().some((key) => /^t-.*json/.test(key)),
+      )
       expect(await restoreAs(cluster, 'before-copy')).toEqual(labels(0, 20))
       await produceAfterRestart(cluster, labels(21, 29, 'new'))
       await cluster.untilMoved('t', 28)
@@ -91,34 +78,18 @@ test.for([0, 2])(
     }),
 )
 
-test(
-  'a lost history is not restored after the segments that replaced it are deleted',
-  thorough,
-  () =>
-    inTieredCluster(['b2'], async (cluster) => {
-      await loseHistory(cluster)
-      deleteObjects(cluster, /samsa-partition/)
-      await produceAfterRestart(cluster, labels(21, 29, 'new'))
-      await cluster.untilMoved('t', 28)
-      await cluster.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 28 }])
-      await cluster.until('only the lost history is left', () => countSegments(cluster) === 5)
-      expect(await restoreAs(cluster, 'restored')).toEqual([])
-    }),
-)
-
 test('a lost history is reported in a partition that had no copy at the backup', thorough, () =>
   inTieredCluster(['b2'], async (cluster) => {
     await cluster.fill('first')
     await cluster.createTopic('t', [[2]])
-    await copyAllNodes(cluster, DATA, '/backup')
+    await cluster.copyAllNodes(DATA, '/backup')
     await produceAfterRestart(cluster, labels(0, 9, 'lost'))
     await cluster.untilMoved('t', 8)
-    await copyAllNodes(cluster, '/backup', DATA)
+    await cluster.copyAllNodes('/backup', DATA)
     await untilAdvised(cluster, 'of t-0')
-    deleteObjects(cluster, /samsa-partition/)
+    await repair(cluster)
     await untilHealthy(cluster)
-    const { plan } = await planRestoreOfT(cluster)
-    expect(plan.partitions[0]!.damage.join()).toContain('no intact samsa-partition.json')
+    expect([...cluster.bucket.objects.keys()].filter((key) => key.startsWith('t-'))).toEqual([])
   }),
 )
 
@@ -154,7 +125,7 @@ test('the only copy of a gap is restored even if it starts before the gap', thor
       { ...second!, segmentId, endOffset: third!.endOffset },
       withoutIndexes(bytes),
     )
-    deleteObjects(cluster, new RegExp(`${third!.segmentId}|${segmentId}.indexes`))
+    cluster.deleteObjects(new RegExp(`${third!.segmentId}|${segmentId}.indexes`))
     await cluster.boot('b2')
     await produceAfterRestart(cluster, labels(21, 25))
     await cluster.untilMoved('t', 24)
@@ -162,44 +133,20 @@ test('the only copy of a gap is restored even if it starts before the gap', thor
   }),
 )
 
-test('a leader whose objects are lost advises deleting only the lost records', thorough, () =>
-  inTieredCluster(['b2'], async (cluster) => {
-    await cluster.fill('t')
-    await cluster.untilMoved('t', 20)
-    deleteObjects(cluster, /\/0\//)
-    await cluster.produce('t', range(21, 29))
-    await untilAdvised(cluster, 'If the objects are lost, delete the records below offset 20.')
-    await cluster.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 20 }])
-    await cluster.untilMoved('t', 28)
-    await untilHealthy(cluster)
-    expect(await cluster.consume('t')).toEqual(labels(20, 29))
-  }),
-)
-
 test(
-  'records whose objects are lost, but which are still on disk, are copied again',
+  'a leader whose objects are lost advises a repair, which deletes only the lost records',
   thorough,
   () =>
     inTieredCluster(['b2'], async (cluster) => {
-      const configure = async (set: Record<string, string>): Promise<void> =>
-        expect(await cluster.configure({ type: 'topic', name: 't', set })).toBe('')
-      const untilSegments = (count: number): Promise<void> =>
-        cluster.until(`${count} segments are in the bucket`, () => countSegments(cluster) === count)
-      await cluster.createTopic('t', [[2]], { ...TIERED, 'local.retention.bytes': '-2' })
-      await cluster.produce('t', range(0, 21))
-      await cluster.untilCopied('t', 19)
-      deleteObjects(cluster, /\/0\//)
-      await cluster.produce('t', range(21, 25))
-      await untilAdvised(cluster, 'lacks the segments that were copied')
-      expect(await problemsOf(cluster)).toContain('Offsets 0 to 19 are still on disk')
-      await configure({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' })
-      // The advice is to wait a few minutes.
-      await cluster.sleep(60_000)
-      await configure({ 'remote.storage.enable': 'true', 'local.retention.bytes': '1' })
-      await untilSegments(6)
-      await cluster.untilMoved('t', 24)
+      await cluster.fill('t')
+      await cluster.untilMoved('t', 20)
+      cluster.deleteObjects(/\/0\//)
+      await cluster.produce('t', range(21, 29))
+      await untilAdvised(cluster, 'If the objects are lost, run "samsa tier repair".')
+      await repair(cluster)
+      await cluster.untilMoved('t', 28)
       await untilHealthy(cluster)
-      expect(await cluster.consume('t')).toEqual(labels(0, 25))
+      expect(await cluster.consume('t')).toEqual(labels(20, 29))
     }),
 )
 
@@ -251,18 +198,19 @@ test('a cluster that is given the prefix of another deletes none of its segments
       await cluster.stop(name)
       await removeRecursively(cluster.simulation.host(name).restart().disk, DATA)
     }
+    cluster.deleteObjects(/samsa-brokers/)
     const store = cluster.bucket.connect(cluster.client.clock)
     await store.put('samsa-cluster.json', Buffer.from('{"version":1,"clusterId":"other"}'))
     for (const name of ['c1', 'b2']) await cluster.boot(name)
     await cluster.createTopic('t', [[2]])
     await produceAfterRestart(cluster, labels(0, 9, 'new'))
     await untilAdvised(cluster, 'delete that object if no other cluster uses the prefix')
-    deleteObjects(cluster, /samsa-cluster/)
+    cluster.deleteObjects(/samsa-cluster/)
     await cluster.untilMoved('t', 8)
     await untilHealthy(cluster)
     expect(await cluster.consume('t')).toEqual(labels(0, 9, 'new'))
     await cluster.admin.deleteTopics(['t'])
-    await cluster.until('only its own objects are gone', () => objects.size === segments.length + 1)
+    await cluster.until('only its own objects are gone', () => objects.size === segments.length + 2)
     expect([...objects.keys()]).toEqual(expect.arrayContaining(segments))
   }),
 )
@@ -277,7 +225,7 @@ test.for([
     inTieredCluster(['b2'], async (cluster) => {
       await cluster.fill('t')
       await cluster.untilMoved('t', 20)
-      deleteObjects(cluster, lost)
+      cluster.deleteObjects(lost)
       await cluster.admin.deleteTopics(['__remote_log_metadata'])
       await untilAdvised(cluster, advice)
       await cluster.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: at }])

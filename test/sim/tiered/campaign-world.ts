@@ -2,6 +2,7 @@ import type { RunningNode } from '@samsa/broker'
 import { Admin, ClientError, type IsolationLevel, type OffsetAt, valueOf } from '@samsa/client'
 import { SimulatedBucket } from '@samsa/object-store/simulated'
 import { metadataApi, metadataRequest } from '@samsa/protocol'
+import type { TieredLog, TierHost } from '@samsa/remote'
 import { type Prng, Simulation } from '@samsa/testkit'
 import {
   ClientIncarnation,
@@ -34,10 +35,14 @@ export class CampaignWorld extends RoleCluster {
   readonly admin: Admin
   readonly events: Map<string, number> = new Map()
   readonly localRetention: Configs
+  readonly settings: string
+  /** The stores that brokers get instead of `bucket` at their next start. */
+  readonly separateBuckets: Map<number, SimulatedBucket> = new Map()
+  isBucketSpared = false
   /** Replaced when the topic is. */
   ledger: Ledger
   readonly #retention: Retention
-  readonly #settings: string
+  readonly #tierHosts = new Map<number, Pick<TierHost, 'replicas'>>()
   readonly #nodes = new Map<number, RunningNode>()
   readonly #say: ((line: string) => void) | undefined
   #writers: readonly ClusterClient[] = []
@@ -52,7 +57,11 @@ export class CampaignWorld extends RoleCluster {
     this.bucket = new SimulatedBucket(this.simulation.random('bucket'))
     this.bucket.delayMs = [0, random.pick([0, 20, 200])]
     this.bucket.pageEntriesMax = random.pick([7, 1000])
-    this.openTier = simulatedTier(this.bucket)
+    this.openTier = (host) => {
+      const isClone = host.clock !== this.simulation.host(hostOf(host.nodeId)).doors.clock
+      if (!isClone) this.#tierHosts.set(host.nodeId, host)
+      return simulatedTier(this.separateBuckets.get(host.nodeId) ?? this.bucket)(host)
+    }
     this.operator = new ClientIncarnation('operator', environment, environment.host.doors)
     this.admin = new Admin(this.operator.options)
     this.#say = say
@@ -63,7 +72,7 @@ export class CampaignWorld extends RoleCluster {
       { 'local.retention.bytes': '-2', 'local.retention.ms': '3000' },
     ])
     this.ledger = this.#newLedger()
-    this.#settings = [
+    this.settings = [
       ...tieringProperties(3),
       'controller.quorum.voters=1@c1:9093',
       'rlmm.config.remote.log.metadata.topic.min.isr=2',
@@ -87,7 +96,7 @@ export class CampaignWorld extends RoleCluster {
   }
 
   async boot(id: number): Promise<void> {
-    const node = await this.start(hostOf(id), this.#settings)
+    const node = await this.start(hostOf(id), this.settings)
     const { process } = this.simulation.host(hostOf(id))
     this.#nodes.set(id, node)
     void node.failed.then((error) => {
@@ -98,6 +107,13 @@ export class CampaignWorld extends RoleCluster {
   async stop(id: number): Promise<void> {
     await this.#nodes.get(id)!.stop()
     this.simulation.host(hostOf(id)).kill('process')
+  }
+
+  logsOf(partition: number): TieredLog[] {
+    const logs = [...this.#tierHosts.values()].flatMap((host) =>
+      [...host.replicas()].map(({ log }) => log),
+    )
+    return logs.filter((log) => log.partition === partition)
   }
 
   pickReplicas(): number[] {

@@ -4,6 +4,7 @@ import { ensureClientError } from '../../support/client-errors.ts'
 import type { OperatedNode } from '../cluster/operated-node.ts'
 import { compareReplicas } from '../cluster/replicas.ts'
 import type { SeedResult } from '../support/run-seeds.ts'
+import { accidents } from './accidents.ts'
 import { BROKERS, CampaignWorld, hostOf, SEGMENT_BYTES } from './campaign-world.ts'
 import { disturbBucket, losslessFaults, lossyFaults, swapLeader } from './faults.ts'
 import { PARTITIONS, TOPIC } from './ledger.ts'
@@ -13,7 +14,7 @@ const FAULTS = 4
 /** Longer than a follower's fetch, which returns the log start offset. */
 const REST_MS_MIN = 700
 const MARKER_BYTES = 78
-const RUN_MS_MAX = 400_000
+const RUN_MS_MAX = 600_000
 
 /** Reads a partition from its start, and checks the records. */
 async function read(
@@ -46,7 +47,7 @@ async function checkStarts(world: CampaignWorld): Promise<number[]> {
 
 async function injectFaults(world: CampaignWorld, count: number): Promise<void> {
   const { random } = world
-  const faults = { ...losslessFaults, ...lossyFaults }
+  const faults = { ...losslessFaults, ...lossyFaults, ...accidents }
   const names = [...Object.keys(faults), 'a broker is killed', 'an unclean leader is elected']
   const healBucket = disturbBucket(world)
   for (let left = count; left > 0; left--) {
@@ -130,12 +131,12 @@ function awaitCopies(world: CampaignWorld): Promise<void> {
   })
 }
 
-/** Deletes everything, and waits until the bucket has only the object that names the cluster. */
+/** Deletes everything, and waits until the bucket has only the objects of the cluster and its brokers. */
 async function checkLeftovers(world: CampaignWorld): Promise<void> {
   const { admin, bucket, ledger, random } = world
   const findLeftover = (kept: RegExp): string | undefined =>
     [...bucket.objects.keys(), ...[...bucket.uploads.values()].map(({ key }) => key)].find(
-      (key) => !kept.test(key),
+      (key) => !kept.test(key) && !key.startsWith('samsa-brokers/'),
     )
   // The segments of a lost history can lie beyond the log end, and then stay until the topic is deleted.
   if (!ledger.hasLostHistory && random.chance(0.5)) {

@@ -6,7 +6,7 @@ import { BROKERS, type CampaignWorld, hostOf } from './campaign-world.ts'
 import { PARTITIONS, TOPIC, type Transaction } from './ledger.ts'
 import { writeBatch } from './workloads.ts'
 
-type Fault = (world: CampaignWorld) => Promise<void>
+export type Fault = (world: CampaignWorld) => Promise<void>
 
 const DOWN_MS_MAX = 5000
 
@@ -24,7 +24,8 @@ export function disturbBucket(world: CampaignWorld): () => void {
   let isOver = false
   const change = (): void => {
     if (isOver) return
-    const name = random.chance(0.4) ? 'works' : random.pick(Object.keys(bucketStates))
+    const name =
+      world.isBucketSpared || random.chance(0.4) ? 'works' : random.pick(Object.keys(bucketStates))
     world.trace(`the bucket ${name}`)
     world.countEvent(`the bucket ${name}`)
     bucket.faults = bucketStates[name]!

@@ -23,8 +23,9 @@ import {
   type TieredReplicaReport,
 } from '@samsa/protocol'
 import { Prng } from '@samsa/testkit'
+import { copy, removeRecursively } from '../cluster/cluster-node.ts'
 import { RoleCluster } from '../support/role-cluster.ts'
-import { simulatedTools } from '../support/simulated-node.ts'
+import { DATA, simulatedTools } from '../support/simulated-node.ts'
 import { simulatedTier, tieringProperties } from '../support/simulated-tier.ts'
 
 /** A segment holds four of the batches that `produce` writes, and every copied one leaves the disk. */
@@ -72,9 +73,9 @@ export class TieredCluster extends RoleCluster {
   readonly bucket: SimulatedBucket = new SimulatedBucket(new Prng(1))
   readonly client: ProducerOptions
   readonly admin: Admin
+  readonly settings: readonly string[]
   readonly #producer: Producer
   readonly #nodes = new Map<string, RunningNode>()
-  readonly #settings: readonly string[]
 
   constructor(settings: readonly string[]) {
     super()
@@ -84,16 +85,32 @@ export class TieredCluster extends RoleCluster {
     this.client = { clock, net, random, bootstrap, tools: simulatedTools(), clientId: 'test' }
     this.admin = new Admin(this.client)
     this.#producer = new Producer(this.client)
-    this.#settings = [...COMMON, ...tieringProperties(1), ...settings]
+    this.settings = [...COMMON, ...tieringProperties(1), ...settings]
   }
 
   async boot(name: string, ...settings: readonly string[]): Promise<void> {
-    this.#nodes.set(name, await this.start(name, [...this.#settings, ...settings].join('\n')))
+    this.#nodes.set(name, await this.start(name, [...this.settings, ...settings].join('\n')))
   }
 
   async stop(name: string): Promise<void> {
     await this.#nodes.get(name)!.stop()
     this.simulation.host(name).kill('process')
+  }
+
+  /** Stops `c1` and `b2`, copies a directory on both, and starts them. */
+  async copyAllNodes(from: string, to: string): Promise<void> {
+    for (const name of ['b2', 'c1']) {
+      await this.stop(name)
+      const { disk } = this.simulation.host(name).restart()
+      if (to === DATA) await removeRecursively(disk, DATA)
+      await copy(disk, from, to)
+    }
+    for (const name of ['c1', 'b2']) await this.boot(name)
+  }
+
+  deleteObjects(keys: RegExp): void {
+    const { objects } = this.bucket
+    for (const key of objects.keys()) if (keys.test(key)) objects.delete(key)
   }
 
   async createTopic(

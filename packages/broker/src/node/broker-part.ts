@@ -1,4 +1,5 @@
 import { type Address, type Uuid } from '@samsa/base'
+import { TIERING_KEY } from '@samsa/config'
 import type { LogDirectory, LogManager } from '@samsa/log'
 import { createDial } from '@samsa/metadata'
 import { LeaderlessReplicas, type ReplicaManager } from '@samsa/replica'
@@ -17,7 +18,7 @@ import { waitWithProgress } from './wait-with-progress.ts'
 import { registeredEndpoints } from './registered-endpoints.ts'
 import { ReplicaRecovery } from './replica-recovery.ts'
 import type { NodeSurvey } from './survey-node.ts'
-import { openTiering, type Tiering } from './tiering.ts'
+import { openTiering, TIERING_FEATURE, type Tiering } from './tiering.ts'
 
 export interface BrokerPartOptions {
   /** The log manager, with its directories open but no logs loaded yet. */
@@ -86,7 +87,7 @@ export class BrokerPart {
   async start(): Promise<void> {
     const { nodeConfig, metadata } = this.#parts
     const { logs, watched } = this.#options
-    this.#tiering = await openTiering(this.#parts, logs)
+    this.#tiering = await openTiering(this.#parts, logs, this.#options.incarnationId)
     watched.stage = 'loading logs'
     const isReplaced = await this.#load()
     await this.#recovery.load()
@@ -228,6 +229,7 @@ export class BrokerPart {
         incarnationId,
         endpoints: () => registeredEndpoints(this.#parts, false, this.addresses),
         rack: config.rack,
+        features: nodeConfig.flag(TIERING_KEY) ? [{ name: TIERING_FEATURE, min: 0, max: 1 }] : [],
         previousBrokerEpoch: () =>
           this.#hasLostMetadata || this.#recovery.incomplete.isAnyElectable(metadata.reader.image())
             ? -1

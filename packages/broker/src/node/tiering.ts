@@ -1,4 +1,4 @@
-import type { Address } from '@samsa/base'
+import type { Address, Uuid } from '@samsa/base'
 import { ConfigError, resourceType, TIERING_KEY } from '@samsa/config'
 import type { LogManager } from '@samsa/log'
 import type { MetadataImage, MetadataPublisher } from '@samsa/metadata'
@@ -7,6 +7,9 @@ import type { NodeTier, NodeTierStatus, TieredReplica, TierHost } from '@samsa/r
 import { EmptyLeaders, type LocalPartition, type LocalReplicaManager } from '@samsa/replica'
 import type { NodeParts, OpenTier } from './node-parts.ts'
 import { registeredEndpoints } from './registered-endpoints.ts'
+
+/** A pseudo-feature in the registration of a broker that writes its broker object to the store. It is never finalized. */
+export const TIERING_FEATURE = 'samsa.tiered.storage'
 
 const LISTENER_KEY = 'remote.log.metadata.manager.listener.name'
 const TOPICS_NAMED_MAX = 5
@@ -28,9 +31,10 @@ export interface TierProblemText {
 export async function openTiering(
   parts: NodeParts,
   logs: LogManager,
+  incarnationId: Uuid,
 ): Promise<Tiering | undefined> {
   const { metadata, nodeConfig } = parts
-  if (nodeConfig.flag(TIERING_KEY)) return Tiering.open(parts, logs)
+  if (nodeConfig.flag(TIERING_KEY)) return Tiering.open(parts, logs, incarnationId)
   const tiered = [...metadata.reader.image().topics.values()]
     .map(({ name }) => name)
     .filter((name) => nodeConfig.topics.of(name).log.isTiered)
@@ -55,7 +59,7 @@ export class Tiering implements MetadataPublisher {
   #isStarted = false
   #isRefreshDue = false
 
-  static async open(parts: NodeParts, logs: LogManager): Promise<Tiering> {
+  static async open(parts: NodeParts, logs: LogManager, incarnationId: Uuid): Promise<Tiering> {
     const { config, doors, loggers, openTier = openRealTier, tools, wheel } = parts
     const tiering = new Tiering(parts)
     const listenerName = tiering.#listenerName
@@ -66,7 +70,7 @@ export class Tiering implements MetadataPublisher {
       throw new ConfigError('CONFIG_INVALID', LISTENER_KEY, message)
     }
     try {
-      tiering.#tier = await openTier(tiering.#createHost(logs))
+      tiering.#tier = await openTier(tiering.#createHost(logs, incarnationId))
     } catch (error) {
       throw asConfigError(error)
     }
@@ -160,12 +164,12 @@ export class Tiering implements MetadataPublisher {
       this.#tier.noteDeletedTopic(topic)
   }
 
-  #createHost(logs: LogManager): Omit<TierHost, 'store'> {
+  #createHost(logs: LogManager, incarnationId: Uuid): Omit<TierHost, 'store'> {
     const { clusterId, config, doors, loggers, memory, metadata, nodeConfig, nodeId, tools } =
       this.#parts
     const { clock, disk, random } = doors
     return {
-      ...{ clock, clusterId, disk, memory, nodeId, random, tools },
+      ...{ clock, clusterId, disk, incarnationId, memory, nodeId, random, tools },
       logger: loggers.get('kafka.log'),
       directory: (logs.directories.find(({ isOffline }) => !isOffline) ?? logs.metadataDirectory)
         .path,
@@ -173,6 +177,10 @@ export class Tiering implements MetadataPublisher {
       number: (key) => nodeConfig.number(key),
       flag: (key) => nodeConfig.flag(key),
       image: () => metadata.reader.image(),
+      brokers: () =>
+        [...metadata.reader.image().cluster.brokers.values()].filter(({ features }) =>
+          features.some(({ name }) => name === TIERING_FEATURE),
+        ),
       tieringOf: (topic) => {
         const { log, remoteCopyLagBytes, remoteCopyLagMs } = nodeConfig.topics.of(topic)
         return {

@@ -29,6 +29,8 @@ export interface BrokerDescription {
   /** Random id, generated at every process start. */
   readonly incarnationId: Uuid
   readonly rack: string | null
+  /** Pseudo-features that depend on the broker's config. */
+  readonly features?: typeof registeredFeatures
   /**
    * The broker epoch from the clean shutdown marker; −1 if there is none, or if records have been lost since
    * (KIP-966).
@@ -243,7 +245,7 @@ export class BrokerLifecycle {
 
   async #registerOnce(): Promise<number> {
     const { channel, description, nodeId } = this.#options
-    const { clusterId, incarnationId, rack } = description
+    const { clusterId, features = [], incarnationId, rack } = description
     this.#hasSentRegistration = true
     const lostEpoch = description.lostLeaderEpoch?.()
     const request: BrokerRegistrationRequest = brokerRegistrationRequest({
@@ -251,7 +253,7 @@ export class BrokerLifecycle {
       clusterId,
       incarnationId,
       listeners: description.endpoints().map((it) => ({ ...it, unknownTaggedFields: null })),
-      features: registeredFeatures.map(({ name, min, max }) => ({
+      features: [...registeredFeatures, ...features].map(({ name, min, max }) => ({
         name,
         minSupportedVersion: min,
         maxSupportedVersion: max,

@@ -27,6 +27,7 @@ import type { SegmentList } from '../segment/list.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { AppendBounds, AppendState } from './append-state.ts'
 import type { DirectoryState } from '../files/directory-state.ts'
+import type { CopyCheck } from '../tier-types.ts'
 import { ReadHints } from './read-hints.ts'
 
 const NO_LOSSES: readonly Loss[] = []
@@ -63,6 +64,7 @@ export class LogCore implements AppendState {
   tieredBaseOffset: Offset = offset(0)
   /** See `LogTier.highestRemoteOffset`. */
   highestRemoteOffset: Offset | undefined
+  copyCheck: CopyCheck | undefined
   /** The base offset of a first segment whose snapshot is lost; otherwise −1. */
   unknownProducersAt: Offset
   /** The offset at which the producers were restored from remote storage; otherwise −1. */

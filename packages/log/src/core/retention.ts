@@ -106,7 +106,10 @@ export async function isTooOld(
 export async function largestTimestampOf(core: LogCore, segment: Segment): Promise<number> {
   const { environment, config } = core
   await verifyTimeIndex(environment, segment, config)
-  if (segment.maxTimestamp >= 0) return segment.maxTimestamp
+  return segment.maxTimestamp >= 0 ? segment.maxTimestamp : readModifiedMs(core, segment)
+}
+
+export async function readModifiedMs({ environment }: LogCore, segment: Segment): Promise<number> {
   const status = await environment.disk.status(segment.log.path)
   return status?.modifiedMs ?? environment.clock.wallMs()
 }

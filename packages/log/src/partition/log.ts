@@ -112,6 +112,7 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
       runSerially: (work) => this.#serial.run(work),
       runExclusively: (work) => this.#withBothLocks(work),
       roll: () => this.roll(),
+      applyRetention: (upTo, nowMs) => this.applyRetention(upTo, nowMs),
       onStableOffset: () => this.#listener?.onStartOffset?.(this),
       truncateFully: (work) => this.#truncate(0, work),
     })

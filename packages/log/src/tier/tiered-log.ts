@@ -7,12 +7,13 @@ import { isReportedGap } from '../loss/loss.ts'
 import { formatOffsetRange, type OffsetRange } from '../offset-range.ts'
 import type { Flusher } from '../core/flusher.ts'
 import type { LogCore } from '../core/log-core.ts'
-import { largestTimestampOf } from '../core/retention.ts'
+import { largestTimestampOf, readModifiedMs } from '../core/retention.ts'
 import { type LogRestart, restartTieredLog } from '../core/truncate.ts'
 import { type ProducerEntry, withOpenTransaction } from '../producer/producer-entry.ts'
 import { decodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import type {
   ClosedSegment,
+  CopyCheck,
   LogTier,
   RemoteProducers,
   SegmentView,
@@ -30,6 +31,7 @@ export interface TieredLogHost {
   /** Like `runSerially`, and appends wait too. */
   runExclusively(work: () => Promise<void>): Promise<void>
   roll(): Promise<void>
+  applyRetention(upTo: Offset, nowMs: number): Promise<void>
   /** The last stable offset may have risen without an append. */
   onStableOffset(): void
   /** Runs work that empties the log, with the locks and checkpoints of a truncation. */
@@ -65,6 +67,30 @@ export class TieredLog implements LogTier {
 
   forgetHighestRemoteOffset(): void {
     this.#core.highestRemoteOffset = undefined
+  }
+
+  setCopyCheck(check: CopyCheck | undefined): void {
+    this.#core.copyCheck = check
+  }
+
+  applyRetention(upTo: Offset): Promise<void> {
+    return this.#host.applyRetention(upTo, this.#core.environment.clock.wallMs())
+  }
+
+  async rollIfOld(): Promise<void> {
+    const core = this.#core
+    const { active } = core.segments
+    if (active.sizeBytes === 0) return
+    const nowMs = core.environment.clock.wallMs()
+    // Producers choose the timestamps. Old ones must not roll a new segment, and future ones must not keep it open.
+    let sinceMs = Math.max(
+      active.createdMs,
+      active.firstTimestamp > nowMs ? 0 : active.firstTimestamp,
+    )
+    // A restart resets `createdMs`.
+    if (active.writtenFrom > 0) sinceMs = Math.min(sinceMs, await readModifiedMs(core, active))
+    const isOld = nowMs - sinceMs > core.bounds.segmentMs - active.rollJitterMs
+    if (isOld && active === core.segments.active) await this.#host.roll()
   }
 
   setRollListener(listener: (() => void) | undefined): void {

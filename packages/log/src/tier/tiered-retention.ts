@@ -3,8 +3,9 @@ import { LogPostponedError } from '../errors.ts'
 import { heldBackFrom } from '../loss/loss.ts'
 import type { Flusher } from '../core/flusher.ts'
 import type { LogCore } from '../core/log-core.ts'
-import { isTooOld, removeFirstSegments, STEP_SEGMENTS } from '../core/retention.ts'
+import { isTooOld, readModifiedMs, removeFirstSegments, STEP_SEGMENTS } from '../core/retention.ts'
 import { unlistTieredSegments } from '../core/update-manifest.ts'
+import type { Segment } from '../segment/segment.ts'
 import { flushBoundary, producerSnapshotAt } from './segment-boundary.ts'
 
 interface RetentionPlan {
@@ -73,6 +74,15 @@ async function planAndFlush(
   }
 }
 
+/** A record of a copy only makes a segment a candidate. The replica must also have just seen the copy. */
+async function planRetention(core: LogCore, upTo: number, nowMs: number): Promise<RetentionPlan> {
+  const wanted = await chooseSegments(core, upTo, findCopiedEnd(core), nowMs)
+  const wantedEnd = core.segments.at(wanted.count)!.baseOffset
+  if (wanted.count === 0 || wantedEnd <= wanted.logStartOffset) return wanted
+  const seenEnd = core.copyCheck?.(wantedEnd) ?? 0
+  return seenEnd >= wantedEnd ? wanted : chooseSegments(core, upTo, seenEnd, nowMs)
+}
+
 /**
  * Chooses the first segments to delete, none of which ends above `upTo`.
  *
@@ -81,9 +91,14 @@ async function planAndFlush(
  * | below the log start offset | always | stays |
  * | beyond `retention.bytes`, counting only local bytes | always, since all earlier records are beyond it too | rises |
  * | older than `retention.ms` | if no remote records precede it, since those may be newer | rises |
- * | beyond `local.retention.*` | if it is copied | stays |
+ * | beyond `local.retention.*` | if it ends at or below `copiedEnd` | stays |
  */
-async function planRetention(core: LogCore, upTo: number, nowMs: number): Promise<RetentionPlan> {
+async function chooseSegments(
+  core: LogCore,
+  upTo: number,
+  copiedEnd: number,
+  nowMs: number,
+): Promise<RetentionPlan> {
   const { config, logStartOffset, segments, highestRemoteOffset = Infinity } = core
   const plan: RetentionPlan = { count: 0, logStartOffset, isAll: false }
   let laterBytes = core.sizeBytes
@@ -107,18 +122,24 @@ async function planRetention(core: LogCore, upTo: number, nowMs: number): Promis
       const isDue =
         isExpired ||
         (!config.isRemoteCopyDisabled &&
-          (isBeyond(config.localRetentionBytes) ||
-            (await isTooOld(core, segment, config.localRetentionMs, nowMs))))
+          (isBeyond(config.localRetentionBytes) || (await isTooOldForDisk(core, segment, nowMs))))
       if (!isDue) break
       if (next === undefined) return { ...plan, isAll: true }
       if (isExpired) plan.logStartOffset = nextOffset
-      else if (nextOffset > findCopiedEnd(core)) break
+      else if (nextOffset > copiedEnd) break
     }
     isAtStart = nextOffset <= plan.logStartOffset
     plan.count = index + 1
     if (plan.count >= STEP_SEGMENTS) break
   }
   return plan
+}
+
+/** The file's time counts too, because one timestamp in the future would keep this and all later segments on disk. */
+async function isTooOldForDisk(core: LogCore, segment: Segment, nowMs: number): Promise<boolean> {
+  const { localRetentionMs } = core.config
+  if (await isTooOld(core, segment, localRetentionMs, nowMs)) return true
+  return localRetentionMs >= 0 && nowMs - (await readModifiedMs(core, segment)) > localRetentionMs
 }
 
 /** A transaction whose marker may be lost stays local, because `samsa log repair` needs its batches. */

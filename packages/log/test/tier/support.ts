@@ -92,6 +92,7 @@ export class TieredNode implements AsyncDisposable {
 
   markCopied(endOffset: number): void {
     const last = offset(endOffset - 1)
+    this.log.tier.setCopyCheck((wantedEnd) => wantedEnd)
     this.log.tier.setHighestRemoteOffset(last, this.log.epochForOffset(last))
   }
 

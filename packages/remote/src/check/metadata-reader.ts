@@ -3,7 +3,7 @@ import { type Admin, BatchReader, type ProducerOptions, valueOf } from '@samsa/c
 import { ErrorCode, records } from '@samsa/protocol'
 import { decodeEvent, partitionKeyOf } from '../metadata/events.ts'
 import type { PartitionSegments } from '../metadata/partition-segments.ts'
-import { Shard } from '../metadata/shard.ts'
+import { type Bookmark, checksumOf, Shard } from '../metadata/shard.ts'
 import { METADATA_TOPIC } from '../metadata/types.ts'
 import { TierError } from '../work/problems.ts'
 
@@ -17,15 +17,26 @@ export class MetadataReader {
   readonly problems: string[] = []
   readonly #admin: Admin
   readonly #client: ProducerOptions
+  /** The checksums of the records that the bookmarks point to; undefined until they are read. */
+  readonly #checksums: Map<string, number | undefined>
   #shards: Shard[] = []
+  #startOffsets: readonly number[] = []
 
-  constructor(admin: Admin, client: ProducerOptions) {
+  constructor(admin: Admin, client: ProducerOptions, bookmarks: readonly Bookmark[] = []) {
+    this.#checksums = new Map(bookmarks.map((it) => [`${it.partition}@${it.offset}`, undefined]))
     this.#admin = admin
     this.#client = client
   }
 
   partitions(): PartitionSegments[] {
     return this.#shards.flatMap((shard) => [...shard.partitions.values()])
+  }
+
+  /** Whether one of the constructor's bookmarks is from another history of this topic. */
+  isForeign({ topicId, partition, offset, crc32 }: Bookmark): boolean {
+    if (topicId !== this.#shards[0]?.id.topicId || offset < (this.#startOffsets[partition] ?? 0))
+      return false
+    return this.#checksums.get(`${partition}@${offset}`) !== crc32
   }
 
   /** Reads up to the current high watermarks. */
@@ -40,12 +51,14 @@ export class MetadataReader {
       (
         await this.#admin.listOffsets(partitions.map((_, partition) => ({ topic, partition, at })))
       ).map((outcome) => valueOf(outcome).offset)
-    if (this.#shards.length === 0)
-      this.#shards = (await lookUp('earliest')).map((position, partition) =>
+    if (this.#shards.length === 0) {
+      this.#startOffsets = await lookUp('earliest')
+      this.#shards = this.#startOffsets.map((position, partition) =>
         Object.assign(new Shard({ topicId, partition, partitionCount: partitions.length }), {
           position,
         }),
       )
+    }
     await this.#readTo(await lookUp('latest'))
   }
 
@@ -78,6 +91,8 @@ export class MetadataReader {
   }
 
   #replay(shard: Shard, offset: number, value: Uint8Array | null): void {
+    const position = `${shard.id.partition}@${offset}`
+    if (this.#checksums.has(position)) this.#checksums.set(position, checksumOf(value))
     const result = shard.replay(offset, value)
     if (typeof result === 'string')
       this.problems.push(`offset ${offset} of ${METADATA_TOPIC}-${shard.id.partition}: ${result}`)

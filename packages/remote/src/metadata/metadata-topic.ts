@@ -131,13 +131,20 @@ export class MetadataTopic {
     return this.#find(partition)?.loaded?.bookmark
   }
 
-  /** Whether the bookmark is from another history of this same topic, as a clone of the cluster has. */
-  async isForeign(partition: RemotePartition, bookmark: Bookmark): Promise<boolean> {
-    return this.#use(partition, async (shard) => {
-      if (bookmark.topicId !== shard.id.topicId || bookmark.partition !== shard.id.partition)
-        return false
-      return !(await shard.has(bookmark))
-    })
+  /** The last record that was read in each partition that this node leads. */
+  ledBookmarks(): Bookmark[] {
+    return [...this.#shards]
+      .filter(([index]) => this.#layout?.partitions[index]?.leader === this.#options.nodeId)
+      .flatMap(([, { loaded }]) => loaded?.bookmark ?? [])
+  }
+
+  /** A `missing` record is from another history of this same topic, as a clone of the cluster has. */
+  async lookUp(bookmark: Bookmark): Promise<'present' | 'missing' | 'otherTopic'> {
+    const layout = this.#options.layout()
+    if (bookmark.topicId !== layout?.id) return 'otherTopic'
+    if (bookmark.partition >= layout.partitions.length) return 'missing'
+    const isPresent = await this.#useShard(bookmark.partition, (shard) => shard.has(bookmark))
+    return isPresent ? 'present' : 'missing'
   }
 
   /** Returns the partition's segments with every change that was committed before the call. */
@@ -206,7 +213,7 @@ export class MetadataTopic {
     this.#lossMs = this.#options.clock.monotonicMs()
     this.#reportLoss(
       `${what}. Leaders record the segments that they need again, from the bucket. Other segments are kept, ` +
-        'and do not expire. Run "samsa tier check" to find them.',
+        'and do not expire. Run "samsa tier repair" to delete them.',
     )
   }
 
@@ -251,9 +258,15 @@ export class MetadataTopic {
     partition: RemotePartition,
     work: (shard: ShardReader) => Promise<Value>,
   ): Promise<Value> {
-    const shard = this.#open(
-      metadataPartitionOf(partition, this.#requireLayout().partitions.length),
-    )
+    const { partitions } = this.#requireLayout()
+    return this.#useShard(metadataPartitionOf(partition, partitions.length), work)
+  }
+
+  async #useShard<Value>(
+    index: number,
+    work: (shard: ShardReader) => Promise<Value>,
+  ): Promise<Value> {
+    const shard = this.#open(index)
     this.#inUse.set(shard, (this.#inUse.get(shard) ?? 0) + 1)
     try {
       return await work(shard)

@@ -8,6 +8,13 @@ export {
   type StoredTopic,
 } from '../restore/list-source.ts'
 export {
+  hasChanges,
+  type PartitionRepair,
+  planRepair,
+  type RepairPlan,
+} from '../check/plan-repair.ts'
+export { repairStore } from '../check/repair-store.ts'
+export {
   planRestore,
   readSourceTopic,
   type RestorePlan,

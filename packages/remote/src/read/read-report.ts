@@ -66,10 +66,20 @@ export class ReadReport {
     const isDamage = DAMAGE_CODES.includes(codeOf(error))
     if (before?.isDamage === true && !isDamage) return
     const advice = isDamage
-      ? 'Restore the object from a backup or an earlier version, or skip its records with DeleteRecords.'
+      ? 'Restore the object from a backup or an earlier version, or skip its records with DeleteRecords or "samsa tier repair".'
       : 'Clients keep trying.'
     const cause = (error as Error).message.replace(/\.$/, '')
     const message = `${log.name} cannot be read from remote storage at offset ${offset}: ${cause}. ${advice}`
+    this.#record(log, offset, isDamage, message)
+  }
+
+  /** A follower has read the segment that ends at this offset, but may not continue after it. */
+  recordRefusedStart(log: PartitionLog, offset: number, error: unknown): void {
+    this.#record(log, offset, false, `${log.name} is not replicated: ${(error as Error).message}`)
+  }
+
+  #record(log: PartitionLog, offset: number, isDamage: boolean, message: string): void {
+    const before = this.#failures.get(log)
     if (before?.isDamage !== isDamage) this.#logger.log(isDamage ? 'error' : 'warn', message)
     const lastMs = this.#clock.wallMs()
     const sinceMs = before?.sinceMs ?? lastMs

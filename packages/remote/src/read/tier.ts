@@ -9,9 +9,11 @@ import type {
   RemoteTierSettings,
   RestartPoint,
   SavedPartition,
+  TierStart,
 } from '@samsa/replica'
 import { endEpochOf, epochAt } from '../metadata/spans.ts'
 import { METADATA_TOPIC, type RemoteSegment } from '../metadata/types.ts'
+import { listLocalRanges } from '../tasks/inspect-copies.ts'
 import { startRemoteLogManager } from '../tasks/manager.ts'
 import type {
   DeletedTopic,
@@ -21,7 +23,7 @@ import type {
   TierProblem,
   TierStatus,
 } from '../tasks/types.ts'
-import { TierError } from '../work/problems.ts'
+import { NotYetError, TierError } from '../work/problems.ts'
 import type { ReadContext } from './context.ts'
 import { corruptError } from './failure.ts'
 import { FetchQuota } from './fetch-quota.ts'
@@ -230,8 +232,30 @@ class Tier implements NodeTier {
     return (this.#manager?.index.segmentsAt(log, epoch, at) ?? []).map((segment) => ({
       nextOffset: offset(segment.endOffset + 1),
       lastEpoch: endEpochOf(segment),
-      load: () => this.#loadEnd(log, segment),
+      load: async (start) => {
+        const end = await this.#loadEnd(log, segment)
+        await this.#checkFollowerStart(log, start)
+        return end
+      },
     }))
+  }
+
+  /** A follower drops its own records. It may also skip some of the leader's, which a reassignment then deletes. */
+  async #checkFollowerStart(log: PartitionLog, start: TierStart): Promise<void> {
+    const { leaderLocalStartOffset, logStartOffset, point } = start
+    const ranges = listLocalRanges(log, logStartOffset)
+    const dropsRecords = ranges.length > 0
+    const from = offset(Math.max(leaderLocalStartOffset, logStartOffset))
+    if (from < point.nextOffset) ranges.push({ from, to: point.nextOffset })
+    try {
+      if (dropsRecords) await this.#manager!.checkOwnership()
+      if (ranges.length > 0) await this.#manager!.requireCopies(log, ranges)
+    } catch (error) {
+      if (!(error instanceof NotYetError))
+        this.#context.report.recordRefusedStart(log, point.nextOffset - 1, error)
+      throw error
+    }
+    this.#context.report.recordSuccess(log, point.nextOffset - 1, point.nextOffset)
   }
 
   hasLaterRecords(log: PartitionLog): boolean | undefined {
@@ -280,6 +304,9 @@ class Tier implements NodeTier {
       return undefined
     const end = await this.#loadEnd(log, newest)
     const logStartOffset = offset(Math.min(start, end.nextOffset))
+    this.#context.report.recordSuccess(log, newest.endOffset, end.nextOffset)
+    // A store with the newest segment is the cluster's. A conflict must not stop this, because its repair needs a leader.
+    await this.#manager!.requireCopies(log, listLocalRanges(log, logStartOffset))
     return { ...end, logStartOffset, highWatermark: saved?.highWatermark ?? NO_OFFSET }
   }
 
@@ -295,7 +322,6 @@ class Tier implements NodeTier {
       const leaderEpochCheckpoint = bytesOf(await file.index('leaderEpoch'))
       const producerSnapshot = bytesOf(await file.index('producerSnapshot'))
       checkEpochs(segment, leaderEpochCheckpoint)
-      report.recordSuccess(log, segment.endOffset, segment.endOffset + 1)
       return { nextOffset: offset(segment.endOffset + 1), leaderEpochCheckpoint, producerSnapshot }
     } catch (error) {
       report.count(log, 'startErrors')

@@ -133,6 +133,7 @@ export class Cleaner {
     }
     progress.sinceMs ??= nowMs()
     if (!isSecondPass) return
+    await context.ownership.checkBeforeDeletion(signal)
     ensureStillDue()
     if (cleanup === 'deleted') await this.#deleteUnrecorded(partition)
     const { store } = context.host
@@ -201,7 +202,7 @@ export class Cleaner {
       `${host.store.objects.location} has segments of topics that this cluster lacks or does not tier: ` +
         `${directories.slice(0, NAMES_SHOWN_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}. They are kept, ` +
         'because no deletion was recorded. For a topic that exists, set its retention and remote.storage.enable=true ' +
-        'again; until then its logs may grow. Restore other topics under new names, or delete their directories.',
+        'again; until then its logs may grow. Restore the other topics that you need, and then run "samsa tier repair".',
     )
   }
 }

@@ -1,6 +1,7 @@
 import { forEachLimited, offset, type Offset, partitionNameOf } from '@samsa/base'
 import type { MetadataEvent } from '../metadata/events.ts'
 import {
+  chainOf,
   epochAt,
   findGaps,
   gapsIn,
@@ -16,6 +17,7 @@ import type { ListedSegment } from '../segments/types.ts'
 import { isUnreadableObject, TierError } from '../work/problems.ts'
 import { updateOf } from './context.ts'
 import { STEP_SEGMENTS } from './delete-segments.ts'
+import { inspectCopy } from './inspect-copies.ts'
 import { readIntactPartitionObject } from './own-objects.ts'
 import { shapeOf, type ReplicaScope } from './replica-scope.ts'
 
@@ -96,6 +98,25 @@ async function dropFirstGap(
       `${store.objects.location}. Give this broker the same bucket and rsm.config.key.prefix as before. If the ` +
       `objects are lost, delete the records below offset ${to}.`,
   )
+}
+
+/**
+ * A cluster from a backup still lists the segments that have expired since, and consumers would wait at the first one.
+ * This raises the log start offset past those that are gone and that the partition object says were deleted.
+ */
+export async function skipExpiredSegments(scope: ReplicaScope): Promise<void> {
+  const { context, log, partition, signal } = scope
+  const { store } = context.host
+  const stored = await readIntactPartitionObject(store, partition, signal)
+  if (stored === undefined || stored.logStartOffset <= log.logStartOffset) return
+  const segments = (await context.metadata.catchUp(partition)).finished()
+  let start = log.logStartOffset
+  for (const span of chainOf(spansOf(segments, shapeOf(log)), start)) {
+    if (span.startOffset > start || span.endOffset >= stored.logStartOffset) break
+    if ((await inspectCopy(store, span.segment, signal)) === undefined) break
+    start = offset(span.endOffset + 1)
+  }
+  await raiseStart(scope, start)
 }
 
 /** Whether a transaction may be open after the segment that ends before this offset. */

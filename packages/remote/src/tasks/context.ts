@@ -2,7 +2,7 @@ import { sleep } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import type { MetadataEvent } from '../metadata/events.ts'
 import type { MetadataTopic } from '../metadata/metadata-topic.ts'
-import { METADATA_TOPIC, type RemoteSegment, type SegmentState } from '../metadata/types.ts'
+import type { RemoteSegment, SegmentState } from '../metadata/types.ts'
 import type { RemotePartition } from '../segments/types.ts'
 import type { JobSettings } from '../work/job.ts'
 import type { ByteQuota, Slots } from '../work/limits.ts'
@@ -13,6 +13,7 @@ import {
   partitionObjectKey,
   readIntactPartitionObject,
 } from './own-objects.ts'
+import type { Ownership } from './ownership.ts'
 import type { PrefixClaim } from './prefix-claim.ts'
 import type { RemoteLogHost, TierCounters } from './types.ts'
 
@@ -26,9 +27,11 @@ export interface TaskContext {
   readonly metadata: MetadataTopic
   readonly problems: Problems
   readonly claim: PrefixClaim
+  readonly ownership: Ownership
   readonly groupOffsets: GroupOffsets
   readonly copySlots: Slots
   readonly deleteSlots: Slots
+  readonly inspectionSlots: Slots
   readonly quota: ByteQuota
   readonly intervalMs: number
   /** The period of work that is not urgent, such as snapshots and group offsets. */
@@ -55,7 +58,7 @@ export function updateOf(
  * controller therefore deletes nothing because of an old config or an old leadership.
  */
 export async function confirmImage(
-  { host, admin }: TaskContext,
+  { host, admin }: Pick<TaskContext, 'host' | 'admin'>,
   signal: AbortSignal,
 ): Promise<void> {
   const { highWatermark } = await admin.describeQuorum()
@@ -69,24 +72,20 @@ export async function confirmImage(
   signal.throwIfAborted()
 }
 
-/** Rejects with REMOTE_FOREIGN_OBJECTS unless this cluster may write and delete in the partition's directory. */
+/** Rejects unless this broker may write in the partition's directory. */
 export async function checkOwnership(
-  { host: { store }, metadata, claim }: TaskContext,
+  { host: { store }, ownership }: TaskContext,
   partition: RemotePartition,
   signal: AbortSignal,
   previous?: PartitionObject,
 ): Promise<PartitionObject | undefined> {
-  await claim.check(signal)
+  await ownership.check(signal)
   const stored = await readIntactPartitionObject(store, partition, signal)
   const bookmark = stored?.bookmark ?? undefined
   if (bookmark === undefined) return stored
   const isChecked =
     bookmark.offset === previous?.bookmark?.offset && bookmark.crc32 === previous.bookmark.crc32
-  if (isChecked || !(await metadata.isForeign(partition, bookmark))) return stored
-  throw new TierError(
-    `${partitionObjectKey(store, partition)} in ${store.objects.location} was written by a broker that had records ` +
-      `of ${METADATA_TOPIC} which this cluster lacks. Either another copy of this cluster uses the prefix, or this ` +
-      'one was restored from a backup. If no other copy is in use, delete that object.',
-    'REMOTE_FOREIGN_OBJECTS',
-  )
+  if (!isChecked)
+    await ownership.checkBookmark(partitionObjectKey(store, partition), bookmark, signal)
+  return stored
 }

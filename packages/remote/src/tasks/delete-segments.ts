@@ -18,6 +18,7 @@ export async function deleteSegments(
   ensureStillDue: () => void,
 ): Promise<void> {
   const { metadata, host } = context
+  await context.ownership.checkBeforeDeletion(signal)
   const startMs = host.clock.wallMs()
   ensureStillDue()
   const marks = segments

@@ -11,8 +11,8 @@ import {
 } from '../metadata/spans.ts'
 import { type RemoteSegment, type SegmentSpan, SegmentState } from '../metadata/types.ts'
 import { Job } from '../work/job.ts'
-import type { Report, TierProblem } from '../work/problems.ts'
-import { type CheckedGap, closeGaps } from './close-gaps.ts'
+import { NotYetError, type Report, type TierProblem } from '../work/problems.ts'
+import { type CheckedGap, closeGaps, skipExpiredSegments } from './close-gaps.ts'
 import { checkOwnership, confirmImage } from './context.ts'
 import { copySegment } from './copy-segment.ts'
 import { deleteSegments, STEP_SEGMENTS } from './delete-segments.ts'
@@ -29,6 +29,10 @@ import type { TieredPartitionStatus } from './types.ts'
 
 /** How long lost records stay in the health report after their offsets were copied again. */
 const LOSS_REPORT_MS = 7 * 86_400_000
+/** An upload sends a part within this time, even on a slow link. */
+const STALLED_MS = 90_000
+/** Longer than the default `transaction.max.timeout.ms`. */
+const UNSTABLE_MS_MAX = 20 * 60_000
 
 const sizeOf = (segments: readonly { readonly sizeBytes: number }[]): number =>
   segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
@@ -55,11 +59,15 @@ export class LeaderTasks {
   readonly #jobs: Readonly<Record<'prepare' | 'copy' | 'expire' | 'delete', Job>>
   readonly #reportGaps: Report
   readonly #reportLoss: Report
+  readonly #reportStall: Report
   readonly #copying = new Set<Uuid>()
   /** When each segment that is not finished was first seen in its state. */
   #unfinishedSinceMs = new Map<string, number>()
   /** Undefined until the records of the previous leaders have been read. */
   #checkedGaps: readonly CheckedGap[] | undefined = undefined
+  /** The segment that is due next, and since when it has waited for its upload or for the last stable offset. */
+  #waiting: { baseOffset: Offset; isStable: boolean; sinceMs: number } | undefined = undefined
+  #hasSkippedExpired = false
   #hasFailedCopy = false
   #isCopyUnpublished = false
   #isOwnershipChecked = false
@@ -82,9 +90,11 @@ export class LeaderTasks {
     this.#onUncommitted = listener.onUncommitted
     this.#reportGaps = problems.reporter('segments-missing', name)
     this.#reportLoss = problems.reporter('records-lost', name)
+    this.#reportStall = problems.reporter('copy', name)
     scope.signal.addEventListener('abort', () => {
       this.#reportGaps(undefined)
       this.#reportLoss(undefined)
+      this.#reportStall(undefined)
     })
     const unknownText = `${name} is not copied or expired, because its remote segments are not known`
     this.#jobs = {
@@ -126,6 +136,7 @@ export class LeaderTasks {
     const gaps = gapsIn(chain, { from: log.logStartOffset, to: log.localLogStartOffset })
     this.#measure(segments, chain)
     this.#reportLoss(this.#describeLoss(segments, chain))
+    this.#reportStall(this.#describeStall())
     if (!this.areChecked(gaps)) {
       this.#jobs.prepare.request()
       return false
@@ -172,6 +183,20 @@ export class LeaderTasks {
         `records. The earlier records are not served. Their segments stay in ${store.directoryOf(partition)} in ` +
         `${store.objects.location} until the log start offset passes them: copy them if you need them.`
     )
+  }
+
+  /** A copy that waits for a slot is not stalled while other uploads advance. */
+  #describeStall(): string | undefined {
+    if (this.#waiting === undefined || this.#hasFailedCopy) return undefined
+    const { context, log, replica } = this.#scope
+    const { isStable, sinceMs } = this.#waiting
+    const nowMs = context.host.clock.monotonicMs()
+    const problem = `${partitionNameOf(log)} is not copied to remote storage, so its local log grows`
+    if (isStable && nowMs - Math.max(sinceMs, context.quota.usedAtMs) > STALLED_MS)
+      return `${problem}: no upload has advanced for ${STALLED_MS / 1000} s. Check the connection to the store.`
+    if (!isStable && nowMs - sinceMs > UNSTABLE_MS_MAX)
+      return `${problem}: its last stable offset stays at ${replica.lastStableOffset}. Check its ISR and its open transactions.`
+    return undefined
   }
 
   #measure(segments: PartitionSegments, chain: readonly SegmentSpan[]): void {
@@ -229,11 +254,15 @@ export class LeaderTasks {
     }
     // The metrics stay current while the other job waits for the bucket.
     this.#planDeletion()
+    if (!context.ownership.hasConflict || this.#hasSkippedExpired) return
+    await context.inspectionSlots.run(this.#scope.signal, () => skipExpiredSegments(this.#scope))
+    this.#hasSkippedExpired = true
   }
 
   async #copy(): Promise<void> {
     const scope = this.#scope
     const { context, signal, partition } = scope
+    if (scope.isCurrent && !scope.log.config.isRemoteCopyDisabled) await scope.log.tier.rollIfOld()
     if ((await this.#chooseCopy()) === undefined) return
     await context.copySlots.run(signal, async () => {
       try {
@@ -246,6 +275,7 @@ export class LeaderTasks {
         this.#isCopyUnpublished = true
       } catch (error) {
         if (!scope.isCurrent) return
+        if (error instanceof NotYetError) throw error
         this.#hasFailedCopy = true
         context.count(partition.topic, 'copyErrors')
         throw error
@@ -256,18 +286,28 @@ export class LeaderTasks {
   }
 
   async #chooseCopy(): Promise<ClosedSegment | undefined> {
-    const { log, replica, context } = this.#scope
+    const { context, replica } = this.#scope
+    const next = await this.#findDueSegment()
+    if (next === undefined) return (this.#waiting = undefined)
+    const { baseOffset } = next
+    const isStable = next.nextOffset <= replica.lastStableOffset
+    if (this.#waiting?.baseOffset !== baseOffset || this.#waiting.isStable !== isStable)
+      this.#waiting = { baseOffset, isStable, sinceMs: context.host.clock.monotonicMs() }
+    if (isStable) return next
+    this.#onUncommitted()
+    return undefined
+  }
+
+  async #findDueSegment(): Promise<ClosedSegment | undefined> {
+    const { log, context, damagedCopies } = this.#scope
     const segments = this.#known()
     if (segments === undefined || log.config.isRemoteCopyDisabled) return undefined
     const shape = shapeOf(log)
     const local = log.tier.closedSegments(log.logStartOffset)
-    const copied = findCopiedEnd(spansOf(segments.finished(), shape), shape, local).offset
+    const copies = segments.finished().filter(({ segmentId }) => !damagedCopies.has(segmentId))
+    const copied = findCopiedEnd(spansOf(copies, shape), shape, local).offset
     const next = local.find(({ nextOffset }) => nextOffset > copied + 1)
     if (next === undefined) return undefined
-    if (next.nextOffset > replica.lastStableOffset) {
-      this.#onUncommitted()
-      return undefined
-    }
     const lag = resolveCopyLag(context.host.tieringOf(log.topic), log.config)
     if (lag === undefined) return next
     const ageMs = context.host.clock.wallMs() - (await log.tier.maxTimestampOf(next.baseOffset))

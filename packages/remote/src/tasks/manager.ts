@@ -3,6 +3,7 @@ import { Admin } from '@samsa/client'
 import { partitionKeyOf } from '../metadata/events.ts'
 import { MetadataTopic } from '../metadata/metadata-topic.ts'
 import type { PartitionSegments } from '../metadata/partition-segments.ts'
+import type { OffsetRange } from '../metadata/spans.ts'
 import { readTopicSettings } from '../metadata/topic-settings.ts'
 import { METADATA_TOPIC } from '../metadata/types.ts'
 import type { RemotePartition } from '../segments/types.ts'
@@ -10,12 +11,15 @@ import { Job } from '../work/job.ts'
 import { ByteQuota, Slots } from '../work/limits.ts'
 import { Problems, type Report } from '../work/problems.ts'
 import { Cleaner } from './cleaner.ts'
-import type { TaskContext } from './context.ts'
+import { confirmImage, type TaskContext } from './context.ts'
 import { DeletedTopics } from './deleted-topics.ts'
 import { GroupOffsets } from './group-offsets.ts'
-import { readIntactPartitionObject } from './own-objects.ts'
+import { requireCopies } from './inspect-copies.ts'
+import { POLL_MS, readIntactPartitionObject } from './own-objects.ts'
+import { Ownership } from './ownership.ts'
 import { PartitionTasks } from './partition-tasks.ts'
 import { PrefixClaim } from './prefix-claim.ts'
+import { RepairResponder } from './repair-responder.ts'
 import { SegmentIndex } from './segment-index.ts'
 import type {
   DeletedTopic,
@@ -23,11 +27,13 @@ import type {
   RemoteLogManager,
   SavedOffsets,
   TierCounters,
+  TieredLog,
   TierStatus,
 } from './types.ts'
 
 const OPERATION_MS_MAX = 15_000
 const ROUNDS_PER_SLOW_ROUND = 10
+const INSPECTED_PARTITIONS_MAX = 8
 const SETTLE_MS_MIN = 10_000
 const INTERVAL_MS_MAX = 2 ** 31 - 1
 
@@ -53,9 +59,12 @@ class Manager implements RemoteLogManager {
   readonly #cleaner: Cleaner
   readonly #deletedTopics: DeletedTopics
   readonly #storeCheck: Job
+  readonly #repairCheck: Job
   readonly #reportRetention: Report
   #timer: Timer
+  #pollTimer: Timer
   #rounds = 0
+  #incarnationIds = ''
 
   constructor(host: RemoteLogHost) {
     const context = (this.#context = this.#createContext(host))
@@ -66,15 +75,22 @@ class Manager implements RemoteLogManager {
     this.#cleaner = new Cleaner(context, signal)
     this.#deletedTopics = new DeletedTopics(context, signal)
     this.#reportRetention = context.problems.reporter('metadata-lost')
-    this.#storeCheck = new Job(
-      { ...context.jobSettings, signal },
-      {
-        run: () => context.claim.check(signal),
-        report: context.problems.reporter('store'),
-        failureText: 'Nothing is copied to remote storage or deleted there',
-      },
-    )
+    const polling = { ...context.jobSettings, backoffMsMax: POLL_MS, signal }
+    this.#storeCheck = new Job(polling, {
+      run: () => context.ownership.poll(signal),
+      report: context.problems.reporter('store'),
+      failureText: 'Nothing is copied to remote storage or deleted there',
+    })
+    const responder = new RepairResponder(context, () => {
+      // The tasks remember objects, gaps and failures that the repair has changed.
+      this.#endPartitions()
+      this.refresh()
+    })
+    // The other job reports a store that fails, and the command reports a broker that does not respond.
+    const unreported = { report: () => {}, failureText: '' }
+    this.#repairCheck = new Job(polling, { ...unreported, run: () => responder.poll(signal) })
     this.#timer = host.clock.setTimer(0, () => this.#runRound())
+    this.#pollTimer = host.clock.setTimer(0, () => this.#poll())
   }
 
   refresh(): void {
@@ -97,6 +113,13 @@ class Manager implements RemoteLogManager {
     metadata.refresh(replicas.map(({ log }) => log))
     copySlots.admit()
     deleteSlots.admit()
+    // A broker that has started waits until this one's object lists it.
+    const incarnationIds = host
+      .brokers()
+      .map(({ incarnationId }) => incarnationId)
+      .join()
+    if (incarnationIds !== this.#incarnationIds) this.#storeCheck.request()
+    this.#incarnationIds = incarnationIds
   }
 
   noteDeletedTopic(topic: DeletedTopic): void {
@@ -109,6 +132,17 @@ class Manager implements RemoteLogManager {
 
   readSavedOffsets(partition: RemotePartition): Promise<SavedOffsets | undefined> {
     return readIntactPartitionObject(this.#context.host.store, partition, this.#stop.signal)
+  }
+
+  checkOwnership(): Promise<void> {
+    return this.#context.ownership.check(this.#stop.signal)
+  }
+
+  requireCopies(log: TieredLog, ranges: readonly OffsetRange[]): Promise<void> {
+    const { signal } = this.#stop
+    return this.#context.inspectionSlots.run(signal, () =>
+      requireCopies(this.#context, log, ranges, signal),
+    )
   }
 
   status(): TierStatus {
@@ -124,12 +158,17 @@ class Manager implements RemoteLogManager {
     const { metadata, admin } = this.#context
     this.#stop.abort()
     this.#timer.cancel()
-    for (const tasks of this.#partitions.values()) tasks.end()
-    this.#partitions.clear()
+    this.#pollTimer.cancel()
+    this.#endPartitions()
     admin.close()
     await metadata.close()
     await this.#deletedTopics.idle()
     await this.#context.claim.idle()
+  }
+
+  #endPartitions(): void {
+    for (const tasks of this.#partitions.values()) tasks.end()
+    this.#partitions.clear()
   }
 
   #createContext(host: RemoteLogHost): TaskContext {
@@ -152,19 +191,19 @@ class Manager implements RemoteLogManager {
     const admin = new Admin(client)
     const problems = new Problems(clock, logger)
     const intervalMs = Math.min(host.number('remote.log.manager.task.interval.ms'), INTERVAL_MS_MAX)
+    const metadata = new MetadataTopic({
+      ...{ clock, random, disk, logger, nodeId, directory, settings, client, admin, problems },
+      layout: () => host.image().topics.byName(METADATA_TOPIC),
+      onChange: (entries) => this.#handleChange(entries),
+    })
+    const parts = { host, admin, problems, metadata, claim: new PrefixClaim(host) }
     return {
-      host,
-      admin,
-      problems,
-      metadata: new MetadataTopic({
-        ...{ clock, random, disk, logger, nodeId, directory, settings, client, admin, problems },
-        layout: () => host.image().topics.byName(METADATA_TOPIC),
-        onChange: (entries) => this.#handleChange(entries),
-      }),
-      claim: new PrefixClaim(host),
+      ...parts,
+      ownership: new Ownership({ ...parts, confirmImage: (signal) => confirmImage(parts, signal) }),
       groupOffsets: new GroupOffsets(admin, logger),
       copySlots: new Slots(() => host.number('remote.log.manager.copier.thread.pool.size')),
       deleteSlots: new Slots(() => host.number('remote.log.manager.expiration.thread.pool.size')),
+      inspectionSlots: new Slots(() => INSPECTED_PARTITIONS_MAX),
       quota: new ByteQuota(
         clock,
         () => host.number('remote.log.manager.copy.max.bytes.per.second'),
@@ -196,6 +235,12 @@ class Manager implements RemoteLogManager {
     this.index.notify()
   }
 
+  #poll(): void {
+    this.#pollTimer = this.#context.host.clock.setTimer(POLL_MS, () => this.#poll())
+    this.#storeCheck.request()
+    this.#repairCheck.request()
+  }
+
   #runRound(): void {
     const { host, metadata, groupOffsets, intervalMs } = this.#context
     const isSlowRound = this.#rounds++ % ROUNDS_PER_SLOW_ROUND === 0
@@ -207,7 +252,6 @@ class Manager implements RemoteLogManager {
     if (!isLeader) groupOffsets.forget()
     else if (isSlowRound || !groupOffsets.isKnown) void groupOffsets.read()
     if (!isSlowRound) return
-    this.#storeCheck.request()
     metadata.save()
     for (const name of this.#counters.keys())
       if (name !== '' && host.image().topics.byName(name) === undefined) this.#counters.delete(name)

@@ -10,6 +10,68 @@ import { codeOf } from '../work/problems.ts'
 export const CLUSTER_OBJECT = 'samsa-cluster.json'
 export const PARTITION_OBJECT = 'samsa-partition.json'
 export const OBJECT_BYTES_MAX: number = 16 * 1024 * 1024
+export const CONFLICT_OBJECT = 'samsa-conflict.json'
+export const BROKERS_DIRECTORY = 'samsa-brokers/'
+export const REPAIR_DIRECTORY = 'samsa-repair/'
+export const REPAIR_REQUEST: string = `${REPAIR_DIRECTORY}request.json`
+/** A running broker reads its own object and the repair request this often. */
+export const POLL_MS = 5000
+
+export const brokerObjectName = (id: NodeId): string => `${BROKERS_DIRECTORY}${id}.json`
+
+export interface BrokerObject {
+  readonly clusterId: string
+  readonly incarnationId: Uuid
+  readonly brokerEpoch: number
+  /** The brokers that were registered at the time of the write. */
+  readonly knownIncarnationIds: readonly Uuid[]
+  /** For each partition of the metadata topic that the broker has led, the last record that it read as the leader. */
+  readonly bookmarks: readonly Bookmark[]
+}
+
+export interface RepairRequest {
+  readonly id: Uuid
+  /** A record that the command has just written, so only the cluster that it repairs has it. */
+  readonly bookmark: Bookmark
+}
+
+export interface RepairResponse {
+  readonly brokerId: NodeId
+  /** Null until the broker has looked for the request's record. */
+  readonly hasRecord: boolean | null
+}
+
+export const repairResponsesOf = ({ id }: RepairRequest): string => `${REPAIR_DIRECTORY}${id}/`
+
+/** Reads an object whose name follows the prefix. Returns undefined if it is missing, and null if it is unreadable. */
+export async function readOwnObject<Content>(
+  store: SegmentStore,
+  name: string,
+  signal?: AbortSignal,
+): Promise<Content | null | undefined> {
+  const bytes = await readObject(store.objects, store.prefix + name, OBJECT_BYTES_MAX, signal)
+  if (bytes === undefined) return undefined
+  const decoded = decodeCheckedJson(bytes)
+  return typeof decoded === 'object' ? (decoded.content as Content) : null
+}
+
+export function writeOwnObject(
+  store: SegmentStore,
+  name: string,
+  content: object,
+  signal?: AbortSignal,
+): Promise<void> {
+  return store.objects.put(store.prefix + name, encodeCheckedJson(content), signal)
+}
+
+/** Returns the evidence of a clone that a broker has saved, if any. */
+export async function readConflict(
+  store: SegmentStore,
+  signal?: AbortSignal,
+): Promise<string | undefined> {
+  const conflict = await readOwnObject<{ evidence: string }>(store, CONFLICT_OBJECT, signal)
+  return conflict === null ? `${CONFLICT_OBJECT} exists` : conflict?.evidence
+}
 
 export interface GroupOffset {
   readonly groupId: string
@@ -90,7 +152,7 @@ export async function readPartitionObject(
 export async function readIntactPartitionObject(
   store: SegmentStore,
   partition: RemotePartition,
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<PartitionObject | undefined> {
   for (let attempt = 0; attempt < 2; attempt++) {
     try {

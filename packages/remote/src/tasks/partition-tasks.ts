@@ -3,6 +3,7 @@ import { spansOf } from '../metadata/spans.ts'
 import { Job } from '../work/job.ts'
 import type { TaskContext } from './context.ts'
 import { LeaderTasks } from './leader-tasks.ts'
+import { LocalDeletion } from './local-deletion.ts'
 import { findCopiedEnd } from './plans.ts'
 import { restoreProducers } from './restore-producers.ts'
 import { shapeOf, ReplicaScope } from './replica-scope.ts'
@@ -20,6 +21,7 @@ export class PartitionTasks {
   readonly scope: ReplicaScope
   readonly leader: LeaderTasks | undefined
   readonly #onPrepared: () => void
+  #localDeletion: LocalDeletion | undefined = undefined
   #producersJob: Job | undefined = undefined
   #timer: Timer | undefined = undefined
   #dueMs = Infinity
@@ -30,6 +32,10 @@ export class PartitionTasks {
     this.#onPrepared = onPrepared
     const { tier } = replica.log
     tier.forgetHighestRemoteOffset()
+    tier.setCopyCheck((wantedEnd) => {
+      this.#localDeletion ??= new LocalDeletion(this.scope, () => this.runSoon())
+      return this.#localDeletion.findSeenEnd(wantedEnd)
+    })
     this.runSoon()
     if (!replica.isLeader) return
     this.leader = new LeaderTasks(this.scope, {
@@ -67,6 +73,7 @@ export class PartitionTasks {
     this.scope.end()
     this.#timer?.cancel()
     tier.setRollListener(undefined)
+    tier.setCopyCheck(undefined)
     tier.forgetHighestRemoteOffset()
   }
 
@@ -92,6 +99,7 @@ export class PartitionTasks {
     this.#dueMs = Infinity
     // The jitter spreads the partitions of a node over the interval.
     this.runSoon(context.intervalMs * (1 - 0.2 * context.host.random.fraction()))
+    this.#localDeletion?.expireReport()
     const segments = isCurrent ? context.metadata.segmentsOf(partition) : undefined
     if (segments === undefined) return this.#suspend()
     if (log.tier.lacksProducers)
@@ -99,9 +107,7 @@ export class PartitionTasks {
     const shape = shapeOf(log)
     const spans = spansOf(segments.finished(), shape)
     const areKnown = this.leader?.run(segments, spans) ?? true
-    // If the store has lost the objects, the local segments are the only copies.
-    if (!areKnown || context.claim.isInDoubt || this.scope.lacksCopies)
-      return log.tier.forgetHighestRemoteOffset()
+    if (!areKnown) return log.tier.forgetHighestRemoteOffset()
     const { offset, epoch } = findCopiedEnd(
       spans,
       shape,

@@ -13,21 +13,16 @@ export class PrefixClaim {
   readonly #host: RemoteLogHost
   readonly #location: string
   readonly #file = new SerialQueue()
-  #wasSeen = false
-  #isInDoubt = false
+  /** The location in which this broker has seen the object; empty if there is none. */
+  #seenIn = ''
 
   constructor(host: RemoteLogHost) {
     this.#host = host
     this.#location = JSON.stringify([host.store.objects.location, host.store.prefix])
     void this.#withFile(async () => {
       const bytes = await readFileIfThere(host.disk, `${host.directory}/${FILE}`, FILE_BYTES_MAX)
-      this.#wasSeen = Buffer.from(bytes ?? []).toString() === this.#location
+      this.#seenIn = Buffer.from(bytes ?? []).toString()
     })
-  }
-
-  /** Whether the last check found that the object has vanished or names another cluster. */
-  get isInDoubt(): boolean {
-    return this.#isInDoubt
   }
 
   /** Claims the prefix if it is free. Rejects with REMOTE_FOREIGN_OBJECTS if it belongs to another cluster. */
@@ -36,7 +31,6 @@ export class PrefixClaim {
     const owner = clusterIdIn(
       (await readClusterObject(store, signal)) ?? (await this.#create(signal)),
     )
-    this.#isInDoubt = owner !== clusterId
     await this.#remember(owner === clusterId, signal)
     if (owner === clusterId) return
     const problem = owner === undefined ? 'names no cluster' : `names the cluster ${owner}`
@@ -59,14 +53,17 @@ export class PrefixClaim {
     await this.idle()
     // A folder that is not mounted looks like an empty bucket. Copies there would vanish at the next mount. Other
     // objects prove nothing, because requests that were running at the unmount write them there.
-    if (this.#wasSeen) {
+    const isMoved = this.#seenIn !== '' && [...this.#host.replicas()].length > 0
+    if (this.#seenIn === this.#location || isMoved) {
       // Another task may have created the object since the caller's read.
       const bytes = await readClusterObject(store, signal)
       if (bytes !== undefined) return bytes
-      this.#isInDoubt = true
+      const problem =
+        this.#seenIn === this.#location
+          ? `has vanished from ${store.objects.location}. If that is a folder, check that it is mounted`
+          : `is not in ${store.objects.location}. Set the store and rsm.config.key.prefix as before, ${this.#seenIn}`
       throw new TierError(
-        `${key} has vanished from ${store.objects.location}. If that is a folder, check that ` +
-          `it is mounted. If it was deleted on purpose, create the object with the text ${text}.`,
+        `${key} ${problem}. If the change is on purpose, create the object with the text ${text}.`,
       )
     }
     return createOnce(store.objects, key, Buffer.from(`${text}\n`), signal)
@@ -75,9 +72,10 @@ export class PrefixClaim {
   #remember(isOurs: boolean, signal: AbortSignal): Promise<void> {
     const { disk, directory } = this.#host
     return this.#withFile(async () => {
-      if (this.#wasSeen === isOurs || signal.aborted) return
-      this.#wasSeen = isOurs
-      await replaceFile(disk, directory, FILE, [Buffer.from(isOurs ? this.#location : '')])
+      const wasOurs = this.#seenIn === this.#location
+      if (wasOurs === isOurs || signal.aborted) return
+      this.#seenIn = isOurs ? this.#location : ''
+      await replaceFile(disk, directory, FILE, [Buffer.from(this.#seenIn)])
     })
   }
 

@@ -1,11 +1,11 @@
 import { type LeaderEpoch, SerialQueue, type Uuid } from '@samsa/base'
-import { isStoreError } from '@samsa/object-store/core'
-import { chainOf, epochAt, findGaps, type LogShape, spansOf } from '../metadata/spans.ts'
+import { chainOf, findGaps, type LogShape, spansOf } from '../metadata/spans.ts'
 import type { SegmentSpan } from '../metadata/types.ts'
-import type { RemotePartition, SegmentName, SegmentStore } from '../segments/types.ts'
-import { isUnreadableObject, TierError } from '../work/problems.ts'
+import type { RemotePartition } from '../segments/types.ts'
+import { TierError } from '../work/problems.ts'
 import { checkOwnership, type TaskContext } from './context.ts'
 import { describeCopiedEnd, hasNewOutcomes } from './copied-end.ts'
+import { inspectCopy } from './inspect-copies.ts'
 import { type PartitionObject, partitionObjectKey, writePartitionObject } from './own-objects.ts'
 import type { TieredLog, TieredReplica } from './types.ts'
 
@@ -25,12 +25,13 @@ export class ReplicaScope {
   readonly partition: RemotePartition
   readonly isLeader: boolean
   readonly leaderEpoch: LeaderEpoch
+  /** What is wrong with the recorded copies that `LocalDeletion` has found damaged, by segment ID. */
+  readonly damagedCopies: Map<Uuid, string> = new Map()
   readonly #stop = new AbortController()
   readonly #publications = new SerialQueue()
   #published: PartitionObject | undefined = undefined
   #publishedMs = -Infinity
   #isVerified = false
-  #lacksCopies = false
   /** Undefined until the first `publish` has listed the directory. */
   #extraSegmentIds: readonly Uuid[] | undefined = undefined
 
@@ -64,14 +65,8 @@ export class ReplicaScope {
     this.#stop.abort()
   }
 
-  /** Whether `publish` has found that the store is not the one to which the recorded segments were copied. */
-  get lacksCopies(): boolean {
-    return this.#lacksCopies
-  }
-
   /** Whether `publish` has work. A write is checked once later, because an earlier request may still replace it. */
   get isObjectStale(): boolean {
-    if (this.#lacksCopies) return true
     return this.#hasChanged || (!this.#isVerified && this.#objectAgeMs >= this.context.settleMs)
   }
 
@@ -88,7 +83,7 @@ export class ReplicaScope {
       if (stored !== undefined && stored.leaderEpoch > this.leaderEpoch) {
         throw new TierError(
           `${partitionObjectKey(store, partition)} has leader epoch ${stored.leaderEpoch}, and this broker has ` +
-            `${this.leaderEpoch}. If this lasts and no other copy of the cluster is in use, delete that object.`,
+            `${this.leaderEpoch}. If this lasts and no other copy of the cluster is in use, run "samsa tier repair".`,
         )
       }
       const isOurs = JSON.stringify(stored) === JSON.stringify(this.#published)
@@ -111,24 +106,22 @@ export class ReplicaScope {
   }
 
   /**
-   * The broker that copied a segment wrote the partition object first. If both are missing, this broker has another bucket,
-   * prefix or folder than that one, or it was emptied. Copies there would let all replicas delete their segments.
+   * If the store lacks the last segment that left the disk, and its partition object is from before that segment, all
+   * brokers may have an earlier copy of the bucket. New copies there would split the partition between two stores.
    */
   async #checkCopies(stored: PartitionObject | undefined): Promise<void> {
     const { context, log, partition, signal } = this
     const { store } = context.host
-    const last = (await this.#readChain()).at(-1)
-    const isObjectRecent =
-      last === undefined ||
-      (stored?.leaderEpoch ?? -1) >= epochAt(last.segment.leaderEpochs, last.endOffset)
-    this.#lacksCopies = !isObjectRecent && !(await hasManifest(store, last.segment, signal))
-    if (last === undefined || !this.#lacksCopies) return
-    this.ensureCurrent()
-    log.tier.forgetHighestRemoteOffset()
+    const last = (await this.#readChain()).findLast(
+      (it) => it.startOffset < log.localLogStartOffset,
+    )
+    const storedEnd = stored?.copiedEnd?.offset ?? 0
+    if (last === undefined || storedEnd > last.endOffset) return
+    if ((await inspectCopy(store, last.segment, signal)) === undefined) return
     throw new TierError(
       `${store.directoryOf(partition)} in ${store.objects.location} lacks the segments that were copied. Give all ` +
-        'brokers the same bucket or shared folder and the same rsm.config.key.prefix as before. ' +
-        adviseOnLostCopies(log.localLogStartOffset, last.endOffset + 1),
+        'brokers the same bucket or shared folder and the same rsm.config.key.prefix as before. If the objects are ' +
+        'lost, run "samsa tier repair".',
     )
   }
 
@@ -190,32 +183,6 @@ export class ReplicaScope {
       writtenMs: host.clock.wallMs(),
       bookmark,
     }
-  }
-}
-
-/** Deleting records ends the problem, but would also delete those whose only copy is now on disk. */
-function adviseOnLostCopies(localStart: number, copiedEnd: number): string {
-  const deleteRecords = `delete the records below offset ${copiedEnd}`
-  if (copiedEnd <= localStart) return `If the objects are lost, ${deleteRecords}.`
-  return (
-    `Offsets ${localStart} to ${copiedEnd - 1} are still on disk. If the objects of all of the topic's partitions are ` +
-    'lost, disable its tiering, and enable it a few minutes later to copy them again. Otherwise save those records, ' +
-    `and then ${deleteRecords}.`
-  )
-}
-
-async function hasManifest(
-  store: SegmentStore,
-  segment: SegmentName,
-  signal: AbortSignal,
-): Promise<boolean> {
-  try {
-    await store.readManifest(segment, signal)
-    return true
-  } catch (error) {
-    if (isStoreError(error, 'STORE_NOT_FOUND')) return false
-    if (isUnreadableObject(error)) return true
-    throw error
   }
 }
 

@@ -1,6 +1,7 @@
 import type { Clock, Disk, LeaderEpoch, Logger, NodeId, Offset, Random, Uuid } from '@samsa/base'
 import type { ProducerOptions } from '@samsa/client'
 import type { PartitionLog } from '@samsa/log'
+import type { OffsetRange } from '../metadata/spans.ts'
 import type { EpochStart, RemoteSegment, SegmentSpan } from '../metadata/types.ts'
 import type { RemotePartition, SegmentStore } from '../segments/types.ts'
 import type { TierProblem } from '../work/problems.ts'
@@ -48,6 +49,14 @@ export interface ClusterImage {
   }
 }
 
+/** A registered broker that writes a broker object. Earlier releases and Apache Kafka write none. */
+export interface TieredBroker {
+  readonly id: NodeId
+  readonly incarnationId: Uuid
+  readonly epoch: number
+  readonly isFenced: boolean
+}
+
 /** A topic's configs in the current image. The topic need not have a replica on this node. */
 export interface TopicTiering {
   /** `remote.storage.enable` */
@@ -79,6 +88,7 @@ export interface RemoteLogHost {
   readonly disk: Disk
   readonly logger: Logger
   readonly nodeId: NodeId
+  readonly incarnationId: Uuid
   readonly clusterId: string
   /** The caller closes it, after the manager. */
   readonly store: SegmentStore
@@ -91,6 +101,7 @@ export interface RemoteLogHost {
   /** Returns the current value of a broker config. */
   number(key: ManagerKey): number
   image(): ClusterImage
+  brokers(): readonly TieredBroker[]
   tieringOf(topicName: string): TopicTiering
   /** The leaders and followers on this node whose log is tiered. A replica must always be the same object. */
   replicas(): Iterable<TieredReplica>
@@ -197,6 +208,10 @@ export interface RemoteLogManager {
   catchUp(partition: RemotePartition): Promise<void>
   /** Reads what the last leader saved in the bucket. Undefined if nothing intact is there; rejects if the store fails. */
   readSavedOffsets(partition: RemotePartition): Promise<SavedOffsets | undefined>
+  /** Rejects unless the broker may rely on its store, as `Ownership` decides. */
+  checkOwnership(): Promise<void>
+  /** Rejects unless the store has intact copies of these offsets right now. */
+  requireCopies(log: TieredLog, ranges: readonly OffsetRange[]): Promise<void>
   /** Cheap enough for each scrape. */
   status(): TierStatus
   /** Cancels the tasks, and saves the snapshots. It waits for neither the bucket nor other brokers. */

@@ -1,5 +1,5 @@
 import { backoffMs, type Clock, messageOf, type Random, sleep } from '@samsa/base'
-import type { Report } from './problems.ts'
+import { NotYetError, type Report } from './problems.ts'
 
 /** A failure is reported once it has repeated this often or lasted this long, so that a failover raises no alarm. */
 const FAILURES_TO_REPORT = 3
@@ -45,21 +45,25 @@ export class Job {
     const endProblem = (): void => report(undefined)
     this.#isRunning = true
     let failures = 0
+    let waits = 0
     let sinceMs = 0
     while (this.#isRequested && !signal.aborted) {
       this.#isRequested = false
       if (failures === 0) sinceMs = clock.monotonicMs()
       try {
         await this.#work.run()
-        failures = 0
+        failures = waits = 0
         endProblem()
       } catch (error) {
         if (signal.aborted) break
-        failures += 1
-        if (failures >= FAILURES_TO_REPORT || clock.monotonicMs() - sinceMs >= FAILING_MS_TO_REPORT)
+        if (error instanceof NotYetError) waits += 1
+        else if (
+          ++failures >= FAILURES_TO_REPORT ||
+          clock.monotonicMs() - sinceMs >= FAILING_MS_TO_REPORT
+        )
           report(`${failureText}: ${messageOf(error)}`)
         const { backoffMs: firstMs, backoffMsMax } = this.#settings
-        await sleep(clock, backoffMs(failures, firstMs, backoffMsMax, random), signal)
+        await sleep(clock, backoffMs(failures + waits, firstMs, backoffMsMax, random), signal)
         this.#isRequested = true
       }
     }

@@ -58,6 +58,11 @@ export class ByteQuota {
     this.#burstSeconds = burstSeconds
   }
 
+  /** The monotonic time at which an upload last took bytes or waited for them. */
+  get usedAtMs(): number {
+    return this.#grantedAtMs
+  }
+
   async take(bytes: number, signal: AbortSignal): Promise<void> {
     this.#grant()
     this.#requested += bytes

@@ -27,6 +27,9 @@ export class TierError extends BrokerError {
   }
 }
 
+/** A job must wait for something that is expected soon. It is retried, and is not reported as a problem. */
+export class NotYetError extends TierError {}
+
 export const codeOf = (error: unknown): unknown => (error as { code?: unknown } | undefined)?.code
 
 /** Whether an object exists, but is corrupt or has an unsupported format. */

@@ -105,6 +105,8 @@ export interface PartitionFetcherOwner {
  * flight (see `LogUse`).
  */
 export class PartitionFetcher implements SessionMember {
+  /** If set, the follower fetches all of the leader's local records, because their copies may be damaged. */
+  hasFailedTierStart = false
   readonly partition: FollowedPartition
   readonly leader: NodeId
   readonly leaderEpoch: LeaderEpoch
@@ -228,9 +230,10 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /** The download does not count as a use of the log, so that a slow bucket delays no change of leader. */
-  async #startFromTier({ logStartOffset, point }: TierStart): Promise<void> {
+  async #startFromTier(start: TierStart): Promise<void> {
+    const { logStartOffset, point } = start
     try {
-      const state = await point.load()
+      const state = await point.load(start)
       if (this.isOver) return
       await this.#work(async () => {
         const { logEndOffset: from } = this.#log
@@ -242,6 +245,7 @@ export class PartitionFetcher implements SessionMember {
       })
     } catch (error) {
       if (this.isOver) return
+      this.hasFailedTierStart = true
       this.#enter(onTierUnavailable(this.#state, (error as Error).message, this.#params))
       this.#owner?.onChange(this)
     }

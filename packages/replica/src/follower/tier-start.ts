@@ -52,7 +52,11 @@ export async function requestTierStarts(
       return replication.onLeaderRangeError(start?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)
     const { log } = partition
     const logStartOffset = offset(Math.max(start.offset, log.logStartOffset))
-    const skipsLocal = tier.settings().startsAtPendingUpload && log.logEndOffset <= logStartOffset
+    const skipsLocal =
+      tier.settings().startsAtPendingUpload &&
+      log.logEndOffset <= logStartOffset &&
+      !replication.hasFailedTierStart
+    const leaderLocalStartOffset = offset(local?.offset ?? logStartOffset)
     // After an unclean election, every segment before one of the offsets may end in another history.
     for (const target of skipsLocal ? [pending, local] : [local, pending]) {
       if (target === undefined || target.offset <= Math.max(logStartOffset, log.logEndOffset))
@@ -60,7 +64,8 @@ export async function requestTierStarts(
       const point = await findPoint(replication, target, (epoch) =>
         epochEnds.find(replication, epoch),
       )
-      if (point !== undefined) return replication.onTierStart({ logStartOffset, point })
+      if (point !== undefined)
+        return replication.onTierStart({ logStartOffset, leaderLocalStartOffset, point })
     }
     replication.onTierStart(NO_SEGMENT)
   })

@@ -21,13 +21,17 @@ export interface RestartPoint {
   readonly nextOffset: Offset
   /** The leader epoch of the segment's last offset. */
   readonly lastEpoch: LeaderEpoch
-  /** Downloads the state at `nextOffset`. Rejects with an error whose message says what is wrong. */
-  load(): Promise<Omit<TierRestart, 'logStartOffset'>>
+  /**
+   * Downloads the state at `nextOffset`, and checks the copies of the local records that the follower drops or skips.
+   * Rejects with an error whose message says what is wrong.
+   */
+  load(start: TierStart): Promise<Omit<TierRestart, 'logStartOffset'>>
 }
 
 /** Where a follower continues. */
 export interface TierStart {
   readonly logStartOffset: Offset
+  readonly leaderLocalStartOffset: Offset
   readonly point: RestartPoint
 }
 

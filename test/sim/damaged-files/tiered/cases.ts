@@ -5,6 +5,7 @@ import { createSegmentStore } from '@samsa/remote'
 import { checkStore } from '@samsa/remote/tools'
 import { removeRecursively } from '../../cluster/cluster-node.ts'
 import type { ClusterWorld } from '../../cluster/cluster-world.ts'
+import { repair } from '../../tiered/repair.ts'
 import { type DamageCase, listCases, type Outcome, type RunnableCase } from '../cases.ts'
 import type { Change } from '../damages.ts'
 import type { Missing } from '../read-back.ts'
@@ -231,10 +232,10 @@ class TieredCase {
       await repairAndStart(world)
     })
     await this.#writeAndCopy()
-    const advice = (await fetchProblems(world)).filter((it) => it.endsWith('delete that object.'))
-    for (const key of this.#bucket.objects.keys())
-      if (advice.some((it) => it.includes(key))) this.#bucket.objects.delete(key)
-    if (advice.length > 0) await world.operator.sleep(SETTLE_MS)
+    if ((await fetchProblems(world)).some((it) => it.includes('samsa tier repair'))) {
+      await repair({ admin: world.admin, client: world.operator.options, bucket: this.#bucket })
+      await world.operator.sleep(SETTLE_MS)
+    }
     if (this.#one.directory.includes(METADATA_TOPIC))
       await this.#requireEverything('after a repair')
     else if ((await this.#readBack()).some(({ isLast }) => isLast === true))

@@ -44,6 +44,7 @@ export const tieredKinds: readonly TieredKind[] = [
   inBucket('*.rsm-manifest', '.*\\.rsm-manifest'),
   inBucket('samsa-partition.json', '.*/samsa-partition\\.json'),
   inBucket('samsa-cluster.json', 'samsa-cluster\\.json'),
+  inBucket('samsa-brokers/N.json', 'samsa-brokers/\\d\\.json'),
   inBucket(
     'a whole segment',
     '.*/(?<unit>\\d+)-[^/]*',

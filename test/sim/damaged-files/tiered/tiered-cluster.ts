@@ -99,7 +99,7 @@ export function prepareTieredCluster({ role, stop }: Setup): Promise<StoppedClus
     await write(plain, written, 'plain', 4)
     await admin.deleteRecords([{ topic: TOPIC, partition: 0, beforeOffset: DELETED_BELOW }])
     // Copies, deletions, the snapshot and the high watermark checkpoint all happen within this time.
-    await operator.sleep(15_000)
+    await operator.sleep(30_000)
     const stopped = await stopNodes(world, { role, stop, properties })
     return { ...stopped, files: new Map([...stopped.files, ...objectsOf(bucket)]), backup, written }
   })
