@@ -67,11 +67,8 @@ export function compareSchemas(
   return directions.flatMap((direction) => {
     const isReaderNew = direction === 'backward'
     const [reader, writer] = isReaderNew ? [proposed, old] : [old, proposed]
-    const found = explainSchemaErrors(
-      `cannot compare ${proposed.label} with ${earlier}`,
-      () =>
-        reader.parsed[method]?.(writer.parsed, { policy, isReaderNew, budget: new StepBudget() }) ??
-        [],
+    const found = explainSchemaErrors(`cannot compare ${proposed.label} with ${earlier}`, () =>
+      reader.parsed[method](writer.parsed, { policy, isReaderNew, budget: new StepBudget() }),
     )
     return found.map(({ type, field, description, example = null, fix }) => {
       return {

@@ -26,7 +26,7 @@ export interface ParsedSchema {
   /** Lists why this schema cannot read all data of `writer`, which has the same format. */
   compare(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[]
   /** Lists the changes that `compare` accepts, as Confluent does, although this schema alters or rejects values of `writer`. */
-  listWarnings?(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[]
+  listWarnings(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[]
   /** Only Protobuf has a layout. */
   describeLayout?(): MessageLayout
   /** Returns TypeScript declarations for the JSON that `samsa consume` prints. `name` is for a root type without one. */
