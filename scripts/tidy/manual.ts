@@ -10,12 +10,12 @@ const INDEX = 'docs/README.md'
  */
 const wordBudgets: Readonly<Record<string, number>> = {
   'Start and develop': 13_200,
-  'Operate and secure': 26_050,
-  Kubernetes: 17_700,
-  Services: 27_400,
+  'Operate and secure': 26_850,
+  Kubernetes: 17_575,
+  Services: 27_575,
   Performance: 4000,
-  Reference: 56_275,
-  Contributors: 48_925,
+  Reference: 55_825,
+  Contributors: 48_525,
 }
 
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0
