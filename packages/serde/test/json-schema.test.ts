@@ -178,11 +178,19 @@ test.each<[string, Record<string, object>]>([
       },
     },
   ],
+  [
+    'a downloaded file in an import path',
+    {
+      'main.json': { properties: { a: string, b: { $ref: id('v1/t.json').$id } } },
+      't.json': string,
+      'vendor/t.json': integer,
+    },
+  ],
 ])('references reach %s', async (_, files) => {
   const paths = Object.keys(files)
   const text = JSON.stringify(files[paths[0]!])
   const imports = await findImports(
-    { path: paths[0]!, format: 'JSON', text },
+    { path: paths[0]!, format: 'JSON', text, folders: ['vendor'] },
     {
       readText: async (path) => JSON.stringify(files[path]),
       isFile: async (path) => path in files,

@@ -25,7 +25,7 @@ import { type Declaration, hasNames, inferTypes, Members } from './json-schema-m
 export const NAMESPACE = 'io.confluent.connect.json'
 export const ONE_OF: string = `${NAMESPACE}.OneOf`
 export const ENUM: string = `${NAMESPACE}.Enum`
-/** Sinks know this name, and use a JSON column if they have one. */
+/** Debezium's name for a string that holds JSON. */
 const JSON_TEXT = 'io.debezium.data.Json'
 
 /** Sinks expand shared definitions, which can multiply them. Parquet takes 20,000 fields. */

@@ -220,8 +220,16 @@ class ImportFinder {
     return (
       (isRelative ? await this.#locateByPath(exact, folders) : undefined) ??
       (await this.#locateByName(uri, likely)) ??
-      this.#locateByPath(paths, folders)
+      (await this.#locateByPath(paths, folders)) ??
+      (isRelative ? undefined : this.#locateDownloaded(uri))
     )
+  }
+
+  /** A copy of a published schema may have no `$id`. Its name alone is trusted only in the folders that the user gave. */
+  async #locateDownloaded(uri: string): Promise<string | undefined> {
+    const path = await this.#locateByPath([basename(uri)], this.#file.folders ?? [])
+    if (path === undefined) return undefined
+    return outlineSchema('JSON', await this.#readText(path)).name === undefined ? path : undefined
   }
 
   async #locateByPath(
