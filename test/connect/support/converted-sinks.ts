@@ -268,8 +268,6 @@ async function checkSql(
 /** Whether a cell in PostgreSQL's JSON, or a part of a JSON column, has a value. */
 function isStored(cell: Json | undefined, value: Value, schema: Schema): boolean {
   if (value === null) return (cell ?? null) === null
-  if (schema.name === 'io.debezium.data.Json')
-    return cell === value || isDeepStrictEqual(cell, parseJson(value as string))
   if (schema.type === 'struct')
     return (
       isJsonObject(cell) &&
