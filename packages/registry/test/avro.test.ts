@@ -347,7 +347,12 @@ describe('warnings', () => {
     ['FIELD_ALIAS_IGNORED Order.x.b {"x":{"a":1}}', record('m.R', a), record('n.R', renamed)],
     ['INVALID_DEFAULT_VALUE Order.x.b {"x":{}}', record('R'), added('string', null)],
     ['INVALID_DEFAULT_VALUE Order.x.b {"x":{}}', record('R'), added(['string', 'null'], null)],
-    ['INVALID_DEFAULT_VALUE Order.x.b {"x":{}}', record('R'), added(decimal(9, 2), '0.00')],
+    [
+      'UNION_BRANCH_CHANGED Order.x {"x":"A"}',
+      color('A'),
+      ['null', { ...color('A'), namespace: 'n' }],
+    ],
+    ['DECIMAL_DEFAULT_MISREAD Order.x.b {"x":{}}', record('R'), added(decimal(9, 2), '0.00')],
     [
       'UNION_BRANCH_CHANGED Order.x {"x":{"n.R":{}}}',
       [record('m.R'), record('n.R')],

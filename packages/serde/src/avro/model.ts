@@ -82,6 +82,13 @@ export function isCollection(type: AvroType): type is CollectionType {
   return type.kind === 'array' || type.kind === 'map'
 }
 
+/** Lists the types of a record's fields, of a union's branches or of a collection's elements. */
+export function listInnerTypes(type: AvroType): readonly AvroType[] {
+  if (type.kind === 'record') return [...type.fields.values()].map((field) => field.type)
+  if (type.kind === 'union') return type.branches
+  return isCollection(type) ? [type.element] : []
+}
+
 /** The name that identifies a type among the branches of a union. */
 export function branchNameOf(type: AvroType): string {
   return isNamed(type) ? type.name.full : type.kind

@@ -12,7 +12,7 @@ import {
   type EnumType,
   type Field,
   type FixedType,
-  isCollection,
+  listInnerTypes,
   type Name,
   type Named,
   type NamedType,
@@ -88,9 +88,7 @@ export function parseAvroLeniently({ text, references }: SchemaSource): AvroType
   const used = new Set([root])
   for (const type of used) {
     if (missing.has(type)) failUndefined(missing.get(type)!)
-    if (isCollection(type)) used.add(type.element)
-    if (type.kind === 'union') for (const branch of type.branches) used.add(branch)
-    if (type.kind === 'record') for (const field of type.fields.values()) used.add(field.type)
+    for (const inner of listInnerTypes(type)) used.add(inner)
   }
   return root
 }

@@ -144,8 +144,8 @@ export function checkDefault(
 ): Warning | undefined {
   const { type, default: json } = field
   if (json === undefined) return undefined
-  const warn = (problem: string, fix: string): Warning => ({
-    type: 'INVALID_DEFAULT_VALUE',
+  const warn = (problem: string, fix: string, code = 'INVALID_DEFAULT_VALUE'): Warning => ({
+    type: code,
     description: `The default ${shorten(writeJson(json))} of ${subject.name} in ${nameReader(subject)} ${problem}.`,
     fix: subject.isReaderNew
       ? fix
@@ -167,6 +167,7 @@ export function checkDefault(
     return warn(
       "is read as a decimal's bytes, not as its digits",
       'Write the bytes of the unscaled value. For zero, each byte is \\u0000.',
+      'DECIMAL_DEFAULT_MISREAD',
     )
   return undefined
 }

@@ -7,12 +7,13 @@ import {
   type Field,
   isCollection,
   isNamed,
+  listInnerTypes,
   type NamedType,
   type RecordType,
   shorten,
   type UnionType,
 } from '@samsa/serde/avro-schema'
-import type { CompareOptions, Incompatibility } from '../parsed-schema.ts'
+import type { CompareOptions, Incompatibility, StepBudget } from '../parsed-schema.ts'
 import { acceptsName, canAlias, findDifferences, isPromotion, type Step } from './compare.ts'
 import { ExampleWriter } from './examples.ts'
 import { nameRoute } from './explain.ts'
@@ -52,6 +53,29 @@ function matches(reader: AvroType, writer: AvroType): boolean {
 /** The decoder compares full names, after it has applied the reader's aliases. */
 function hasFullName(reader: NamedType, { name }: NamedType): boolean {
   return reader.name.full === name.full || reader.aliases.has(name.full)
+}
+
+/** The decoder pairs the branches of two unions by position if nothing in them differs but namespaces. */
+function haveSameLayout(
+  readers: readonly AvroType[],
+  writers: readonly AvroType[],
+  budget: StepBudget,
+): boolean {
+  const describe = (branches: readonly AvroType[]): string => {
+    const types = new Set<AvroType>([{ kind: 'union', branches }])
+    const parts: unknown[] = []
+    for (const type of types) {
+      if (type.kind === 'enum') parts.push([...type.symbols])
+      if (type.kind === 'record') parts.push([...type.fields.keys()])
+      for (const child of listInnerTypes(type)) {
+        budget.spend()
+        parts.push(isNamed(child) ? child.name.simple : child.kind)
+        types.add(child)
+      }
+    }
+    return JSON.stringify(parts)
+  }
+  return describe(readers) === describe(writers)
 }
 
 function listValueTypes(type: AvroType): readonly AvroType[] {
@@ -141,11 +165,11 @@ class WarningFinder {
     if (reader === undefined) return
     this.#visit({ ...pair, reader, path: `${pair.path}/${branches.indexOf(reader)}` })
     if (!isNamed(reader) || !isNamed(writer)) return
-    const report = (effect: string, fix: string): void =>
+    const report = (effect: string, fix?: string): void =>
       this.#report(pair, (subject) => ({
         type: 'UNION_BRANCH_CHANGED',
         description: `The branch ${shorten(writer.name.full)} of ${subject.name} ${effect} in ${nameReader(subject)}.`,
-        fix,
+        fix: fix ?? fixName(reader, writer, subject),
       }))
     const last = route.at(-1)
     const siblings = last?.kind === 'branch' ? last.writer.branches : []
@@ -157,6 +181,9 @@ class WarningFinder {
           'cannot be read by the branch of that name, which decoders choose,',
           `Undo the changes to ${shorten(reader.name.full)}.`,
         )
+    } else if (reader.kind !== 'record') {
+      if (!haveSameLayout(branches, siblings, budget))
+        report('is rejected by Avro for Java, because it has another namespace')
     } else if (
       candidates.length > 1 ||
       siblings.some((each) => each !== writer && matches(reader, each))
