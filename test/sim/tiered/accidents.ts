@@ -8,6 +8,8 @@ import { PARTITIONS, TOPIC } from './ledger.ts'
 import { repair } from './repair.ts'
 
 const CHECK_MS = 500
+/** By content and not by key, because a retried request of the upload can write the object again. */
+const truncated = new WeakSet<Uint8Array>()
 
 interface Copy {
   /** The key without its suffix. */
@@ -19,13 +21,17 @@ interface Copy {
 
 /** Lists a partition's undamaged segments by offset, without the code under test. */
 function listCopies(world: CampaignWorld, partition: number): Copy[] {
-  const { damagedKeys, objects } = world.bucket
+  const { objects } = world.bucket
   const directory = `${TOPIC}-${world.logsOf(partition)[0]?.topicId}/${partition}/`
   const copies: Copy[] = []
   for (const [key, bytes] of objects) {
     if (!key.startsWith(directory) || !key.endsWith('.rsm-manifest')) continue
     const stem = key.replace(/[^.]*$/, '')
-    if ([key, `${stem}log`, `${stem}indexes`].some((it) => !objects.has(it) || damagedKeys.has(it)))
+    if (
+      [key, `${stem}log`, `${stem}indexes`].some(
+        (it) => !objects.has(it) || truncated.has(objects.get(it)!),
+      )
+    )
       continue
     const manifest = JSON.parse(Buffer.from(bytes).toString()) as { remoteLogSegmentMetadata: Copy }
     copies.push({ ...manifest.remoteLogSegmentMetadata, stem })
@@ -88,9 +94,10 @@ async function damageObjects(world: CampaignWorld): Promise<void> {
     for (const key of (random.chance(0.4) ? suffixes : [random.pick(suffixes)]).map(
       (it) => stem + it,
     )) {
-      bucket.damagedKeys.add(key)
+      const shorter = bucket.objects.get(key)!.slice(0, -1)
+      truncated.add(shorter)
       if (random.chance(0.7)) bucket.objects.delete(key)
-      else bucket.objects.set(key, bucket.objects.get(key)!.slice(0, -1))
+      else bucket.objects.set(key, shorter)
     }
   }
   await world.configure(world.localRetention)

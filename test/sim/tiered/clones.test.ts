@@ -55,7 +55,8 @@ test('the clone of an idle, running cluster can neither delete nor repair', thor
     const before = listSegments(cluster)
     const clone = new Clone(cluster, ['c1', 'b2'], cluster.client)
     await clone.start(cluster.settings.join('\n'))
-    await clone.admin.deleteTopic('t')
+    // This writes nothing to the metadata topic before the deletion, so no bookmark shows the clone.
+    await clone.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 20 }])
     await cluster.sleep(30_000)
     expect(listSegments(cluster)).toEqual(before)
     await expect(repair({ admin: clone.admin, client: clone.client, bucket })).rejects.toThrow(
