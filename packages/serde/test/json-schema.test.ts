@@ -93,6 +93,13 @@ test('a pattern that backtracks without end is interrupted', { tags: 'thorough' 
   expect(() => validate({ pattern: '^(?!b)(a+)+$' }, `${'a'.repeat(100)}!`)).toThrow('took over')
 })
 
+test('the time limit of backtracking is for a whole record', { tags: 'thorough' }, () => {
+  const schema = new JsonSchema({ format: 'JSON', text: '{"items":{"pattern":"^(?!(a+)+$)"}}' })
+  const slow = JSON.stringify(Array(4000).fill(`${'a'.repeat(18)}!`))
+  expect(() => schema.validate(slow)).toThrow('took over')
+  expect(() => schema.validate('["b","a"]')).toThrow('Field 1 must match')
+})
+
 // In the first file of each case, the property a is a string and b is an integer.
 test.each<[string, Record<string, object>]>([
   [

@@ -1,5 +1,6 @@
 import { type Context, createContext, Script } from 'node:vm'
 import {
+  type Constraints,
   loadJsonSchema,
   type SchemaNode,
   type SchemaPattern,
@@ -7,7 +8,6 @@ import {
   targetOf,
   tryRegExp,
   Validator,
-  type ValidatorOptions,
   type Violation,
 } from '../json-schema/index.ts'
 import { isJsonObject, type Json, type JsonObject, parseJson, stringifyJson } from '../json.ts'
@@ -17,6 +17,7 @@ import { SerdeError, translateErrors } from '../serde-error.ts'
 
 /** Another registry may have accepted a larger schema than Samsa's would. */
 export const LOAD_STEPS_MAX = 20_000_000
+/** The time for a record that needs backtracking. It gets as much again for each million characters. */
 const BACKTRACKING_MS_MAX = 1000
 /** Finds every number that a double could round, and some text that only looks like one. */
 const LONG_NUMBER = /(?:^|[:,[])\s*-?\d(?:[\d.]{15}|[\d.]*[eE])/
@@ -30,7 +31,8 @@ export function createRecordBudget(length: number): StepBudget {
 export class JsonSchema {
   readonly recordName: string | undefined
   readonly #source: SchemaSource
-  readonly #options: ValidatorOptions = { depthMax: Infinity, backtrack: createBacktracker() }
+  readonly #regexes = new Map<string, RegExp>()
+  #sandbox: { readonly context: Context; readonly script: Script } | undefined
   /** Is loaded by the first validation, because reading a record needs no valid schema. */
   #root: SchemaNode | undefined
 
@@ -45,15 +47,54 @@ export class JsonSchema {
   validate(text: string): void {
     const { all } = (this.#root ??= this.#load())
     const rounded = translateErrors('record', 'Invalid JSON', () => JSON.parse(text) as Json)
-    const validator = new Validator(createRecordBudget(text.length), this.#options)
-    const isValid = translateErrors('record', 'Cannot validate the value', () =>
-      validator.accepts(all, LONG_NUMBER.test(text) ? parseJson(text) : rounded),
-    )
-    if (isValid) return
-    const violation = validator.violation!
+    const violation = translateErrors('record', 'Cannot validate the value', () => {
+      const value = LONG_NUMBER.test(text) ? parseJson(text) : rounded
+      const validator = new Validator(createRecordBudget(text.length), { depthMax: Infinity })
+      const validity = validator.accepts(all, value)
+      if (validity === undefined) return this.#backtrack(all, value, text.length)
+      return validity ? undefined : validator.violation!
+    })
+    if (violation === undefined) return
     const where =
       violation.path.length === 0 ? 'The value' : `Field ${violation.path.join('/').slice(0, 200)}`
     throw new SerdeError('record', `${where} ${describeViolation(violation)}.`)
+  }
+
+  /**
+   * Lookaround and backreferences need `RegExp`, which can take exponential time. Only a script can be interrupted, and
+   * each run starts a thread, so one run validates the whole record.
+   */
+  #backtrack(all: Constraints, value: Json, length: number): Violation | undefined {
+    let source = ''
+    const validator = new Validator(createRecordBudget(length), {
+      depthMax: Infinity,
+      backtrack: (pattern, text) => {
+        source = pattern.source
+        if (!this.#regexes.has(source)) this.#regexes.set(source, compileRegExp(pattern))
+        return this.#regexes.get(source)!.test(text)
+      },
+    })
+    const { context, script } = (this.#sandbox ??= {
+      context: createContext(),
+      script: new Script('run()'),
+    })
+    const timeout = Math.round(BACKTRACKING_MS_MAX * (1 + length / 1e6))
+    context['run'] = () => validator.accepts(all, value)
+    try {
+      return script.runInContext(context, { timeout, displayErrors: false })
+        ? undefined
+        : validator.violation!
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
+      // The interruption may have left the caches of a compiled pattern half updated.
+      this.#root = undefined
+      throw new SerdeError(
+        'record',
+        `Matching the pattern "${shorten(source)}" took over ${timeout} ms. Write it without lookaround and backreferences.`,
+      )
+    } finally {
+      context['run'] = undefined
+    }
   }
 
   #load(): SchemaNode {
@@ -66,31 +107,13 @@ export class JsonSchema {
   }
 }
 
-/** Lookaround and backreferences need `RegExp`, which can take exponential time. Only a script can be interrupted. */
-function createBacktracker(): NonNullable<ValidatorOptions['backtrack']> {
-  let context: Context | undefined
-  let script: Script | undefined
-  return ({ source }: SchemaPattern, text, budget) => {
-    const regex = tryRegExp(source, 'u') ?? tryRegExp(source, '')
-    if (regex === undefined)
-      throw new SerdeError(
-        'schema',
-        `Invalid JSON schema: the pattern "${shorten(source)}" is not in JavaScript's syntax.`,
-      )
-    context = Object.assign(context ?? createContext(), { regex, text })
-    script ??= new Script('regex.test(text)')
-    const startMs = performance.now()
-    try {
-      return script.runInContext(context, { timeout: BACKTRACKING_MS_MAX }) === true
-    } catch {
-      throw new SerdeError(
-        'record',
-        `Matching the pattern "${shorten(source)}" took over ${BACKTRACKING_MS_MAX} ms. Write it without lookaround and backreferences.`,
-      )
-    } finally {
-      budget.spend(1000 * (performance.now() - startMs))
-    }
-  }
+function compileRegExp({ source }: SchemaPattern): RegExp {
+  const regex = tryRegExp(source, 'u') ?? tryRegExp(source, '')
+  if (regex !== undefined) return regex
+  throw new SerdeError(
+    'schema',
+    `Invalid JSON schema: the pattern "${shorten(source)}" is not in JavaScript's syntax.`,
+  )
 }
 
 const UNITS = { string: 'characters', array: 'items', object: 'properties' }

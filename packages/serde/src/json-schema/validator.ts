@@ -21,7 +21,7 @@ export interface ValidatorOptions {
   /** The result is unknown below this many nested subschemas. */
   readonly depthMax?: number
   /** Runs a pattern that cannot be matched in linear time. */
-  readonly backtrack?: (pattern: SchemaPattern, text: string, budget: StepBudget) => boolean
+  readonly backtrack?: (pattern: SchemaPattern, text: string) => boolean
 }
 
 /** Why a value is invalid. */
@@ -267,9 +267,7 @@ export class Validator {
   }
 
   #matches(pattern: SchemaPattern, text: string): Validity {
-    return (
-      pattern.matches(text, this.budget) ?? this.#options.backtrack?.(pattern, text, this.budget)
-    )
+    return pattern.matches(text, this.budget) ?? this.#options.backtrack?.(pattern, text)
   }
 
   #hasAll(object: JsonObject, names: readonly string[]): boolean {
