@@ -75,15 +75,19 @@ test('an unknown schema ID is a bad record', async () => {
 })
 
 test('without auto.register.schemas, the schema is looked up under the subject of the strategy', async () => {
+  const schemaText = 'syntax="proto3"; package p; message A {} message B { int64 a = 1; }'
   const url = await serve((request) => [
     200,
-    { id: request.url!.startsWith('/subjects/t-p.B?') ? 9 : 0 },
+    {
+      id: request.url!.startsWith('/subjects/t-p.B?') ? 9 : 0,
+      schemaType: 'PROTOBUF',
+      schema: schemaText,
+    },
   ])
   const serde = open(url, {
     'auto.register.schemas': 'false',
     'value.subject.name.strategy': 'a.TopicRecordNameStrategy',
   })
-  const schemaText = 'syntax="proto3"; package p; message A {} message B { int64 a = 1; }'
   const encoder = await serde.createEncoder({
     topic: 't',
     part: 'value',
@@ -222,4 +226,19 @@ test('ambiguous message indexes and unknown fields are warnings, and a property 
     expect.stringContaining('M.B or M.A'),
     expect.stringContaining('field number 2 of M.A'),
   ])
+})
+
+test('a Protobuf record has the message indexes of the text that the registry has stored', async () => {
+  const [a, b] = ['message A { optional int32 a = 1; }', 'message B { optional int32 b = 1; }']
+  const serde = open(
+    await serve(() => [200, { id: 1, schemaType: 'PROTOBUF', schema: `message M { ${b} ${a} }` }]),
+  )
+  const encoder = await serde.createEncoder({
+    topic: 't',
+    part: 'value',
+    format: 'PROTOBUF',
+    schemaText: `message M { ${a} ${b} }`,
+    recordName: 'A',
+  })
+  expect(await serde.decode(encoder.encode('{"a":1}'))).toBe('{"a":1}')
 })

@@ -113,7 +113,11 @@ export class RegistryClient {
     const { schemaId, usesLatest } = this.settings
     if (schemaId !== undefined) return this.checkRules(await this.getById(schemaId, subject))
     if (own === undefined || usesLatest) return this.checkRules(await this.getLatest(subject))
-    return this.checkRules({ ...own, ...(await this.#register(subject, own)) })
+    const registered = this.checkRules({ ...own, ...(await this.#register(subject, own)) })
+    // Consumers decode with the stored text, which may have other message indexes or `optional` labels.
+    return own.format === 'PROTOBUF'
+      ? this.checkRules(await this.getById(registered.id, subject))
+      : registered
   }
 
   /** Throws if writing with a schema would leave out a rule, such as the encryption of a field. */
