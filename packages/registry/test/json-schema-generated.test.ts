@@ -94,7 +94,9 @@ function checkPairs(numRuns: number, valueCount: number) {
       }
       const broken = values.filter((value) => writerAccepts(value) && !readerAccepts(value))
       if (found.length === 0) counts.compatible++
-      const warnings = compare(pair[w], pair[r], 'listWarnings')
+      const warnings = compare(pair[w], pair[r], 'listWarnings').filter(
+        ({ type }) => type !== 'NOT_COMPARED',
+      )
       for (const { type, example } of warnings)
         expect([writerAccepts(example!), readerAccepts(example!)]).toEqual([
           true,

@@ -397,6 +397,15 @@ describe('warnings', () => {
   const withDefault = (value: number, rest = {}) => open({ a: { default: value } }, rest)
   const needs = (...required: string[]) => ({ type: 'object', required })
 
+  test('a search that ends at its limit says so', { tags: 'thorough' }, () => {
+    const choices = (first: number) => ({
+      oneOf: Array.from({ length: 300 }, (_, index) =>
+        open({ kind: { const: (first + index) % 300 } }, needs('kind')),
+      ),
+    })
+    expect(warn(choices(0), choices(1)).at(-1)?.type).toBe('NOT_COMPARED')
+  })
+
   test.each<[string, object, object, string, CompareOptions['policy']?]>([
     ['a required property with a default', withDefault(1), withDefault(1, needs('a')), '{}'],
     ['a required name without a property', withDefault(1), withDefault(1, needs('b')), '{}'],

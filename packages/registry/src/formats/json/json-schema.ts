@@ -27,21 +27,33 @@ const STEPS_PER_EXAMPLE_MAX = 100_000
 const STEPS_FOR_ALL_EXAMPLES_MAX = 400_000
 const EXAMPLE_LENGTH_MAX = 65_536
 
+const NOT_COMPARED: Incompatibility = {
+  type: 'NOT_COMPARED',
+  path: '#/',
+  field: '(root)',
+  description:
+    'The search for changes that alter or reject values stopped at its limit, so it may have missed some.',
+  example: undefined,
+  fix: 'Review the changes yourself.',
+}
+
 export const parseJsonSchema: ParseSchema = (source, budget) => {
   const { root, problems } = loadJsonSchema(source, budget)
   const text = writeStoredText(source.text, 'original')
   if (problems[0] !== undefined) throw new InvalidSchemaError(problems[0].message)
-  return new ParsedJsonSchema(text, root)
+  return new ParsedJsonSchema(text, root, source.references)
 }
 
 class ParsedJsonSchema implements ParsedSchema {
   readonly format = 'JSON'
   readonly text: string
   readonly #root: SchemaNode
+  readonly #references: ReadonlyMap<string, string>
 
-  constructor(text: string, root: SchemaNode) {
+  constructor(text: string, root: SchemaNode, references: ReadonlyMap<string, string> = new Map()) {
     this.text = text
     this.#root = root
+    this.#references = references
   }
 
   /** Sorts the members of objects. Like Confluent's registry, this keeps the order of arrays such as `required`. */
@@ -65,9 +77,18 @@ class ParsedJsonSchema implements ParsedSchema {
 
   listWarnings(writer: ParsedSchema, options: CompareOptions): readonly Incompatibility[] {
     const written = this.#rootOf(writer)
-    return this.#describe(findAcceptedHarm(written, this.#root, options), written, options).filter(
-      ({ example }) => example !== undefined,
-    )
+    const search = findAcceptedHarm(written, this.#root, options)
+    let { isComplete } = search
+    const warnings = this.#describe(
+      search.found,
+      written,
+      options,
+      () => (isComplete = false),
+    ).filter(({ example }) => example !== undefined)
+    const isUnchanged =
+      writer.text === this.text &&
+      [...(writer as ParsedJsonSchema).#references].join() === [...this.#references].join()
+    return isComplete || isUnchanged ? warnings : [...warnings, NOT_COMPARED]
   }
 
   #rootOf(other: ParsedSchema): SchemaNode {
@@ -79,6 +100,7 @@ class ParsedJsonSchema implements ParsedSchema {
     differences: readonly Difference[],
     writer: SchemaNode,
     { isReaderNew, budget }: CompareOptions,
+    onLimit?: () => void,
   ): Incompatibility[] {
     const title = (isReaderNew ? this.#root : writer).json['title']
     const rootName = typeof title === 'string' ? shorten(title) : ''
@@ -94,7 +116,7 @@ class ParsedJsonSchema implements ParsedSchema {
         path: `#${difference.path || '/'}`,
         field: field || '(root)',
         description: `In the earlier schema ${subject} ${before}, but in the new one it ${after}.`,
-        example: findExample(difference, exampleBudget),
+        example: findExample(difference, exampleBudget, onLimit),
         fix: isReaderNew ? readerFix : writerFix,
       }
     })
@@ -120,14 +142,19 @@ class PartialBudget extends StepBudget {
   }
 }
 
-function findExample(difference: Difference, budget: StepBudget): string | undefined {
+function findExample(
+  difference: Difference,
+  budget: StepBudget,
+  onLimit?: () => void,
+): string | undefined {
   const sampler = new Sampler(new Validator(new PartialBudget(STEPS_PER_EXAMPLE_MAX, budget)))
   try {
     const [value] = difference.propose(sampler)
     const text = value === undefined ? undefined : stringifyJson(value)
     return text !== undefined && text.length <= EXAMPLE_LENGTH_MAX ? text : undefined
   } catch (error) {
-    if (error instanceof SchemaTooComplexError) return undefined
-    throw error
+    if (!(error instanceof SchemaTooComplexError)) throw error
+    onLimit?.()
+    return undefined
   }
 }

@@ -35,7 +35,7 @@ export function findAcceptedHarm(
   writer: SchemaNode,
   reader: SchemaNode,
   { policy }: CompareOptions,
-): readonly Difference[] {
+): { readonly found: readonly Difference[]; readonly isComplete: boolean } {
   const found: Difference[] = []
   const budget = new StepBudget(SEARCH_STEPS_MAX)
   try {
@@ -47,12 +47,14 @@ export function findAcceptedHarm(
       new PairSearch(writer, reader, exact).run(),
     ]) {
       for (const difference of differences)
-        if (!fields.has(difference.field) && found.push(difference) >= DIFFERENCES_MAX) return found
+        if (!fields.has(difference.field) && found.push(difference) >= DIFFERENCES_MAX)
+          return { found, isComplete: false }
     }
   } catch (error) {
     if (!(error instanceof SchemaTooComplexError)) throw error
+    return { found, isComplete: false }
   }
-  return found
+  return { found, isComplete: true }
 }
 
 /** The policy LENIENT ends a refusal, but not its cause. */
