@@ -102,8 +102,14 @@ async function listSubjectsOf(
   const get = async <Item>(path: string): Promise<Item[]> =>
     ((await sendToRegistry(context, path).catch(ignoreStatuses(404))) ?? []) as Item[]
   if (typeof id === 'number') {
-    const hint = subject && `&subject=${encodeURIComponent(subject)}`
-    return get(`/schemas/ids/${id}/subjects?deleted=true${hint}`)
+    const path = `/schemas/ids/${id}/subjects?deleted=true`
+    if (subject === '') return get(path)
+    const found = await sendToRegistry(
+      context,
+      `${path}&subject=${encodeURIComponent(subject)}`,
+    ).catch(ignoreStatuses(404))
+    // Some registries reject a subject that lacks the ID. The record is then decoded without the subject too.
+    return (found as string[] | undefined) ?? get(path)
   }
   const owners = await get<{ id: number; context: string }>(`/schemas/guids/${encodeName(id)}/ids`)
   const lists = owners.map((owner) => {
