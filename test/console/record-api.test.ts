@@ -5,7 +5,9 @@ import { Admin, Producer } from '@samsa/client'
 import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { createClientOptions } from './support/clients.ts'
+import { createDeadLetters } from './support/group-data.ts'
 import { RecordApi } from './support/record-api.ts'
+import { sendJson } from './support/service-data.ts'
 import { startConsole } from './support/start-console.ts'
 
 const MIB = 1024 * 1024
@@ -384,4 +386,40 @@ test('a tail and a search follow a new leader, and a tail outlives a partition t
   for (const tail of [early, late])
     await expect.poll(tail.values, patiently).toEqual(['during 1', 'back 0'])
   await expect.poll(warnings, patiently).toEqual([[], []])
+})
+
+/** Registers a message with one field, and returns a record in which fields 1 and 2 are set. */
+async function createProtobufValue(subject: string, field: string): Promise<Buffer> {
+  const schema = `message M { optional int32 ${field} = 1; }`
+  const url = `${kafka.urlOf('registry')}/subjects/${subject}/versions`
+  const { id } = (await sendJson('POST', url, { schemaType: 'PROTOBUF', schema })) as { id: number }
+  return Buffer.of(0, 0, 0, 0, id, 0, 8, 21, 16, 2)
+}
+
+test('a record and a download name a Protobuf field that the schema lacks', async () => {
+  const topic = 'newer'
+  await kafka.createTopic(topic)
+  const value = await createProtobufValue('newer-value', 'a')
+  await kafka.produce(topic, [{ value }, { value: value.subarray(0, -2) }])
+  const warning = expect.stringContaining('number 2 of M')
+  const { rows } = (await api.read(topic)).last
+  expect(Object.fromEntries(rows.map((row) => [row.offset, row.value!.warning]))).toEqual({
+    0: warning,
+  })
+  const { progress } = (await api.run('records.export', { topic, format: 'json' })).last
+  expect(progress.warnings).toEqual([warning])
+})
+
+test("a dead letter is read with the Protobuf schema of its topic's context", async () => {
+  const [groupId, topic] = ['meters', 'readings']
+  await kafka.createTopic(topic)
+  await createProtobufValue('prices-value', 'cents')
+  await kafka.produce(topic, {
+    value: await createProtobufValue(':.lab:readings-value', 'celsius'),
+  })
+  await createDeadLetters(admin, createClientOptions(kafka.brokers), { groupId, topic, count: 1 })
+  const letters = [{ partition: 0, offset: '0' }]
+  expect((await api.call('deadLetters.values', { groupId, letters })).body).toMatchObject({
+    rows: [{ value: { text: '{"celsius":21}' } }],
+  })
 })

@@ -73,7 +73,7 @@ export async function readBridgeConfig(context: ServiceContext): Promise<BridgeC
     limits: readLimits(settings),
     instances: {
       ...readInstanceSettings(settings),
-      schemaRecords: await openSchemaRecords(settings),
+      schemaRecords: await openSchemaRecords(context),
     },
     streams: {
       streamsMax: settings.number('samsa.bridge.max.streams'),

@@ -48,11 +48,13 @@ export interface TextEncoder {
   encode(json: string): Uint8Array
 }
 
+type OnWarning = (warning: string) => void
+
 interface Codec {
   /** Returns the full name of the Avro record or Protobuf message, or the title of the JSON schema. */
   resolveName(name: string | undefined): string | undefined
   createEncoder(name: string | undefined): (json: string) => Uint8Array
-  decode(payload: Buffer): string
+  decode(payload: Buffer, onIncomplete: OnWarning | undefined): string
 }
 
 const CACHED_TEXT_LENGTH_MAX = 4 * 1024 * 1024
@@ -66,7 +68,7 @@ export class TextSerde {
   readonly #registry: RegistryClient
   readonly #isPlain: boolean
   readonly #countsMapEntries: boolean | undefined
-  readonly #onWarning: ((warning: string) => void) | undefined
+  readonly #onWarning: OnWarning | undefined
   readonly #bySchema = new AsyncCache<SchemaSource, Codec>(CACHED_SCHEMAS_MAX)
   readonly #byText = new BoundedCache<string, Codec>(CACHED_TEXT_LENGTH_MAX)
 
@@ -77,7 +79,7 @@ export class TextSerde {
   constructor(
     properties: Iterable<readonly [string, string]>,
     avroStyle: 'standard' | 'plain',
-    onWarning?: (warning: string) => void,
+    onWarning?: OnWarning,
   ) {
     const settings = readRegistrySettings(properties)
     this.#registry = new RegistryClient(settings)
@@ -112,8 +114,14 @@ export class TextSerde {
   /**
    * Decodes an Avro, Protobuf or JSON Schema key or value to one line of JSON. The schema is named by the prefix of
    * `bytes`, or by `header`, which comes from `findSchemaHeader`. `subject` chooses among the contexts that have the ID.
+   * `onIncomplete` is called for each value that the JSON lacks.
    */
-  decode(bytes: Uint8Array, header?: Uint8Array, subject?: string): Awaitable<string> {
+  decode(
+    bytes: Uint8Array,
+    header?: Uint8Array,
+    subject?: string,
+    onIncomplete: OnWarning | undefined = this.#onWarning,
+  ): Awaitable<string> {
     const { schemaId, payload } =
       header === undefined ? unframe(bytes) : unframeHeader(header, bytes)
     const registry = this.#registry
@@ -124,7 +132,7 @@ export class TextSerde {
     const compiled = whenReady(found, (source) =>
       this.#bySchema.get(source, () => this.#compile(source)),
     )
-    return whenReady(compiled, (codec) => codec.decode(payload))
+    return whenReady(compiled, (codec) => codec.decode(payload, onIncomplete))
   }
 
   async #compileOnce(source: SchemaSource): Promise<Codec> {
@@ -153,10 +161,6 @@ export class TextSerde {
       const schema = new ProtobufSchema(source, {
         countsMapEntries: this.#countsMapEntries,
         onAmbiguity: this.#onWarning,
-        onMismatch: (field) =>
-          this.#onWarning?.(
-            `A value of field ${field} does not match its record's schema, so it is left out, or its invalid UTF-8 is replaced. Register the schema that the producer uses.`,
-          ),
       })
       const find = (name: string | undefined) => {
         const message = schema.findMessage(name)
@@ -169,9 +173,13 @@ export class TextSerde {
           const message = find(name)
           return (json) => schema.encode(message, protobufFromJson(message, parse(json)))
         },
-        decode(payload) {
-          const { message, value } = schema.decode(payload)
-          return schema.toJson(message, value)
+        decode(payload, onIncomplete) {
+          const onMismatch = (field: string): void =>
+            onIncomplete?.(
+              `A value of field ${field} does not match its record's schema, so it is left out, or its invalid UTF-8 is replaced. Register the schema that the producer uses.`,
+            )
+          const { message, value } = schema.decode(payload, onMismatch)
+          return schema.toJson(message, value, message.fullName, onMismatch)
         },
       }
     }

@@ -1,9 +1,14 @@
+import { type Clock, type Logger, LogThrottle } from '@samsa/base'
 import type { ConsumedRecord, ProducerRecord } from '@samsa/client'
 import type { SchemaFormat, SerdeError, TextSerde } from '@samsa/serde/text'
-import { type ServiceSettings, SettingsError } from '@samsa/service'
+import { type ServiceContext, SettingsError } from '@samsa/service'
 import { BridgeError } from '../bridge-error.ts'
 import { registryKeys } from '../keys.table.ts'
 import type { SchemaEmbeddedFormat } from './embedded-format.ts'
+
+const LOG_INTERVAL_MS = 60_000
+/** A schema can make each record slow to validate, so a request lets others run after this long. */
+const TURN_MS_MAX = 20
 
 const REGISTRY_FORMATS: Readonly<Record<SchemaEmbeddedFormat, SchemaFormat>> = {
   avro: 'AVRO',
@@ -33,9 +38,11 @@ function requireSerdeError(error: unknown): SerdeError {
 }
 
 /** Sets up the schema registry formats, if a registry is configured. Each format's library loads at first use. */
-export async function openSchemaRecords(
-  settings: ServiceSettings,
-): Promise<SchemaRecords | undefined> {
+export async function openSchemaRecords({
+  doors,
+  logger,
+  settings,
+}: ServiceContext): Promise<SchemaRecords | undefined> {
   if (!settings.text('schema.registry.url')) return undefined
   const properties = registryKeys.flatMap(({ name }): [string, string][] => {
     const text = settings.text(name)
@@ -43,7 +50,7 @@ export async function openSchemaRecords(
   })
   const { TextSerde } = await import('@samsa/serde/text')
   try {
-    return new SchemaRecords(new TextSerde(properties, 'standard'))
+    return new SchemaRecords(new TextSerde(properties, 'standard'), doors.clock, logger)
   } catch (error) {
     const { key = 'schema.registry.url', message } = requireSerdeError(error)
     throw new SettingsError(key, message.slice(key.length + 1, -1), { cause: error })
@@ -53,9 +60,15 @@ export async function openSchemaRecords(
 /** Converts records between JSON and the wire format of a schema registry. */
 export class SchemaRecords {
   readonly #serde: TextSerde
+  readonly #clock: Clock
+  readonly #logger: Logger
+  readonly #throttle: LogThrottle
 
-  constructor(serde: TextSerde) {
+  constructor(serde: TextSerde, clock: Clock, logger: Logger) {
     this.#serde = serde
+    this.#clock = clock
+    this.#logger = logger
+    this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
   }
 
   /** Encodes records whose keys and values are JSON text. A key without a schema must be a string, and is sent as text. */
@@ -69,6 +82,7 @@ export class SchemaRecords {
       key_schema_id: null,
       value_schema_id: null,
     }
+    let turnStartMs = this.#clock.monotonicMs()
     for (const part of ['key', 'value'] as const) {
       const { [`${part}_schema` as const]: schemaText, [`${part}_schema_id` as const]: schemaId } =
         schemas
@@ -95,6 +109,9 @@ export class SchemaRecords {
           }
           field = `records[${index}].${part}`
           record[part] = encode(json)
+          if (this.#clock.monotonicMs() - turnStartMs < TURN_MS_MAX) continue
+          await new Promise<void>((resolve) => this.#clock.afterIo(resolve))
+          turnStartMs = this.#clock.monotonicMs()
         }
       } catch (error) {
         throw new BridgeError('invalid', requireSerdeError(error).message, field)
@@ -117,7 +134,14 @@ export class SchemaRecords {
       part: 'key' | 'value',
     ): Promise<Buffer | null> => {
       const [bytes, subject] = [record[part], this.#serde.findSubject(record.topic, part)]
-      return bytes && Buffer.from(await this.#serde.decode(bytes, undefined, subject))
+      const warn = (reason: string): void => {
+        if (this.#throttle.take(record.topic))
+          this.#logger.log('warn', 'a decoded record is incomplete', {
+            topic: record.topic,
+            reason,
+          })
+      }
+      return bytes && Buffer.from(await this.#serde.decode(bytes, undefined, subject, warn))
     }
     let sizeBytes = 0
     for (const record of records) {

@@ -94,7 +94,7 @@ export class LetterReader {
   /** Yields the record of each of these dead letters, or else its copy. A letter with neither is left out. */
   async *readContents(
     positions: readonly LetterPosition[],
-  ): AsyncGenerator<readonly [LetterPosition, Content], void> {
+  ): AsyncGenerator<readonly [LetterPosition, Content, topic: string], void> {
     const letters = await this.#readLetters(positions)
     for (const ofPartition of Map.groupBy(letters.keys(), partitionNameOf).values()) {
       const { topic, partition } = ofPartition[0]!
@@ -106,7 +106,7 @@ export class LetterReader {
           for await (const [letter, found] of findRecords(this.#reader, source, ofPartition)) {
             this.#options.signal.throwIfAborted()
             left.delete(letter)
-            if (found.from !== 'nowhere') yield [letters.get(letter)!, found.content]
+            if (found.from !== 'nowhere') yield [letters.get(letter)!, found.content, topic]
           }
         }
       } catch (error) {
@@ -114,7 +114,8 @@ export class LetterReader {
         if (!(error instanceof ClientError)) throw error
       }
       for (const letter of left)
-        if (letter.copy !== undefined) yield [letters.get(letter)!, { ...letter.copy, headers: [] }]
+        if (letter.copy !== undefined)
+          yield [letters.get(letter)!, { ...letter.copy, headers: [] }, topic]
     }
   }
 

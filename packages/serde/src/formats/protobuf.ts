@@ -88,7 +88,10 @@ export class ProtobufSchema {
     return Buffer.concat([this.#prefixes.get(message)!, bytes])
   }
 
-  decode(payload: Buffer): { readonly message: MessageType; readonly value: MessageValue } {
+  decode(
+    payload: Buffer,
+    onMismatch: OnMismatch = this.#onMismatch,
+  ): { readonly message: MessageType; readonly value: MessageValue } {
     const reader = new VarintReader(payload)
     // @kafkajs/confluent-schema-registry writes no indexes. With one message, a field's tag cannot be taken for them.
     const mayLackIndexes = (payload[0] ?? FIELD_TAG_MIN) >= FIELD_TAG_MIN
@@ -107,14 +110,19 @@ export class ProtobufSchema {
     }
     const bytes = payload.subarray(reader.at)
     const message = types.length === 1 ? types[0]! : this.#chooseType(types, bytes)
-    const read = (): MessageValue => decodeMessage(message, bytes, this.#onMismatch)
+    const read = (): MessageValue => decodeMessage(message, bytes, onMismatch)
     return { message, value: translateErrors('record', 'Invalid Protobuf data', read) }
   }
 
   /** Returns a message in Protobuf's JSON mapping. `field` names the message in errors. */
-  toJson(message: MessageType, value: MessageValue, field: string = message.fullName): string {
+  toJson(
+    message: MessageType,
+    value: MessageValue,
+    field: string = message.fullName,
+    onMismatch: OnMismatch = this.#onMismatch,
+  ): string {
     return translateErrors('record', `Invalid ${message.name}`, () =>
-      new JsonWriter(this.#onMismatch).writeMessage(message, value, field, 0),
+      new JsonWriter(onMismatch).writeMessage(message, value, field, 0),
     )
   }
 

@@ -59,10 +59,12 @@ export const readLetterValues: Operation<GroupContract['deadLetters.values']> = 
       partition,
       offset: parseOffset(offset),
     }))
-    const codec = new SchemaCodec(context)
+    const codecs = new Map<string, SchemaCodec>()
     const rows: LetterValue[] = []
     await withReader(context, groupId, async (reader) => {
-      for await (const [{ partition, offset }, record] of reader.readContents(positions)) {
+      for await (const [{ partition, offset }, record, topic] of reader.readContents(positions)) {
+        const codec = codecs.get(topic) ?? new SchemaCodec(context, topic)
+        codecs.set(topic, codec)
         const json = (await codec.decode(record, 'value', DECODED_BYTES_MAX))?.json
         const bytes = json === undefined ? record.value : Buffer.from(json)
         const value = bytes && viewBytes(bytes, VALUE_BYTES_MAX)

@@ -89,6 +89,7 @@ async function formatRecord(
         'export',
         `Some records were saved as bytes, because they cannot be decoded. ${decoded.problem}`,
       )
+    if (decoded?.warning !== undefined) scan.warnings.add('mismatch', decoded.warning)
     return decoded?.json
   }
   const [key, value] = [await decode('key'), await decode('value')]

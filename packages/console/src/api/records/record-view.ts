@@ -58,7 +58,13 @@ export async function viewRecord(
     if (decoded?.json === undefined)
       return { ...viewBytes(bytes, partBytes, isOriginal), ...decoded }
     const shown = viewBytes(Buffer.from(decoded.json), partBytes)
-    return { ...shown, sizeBytes: bytes.length, encoding: 'schema', schemaId: decoded.schemaId }
+    return {
+      ...shown,
+      sizeBytes: bytes.length,
+      encoding: 'schema',
+      schemaId: decoded.schemaId,
+      warning: decoded.warning,
+    }
   }
   return {
     partition: record.partition,

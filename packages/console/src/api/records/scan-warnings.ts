@@ -1,6 +1,6 @@
 const UNREADABLE_MAX = 3
 
-type Subject = 'offline' | 'decoding' | 'export' | 'heldBack' | 'removed' | 'truncated'
+type Subject = 'offline' | 'decoding' | 'export' | 'heldBack' | 'mismatch' | 'removed' | 'truncated'
 
 /** Says what a scan's result lacks. */
 export class ScanWarnings {

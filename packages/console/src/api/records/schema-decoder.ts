@@ -23,8 +23,18 @@ export interface RecordParts {
 }
 
 export type Decoded =
-  | { readonly json: string; readonly schemaId: number | undefined; readonly problem?: undefined }
-  | { readonly json?: undefined; readonly schemaId: number | undefined; readonly problem: string }
+  | {
+      readonly json: string
+      readonly schemaId: number | undefined
+      readonly warning: string | undefined
+      readonly problem?: undefined
+    }
+  | {
+      readonly json?: undefined
+      readonly schemaId: number | undefined
+      readonly warning?: undefined
+      readonly problem: string
+    }
 
 export interface SchemaFailure {
   readonly kind: string | undefined
@@ -106,16 +116,18 @@ export class SchemaDecoder {
     if (failure !== undefined && failure.count > 1) return { schemaId, problem: failure.problem }
     if (this.#outage !== undefined && !this.#loaded.has(name))
       return { schemaId, problem: this.#outage }
+    let warning: string | undefined
+    const warn = (text: string): void => void (warning ??= text)
     const succeed = (json: string): Decoded => {
       this.#loaded.add(name)
-      return { schemaId, json }
+      return { schemaId, json, warning }
     }
     try {
       const json =
-        this.#permitted[part].get(name)?.decode(bytes, header, subject) ??
+        this.#permitted[part].get(name)?.decode(bytes, header, subject, warn) ??
         this.#openSchema({ name, subject }).then((serde) => {
           this.#permitted[part].set(name, serde)
-          return serde.decode(bytes, header, subject)
+          return serde.decode(bytes, header, subject, warn)
         })
       if (typeof json === 'string') return succeed(json)
       return json.then(succeed, (error: unknown) => ({

@@ -64,6 +64,8 @@ export interface Content {
   readonly schemaId?: number | undefined
   /** Why bytes that name a schema were not decoded. */
   readonly problem?: string | undefined
+  /** Names a value that the decoded JSON lacks. */
+  readonly warning?: string | undefined
 }
 
 /** `open` is any record from the last stable offset on, which a read_committed consumer does not get yet. */

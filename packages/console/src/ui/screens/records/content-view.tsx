@@ -167,7 +167,8 @@ function TextButtons({ part, content }: PartProps) {
   )
 }
 
-function DecodingProblem({ part, content: { problem, schemaId } }: PartProps) {
+function DecodingProblem({ part, content: { problem, schemaId, warning } }: PartProps) {
+  if (warning !== undefined) return <Notice tone="warning">{warning}</Notice>
   if (problem === undefined) return null
   return (
     <Notice tone="warning">
