@@ -23,7 +23,7 @@ import { RecordInputError } from './record-error.ts'
 const section = 'Schemas'
 /** How the Avro and Protobuf parsers and Samsa's registry report an import that is missing. */
 const MISSING_IMPORT =
-  /Avro schema: the type (\S+) is not defined|Protobuf schema: (?:in the import ".+?": )?the import "(.+?)" is not among|\$ref refers to \\"([^#].*?)\\", which was not found/
+  /Avro schema: .+? has the undefined type "(.+?)"|Protobuf schema: (?:in the import ".+?": )?the import "(.+?)" is not among|\$ref refers to \\"([^#].*?)\\", which was not found/
 const WARNINGS_MAX = 100
 const utf8 = new TextDecoder()
 const PARTS = ['key', 'value'] as const
