@@ -9,6 +9,8 @@ export interface SchemaSource {
   readonly references?: ReadonlyMap<string, string>
   /** The schemas that this one uses directly. A JSON schema's names are resolved by them, if they are given. */
   readonly imports?: readonly SchemaImport[]
+  /** An Avro type that is referenced in several versions. The first is used, as in Java, but a writer may use another. */
+  readonly ambiguousType?: string | undefined
 }
 
 export interface RegisteredSchema extends SchemaSource {
@@ -62,3 +64,6 @@ export function withImports(
   const references = new Map(found.values().map((each) => [each.name, each.text]))
   return { format, text, references, imports }
 }
+
+export const describeAmbiguousTypes = (names: string): string =>
+  `The schema references several versions of ${names}, so those values may be misread. Register one whose references agree.`

@@ -8,6 +8,7 @@ import { type Json, JsonNumber, parseJson, stringifyJson } from './json.ts'
 import { CACHED_SCHEMAS_MAX, RegistryClient } from './registry/client.ts'
 import { readRegistrySettings } from './registry/settings.ts'
 import {
+  describeAmbiguousTypes,
   type SchemaFormat,
   type SchemaImport,
   type SchemaSource,
@@ -152,8 +153,11 @@ export class TextSerde {
               avroFromJson(schema.root, parse(json), this.#isPlain),
             ),
           ),
-        decode: (payload) =>
-          stringifyJson(avroToJson(schema.root, schema.decode(payload), this.#isPlain)),
+        decode: (payload, onIncomplete) => {
+          if (source.ambiguousType !== undefined)
+            onIncomplete?.(describeAmbiguousTypes(source.ambiguousType))
+          return stringifyJson(avroToJson(schema.root, schema.decode(payload), this.#isPlain))
+        },
       }
     }
     if (source.format === 'PROTOBUF') {

@@ -242,3 +242,47 @@ test('a Protobuf record has the message indexes of the text that the registry ha
   })
   expect(await serde.decode(encoder.encode('{"a":1}'))).toBe('{"a":1}')
 })
+
+/** Serves a schema that references version 2 of `money`, after another schema that references version 1. */
+function serveTwoVersions(
+  schemaType: string,
+  [root, fee, ...money]: readonly string[],
+): Promise<string> {
+  const refer = (name: string, version: number) => ({ name, subject: name, version })
+  return serve(({ url }) => {
+    const version = /money\/versions\/(\d)/.exec(url!)?.[1]
+    if (version !== undefined) return [200, { schema: money[Number(version) - 1] }]
+    if (url!.includes('fee')) return [200, { schema: fee, references: [refer('money', 1)] }]
+    return [200, { schemaType, schema: root, references: [refer('fee', 1), refer('money', 2)] }]
+  })
+}
+
+test('of two versions of a Protobuf import, the newer one is read', async () => {
+  const texts = [
+    'import "fee"; import "money"; message Order { Money total = 1; }',
+    'import "money"; message Fee { Money total = 1; }',
+    'message Money {}',
+    'message Money { int32 cents = 1; }',
+  ]
+  const url = await serveTwoVersions(
+    'PROTOBUF',
+    texts.map((text) => `syntax = "proto3"; ${text}`),
+  )
+  expect(await open(url).decode(frame(1, Buffer.of(0, 10, 2, 8, 7)))).toBe('{"total":{"cents":7}}')
+})
+
+test('of two versions of an Avro type, the first is read as in Java, with a warning', async () => {
+  const record = (name: string, field: string, type: string): string =>
+    JSON.stringify({ type: 'record', name, fields: [{ name: field, type }] })
+  const versions = ['net', 'gross'].map((field) => record('money', field, 'int'))
+  const url = await serveTwoVersions('AVRO', [
+    '"money"',
+    record('fee', 'total', 'money'),
+    ...versions,
+  ])
+  const warnings: string[] = []
+  expect(await open(url).decode(SEVEN, undefined, undefined, (it) => warnings.push(it))).toBe(
+    '{"net":7}',
+  )
+  expect(warnings).toEqual([expect.stringContaining('several versions of money')])
+})

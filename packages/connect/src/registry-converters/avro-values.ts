@@ -98,7 +98,7 @@ export function readAvroValue(type: AvroType, schema: Schema, datum: unknown): V
 }
 
 /** Reports a field that the Avro schema lacks, or whose number it rounds. */
-export type OnAvroLoss = (loss: 'field' | 'digits', field: string) => void
+export type OnAvroLoss = (loss: 'field' | 'versions' | 'digits', field: string) => void
 
 export type AvroWriter = (value: Value | undefined) => unknown
 

@@ -40,6 +40,7 @@ export function createAvroMapping(options: AvroOptions): Mapping {
       return (value) => avro.encode(write(value))
     },
     createReader(source) {
+      if (source.ambiguousType !== undefined) options.onLoss?.('versions', source.ambiguousType)
       const avro = new AvroSchema(source)
       const schema = fromAvroSchema(avro.root, options)
       return (payload) => ({

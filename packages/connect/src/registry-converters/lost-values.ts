@@ -1,3 +1,4 @@
+import { describeAmbiguousTypes } from '@samsa/serde'
 import type { ConverterContext } from '../api/index.ts'
 
 const FIELDS_MAX = 1000
@@ -13,6 +14,7 @@ const describeLoss = {
     `Times are truncated to milliseconds, unsigned integers from 2^63 become negative, or repeated keys are merged in fields ${names}. To keep them, add these types to the converter's protobuf.text.types, which turns their fields into strings.`,
   mismatch: (names: string) =>
     `Protobuf values that do not match their record's schema are skipped, and invalid UTF-8 is replaced: ${names}. Register the schema that the producer uses.`,
+  versions: describeAmbiguousTypes,
   field: (names: string) =>
     `Values are dropped from fields that the registered schema lacks: ${names}. Use a schema with these fields to keep them.`,
   undeclared: (names: string) =>
@@ -20,7 +22,15 @@ const describeLoss = {
   rounded: (names: string) =>
     `Numbers have more digits than a floating-point field keeps, and are rounded in: ${names}. Send them as strings to keep them.`,
 }
-type Loss = 'null' | 'inexact' | 'mismatch' | 'digits' | 'field' | 'undeclared' | 'rounded'
+type Loss =
+  | 'null'
+  | 'inexact'
+  | 'mismatch'
+  | 'digits'
+  | 'versions'
+  | 'field'
+  | 'undeclared'
+  | 'rounded'
 
 /** Names the fields whose values a converter could not keep, each once in the log, and together in the task's status. */
 export class LostValues {

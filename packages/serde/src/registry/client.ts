@@ -188,9 +188,18 @@ export class RegistryClient {
     return this.#distinct.get(key) ?? this.#distinct.set(key, schema)
   }
 
-  async #resolveSource(id: number | string, body: JsonObject): Promise<SchemaSource> {
+  /**
+   * A Protobuf writer is compiled with one copy of each file, so of several referenced versions it had the newest.
+   * `newest` has the highest version of each file that has been found.
+   */
+  async #resolveSource(
+    id: number | string,
+    body: JsonObject,
+    newest: Map<string, number> = new Map(),
+  ): Promise<SchemaSource> {
     const format = (body['schemaType'] || 'AVRO') as SchemaFormat
     const found = new Map<string, SchemaImport | undefined>()
+    let ambiguous: string | undefined
     const listImports = async ({
       references: listed,
       subject: owner,
@@ -201,7 +210,10 @@ export class RegistryClient {
         const { name, subject: written, version: given } = each
         if (typeof name !== 'string' || typeof written !== 'string') continue
         const subject = written.startsWith(':.') ? written : qualify(written, context)
-        const version = typeof given === 'number' && given > 0 ? given : undefined
+        const isFixed = typeof given === 'number' && given > 0
+        const version = isFixed ? Math.max(given, newest.get(`${name} ${subject}`) ?? 0) : undefined
+        if (format === 'PROTOBUF' && version !== undefined)
+          newest.set(`${name} ${subject}`, version)
         // A `$ref` is relative to the schema that has it, so one name can mean several schemas.
         const key = format === 'JSON' ? JSON.stringify([name, subject, version]) : name
         if (!found.has(key)) {
@@ -220,11 +232,18 @@ export class RegistryClient {
           })
         }
         const imported = found.get(key)
-        if (imported !== undefined) imports.push(imported)
+        if (imported === undefined) continue
+        imports.push(imported)
+        if (imported.subject === subject && isFixed && (imported.version ?? version) !== version)
+          ambiguous = name
       }
       return imports
     }
-    return withImports(format, readText(body), await listImports(body))
+    const source = withImports(format, readText(body), await listImports(body))
+    if (ambiguous === undefined) return source
+    return format === 'PROTOBUF'
+      ? this.#resolveSource(id, body, newest)
+      : { ...source, ambiguousType: ambiguous }
   }
 
   async #request(kind: SerdeErrorKind, action: string, path: string): Promise<JsonObject> {
