@@ -226,3 +226,20 @@ test('a timestamp in the future keeps no segment on disk beyond local.retention.
     await cluster.produce('t', range(1, 9))
     expect(await cluster.timeOf(cluster.untilMoved('t', 8))).toBeGreaterThan(3000)
   }))
+
+test('a disk that is too full for a roll does not stop the copies that free it', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    await cluster.createTopic('t', [[2]], { ...TIERED, 'segment.ms': '8000' })
+    cluster.bucket.faults = { refuse: 1 }
+    await cluster.produce('t', range(0, 9))
+    const { volume } = cluster.simulation.host('b2')
+    const path = `/t-0/${'9'.padStart(20, '0')}`
+    const full = volume.inject({ operation: 'open', code: 'DISK_FULL', path, times: Infinity })
+    await cluster.sleep(10_000)
+    cluster.bucket.faults = {}
+    await cluster.untilMoved('t', 8)
+    expect(full.hits).toBeGreaterThan(0)
+    full.remove()
+    await cluster.untilCopied('t', 8)
+  }),
+)

@@ -262,8 +262,12 @@ export class LeaderTasks {
   async #copy(): Promise<void> {
     const scope = this.#scope
     const { context, signal, partition } = scope
-    if (scope.isCurrent && !scope.log.config.isRemoteCopyDisabled) await scope.log.tier.rollIfOld()
-    if ((await this.#chooseCopy()) === undefined) return
+    if ((await this.#chooseCopy()) === undefined) {
+      // The roll comes last, because it fails on a full disk, which only the copies can free.
+      if (scope.isCurrent && !scope.log.config.isRemoteCopyDisabled)
+        await scope.log.tier.rollIfOld()
+      return
+    }
     await context.copySlots.run(signal, async () => {
       try {
         // After a failure, this write shows whether the bucket works before another attempt is recorded.
