@@ -1,6 +1,7 @@
 /** Clones and restored clusters, and `samsa tier repair`. */
-import { Producer } from '@samsa/client'
+import { Admin, Producer } from '@samsa/client'
 import { SimulatedBucket } from '@samsa/object-store/simulated'
+import { initProducerIdApi, initProducerIdRequest } from '@samsa/protocol'
 import { Prng } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { DATA } from '../support/simulated-node.ts'
@@ -153,5 +154,61 @@ test('a repair refuses a copy of the bucket that the brokers do not use', thorou
     bucket.objects.set('samsa-cluster.json', cluster.bucket.objects.get('samsa-cluster.json')!)
     await expect(repair({ admin, client, bucket })).rejects.toThrow('broker 2 has not confirmed')
     expect(await cluster.offset('t', 'earliest')).toBe(0)
+  }),
+)
+
+/** Cuts b2 off from these hosts, but not from the bucket. */
+async function cutOff(cluster: TieredCluster, hosts: readonly string[]): Promise<void> {
+  for (const host of hosts) {
+    cluster.simulation.network.cut('b2', host)
+    cluster.simulation.network.cut(host, 'b2')
+  }
+  await cluster.until('b2 is fenced', async () => !(await cluster.unfenced('b3')).includes(2))
+}
+
+test('an isolated leader does not take its successor for a clone', thorough, () =>
+  inTieredCluster(['b2'], async (cluster) => {
+    const { admin, bucket, client, simulation } = cluster
+    await cluster.fill('t')
+    await cluster.boot('b3')
+    for (const topic of ['__remote_log_metadata', 't']) {
+      await admin.alterPartitionReassignments([{ topic, partition: 0, replicas: [2, 3] }])
+      await cluster.untilInSync(topic, 3)
+    }
+    await cluster.sleep(15_000)
+    // This leaves b2 with a segment to copy, so it keeps reading the partition object.
+    bucket.faults = { refuse: 1 }
+    await cluster.produce('t', range(21, 25))
+    await cluster.sleep(20_000)
+    await cutOff(cluster, ['c1', 'b3'])
+    bucket.faults = {}
+    await using producer = new Producer({ ...client, bootstrap: [{ host: 'b3', port: 9092 }] })
+    await cluster.produce('t', range(25, 33), { producer })
+    await cluster.sleep(120_000)
+    expect([...bucket.objects.keys()]).not.toContain('samsa-conflict.json')
+    simulation.network.heal()
+    await cluster.untilMoved('t', 32)
+    await untilHealthy(cluster)
+  }),
+)
+
+test('a repair does not trust a broker that is cut off from the controller', thorough, () =>
+  inTieredCluster(['b3'], async (cluster) => {
+    const { bucket } = cluster
+    const client = { ...cluster.client, bootstrap: [{ host: 'b2', port: 9092 }] }
+    await cluster.fill('first', [[3]])
+    await cluster.boot('b2')
+    // With a block of producer IDs, b2 can serve the command without the controller.
+    await cluster.send('b2', initProducerIdApi, initProducerIdRequest({ transactionalId: null }))
+    await cluster.sleep(1000)
+    await cutOff(cluster, ['c1'])
+    await cluster.fill('t', [[3]])
+    await cluster.sleep(30_000)
+    const before = listSegments(cluster)
+    const admin = new Admin(client)
+    const outcome = await repair({ admin, bucket, client }).catch((error: Error) => error.message)
+    admin.close()
+    expect(listSegments(cluster)).toEqual(before)
+    expect(outcome).toContain('Nothing was changed, because broker 2')
   }),
 )

@@ -86,14 +86,18 @@ async function checkOnlyUser(target: RepairTarget): Promise<void> {
     if (foreign !== undefined)
       throw otherCopyError(store, `its broker ${foreign.brokerId} is running`)
     const { brokers } = await admin.describeCluster()
-    const silentId =
-      responses.find(({ hasRecord }) => hasRecord === null)?.brokerId ??
-      brokers.find((it) => !responses.some(({ brokerId }) => brokerId === it.nodeId))?.nodeId
-    if (silentId === undefined) return
+    // All are named, because one that is cut off from the controller can hold up others.
+    const silentIds = [
+      ...responses.filter(({ hasRecord }) => hasRecord === null).map(({ brokerId }) => brokerId),
+      ...brokers
+        .map((it) => it.nodeId)
+        .filter((one) => !responses.some((it) => it.brokerId === one)),
+    ].sort((one, other) => one - other)
+    if (silentIds.length === 0) return
     if (waits >= RESPONSE_WAITS_MAX)
       throw new TierError(
-        `Nothing was changed, because broker ${silentId} has not confirmed that it uses ${store.objects.location}. ` +
-          `Check that it runs this release, writes to this store and prefix, and can read ${METADATA_TOPIC}.`,
+        `Nothing was changed, because broker ${silentIds.join(' or ')} has not confirmed that it uses ${store.objects.location}. ` +
+          `Check that it runs this release, writes to this store and prefix, reaches the controller, and can read ${METADATA_TOPIC}.`,
       )
   }
 }

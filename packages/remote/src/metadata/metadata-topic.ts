@@ -138,13 +138,24 @@ export class MetadataTopic {
       .flatMap(([, { loaded }]) => loaded?.bookmark ?? [])
   }
 
-  /** A `missing` record is from another history of this same topic, as a clone of the cluster has. */
+  /**
+   * If the node's metadata image is current, a `missing` record is from another history of this same topic, as a clone
+   * of the cluster has.
+   */
   async lookUp(bookmark: Bookmark): Promise<'present' | 'missing' | 'otherTopic'> {
     const layout = this.#options.layout()
     if (bookmark.topicId !== layout?.id) return 'otherTopic'
     if (bookmark.partition >= layout.partitions.length) return 'missing'
-    const isPresent = await this.#useShard(bookmark.partition, (shard) => shard.has(bookmark))
-    return isPresent ? 'present' : 'missing'
+    const { reader } = this.#environment
+    const { partition } = bookmark
+    const readsFromLeader = (): boolean =>
+      reader.leaderOf({ topic: METADATA_TOPIC, partition }) === layout.partitions[partition]!.leader
+    if (!readsFromLeader()) await reader.describeTopics([METADATA_TOPIC])
+    const beganAtLeader = readsFromLeader()
+    if (await this.#useShard(partition, (shard) => shard.has(bookmark))) return 'present'
+    // A former leader that is cut off from the controller still responds, without the newest records.
+    if (beganAtLeader && readsFromLeader()) return 'missing'
+    throw new TierError(`the leader of ${METADATA_TOPIC}-${partition} has changed.`)
   }
 
   /** Returns the partition's segments with every change that was committed before the call. */

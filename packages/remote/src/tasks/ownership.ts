@@ -92,7 +92,11 @@ export class Ownership {
 
   /** Starts a conflict, and rejects, if the object with this key has a bookmark from another history. */
   async checkBookmark(key: string, bookmark: Bookmark, signal: AbortSignal): Promise<void> {
-    if ((await this.#options.metadata.lookUp(bookmark)) !== 'missing') return
+    const { metadata } = this.#options
+    if ((await metadata.lookUp(bookmark)) !== 'missing') return
+    // A broker that is cut off from its cluster also lacks the records that its successors have written.
+    await this.#options.confirmImage(signal)
+    if ((await metadata.lookUp(bookmark)) !== 'missing') return
     await this.#startConflict(`${key} refers to a record that ${METADATA_TOPIC} lacks`, signal)
   }
 

@@ -1,4 +1,4 @@
-import type { TaskContext } from './context.ts'
+import { confirmImage, type TaskContext } from './context.ts'
 import {
   readOwnObject,
   REPAIR_REQUEST,
@@ -31,6 +31,8 @@ export class RepairResponder {
       writeOwnObject(host.store, name, response, signal)
     // A broker that cannot read its metadata topic must be noticed too.
     await respond({ brokerId: host.nodeId, hasRecord: null })
+    // The command deletes the objects of topics that a broker does not know, and it may ask any broker.
+    await confirmImage(this.#context, signal)
     const hasRecord = (await metadata.lookUp(request.bookmark)) === 'present'
     await respond({ brokerId: host.nodeId, hasRecord })
     this.#last = { id: request.id, hasRecord }
