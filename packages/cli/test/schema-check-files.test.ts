@@ -33,6 +33,17 @@ function writeTree(tree: string, units: 'number' | 'string'): void {
   write(`${tree}/common/money.json`, `{"properties":{"units":{"type":"${units}"}}}`)
 }
 
+function git(tree: string, line: string): void {
+  const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com']
+  const options = { cwd: join(folder, tree), env: { PATH: process.env['PATH'] } }
+  execFileSync('git', [...identity, ...line.split(' ')], options)
+}
+
+function commitTree(tree: string, below = ''): void {
+  writeTree(tree + below, 'number')
+  for (const line of ['init -q -b main', 'add .', 'commit -q -m first']) git(tree, line)
+}
+
 writeTree('new', 'string')
 for (const tree of ['old', 'new/base']) writeTree(tree, 'number')
 
@@ -50,6 +61,7 @@ test('an import that both sides read is named, and the advice compares it', asyn
   write('new/shop/before.avsc', avroRecord('Order', 'total', 'Money'))
   const line = 'schema check ~/new/shop/order.avsc --against ~/new/shop/before.avsc -I ~/new/common'
   expect((await samsa(line)).stdout).toMatch(/money\.avsc[^]*--against-import-path/)
+  expect(await samsa(`${line} --fail-on-warnings`)).toMatchObject({ code: 1 })
   expect(await samsa(`${line} --against-import-path ~/old/common`)).toMatchObject(
     printing(1, 'units'),
   )
@@ -63,11 +75,7 @@ test('a diff of two checkouts shows the change in an import', async () => {
 })
 
 test('a git revision has its own imports in each format, and may lack the file', async () => {
-  const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com']
-  const options = { cwd: join(folder, 'repo'), env: { PATH: process.env['PATH'] } }
-  writeTree('repo', 'number')
-  for (const line of ['init -q -b main', 'add .', 'commit -q -m first'])
-    execFileSync('git', [...identity, ...line.split(' ')], options)
+  commitTree('repo')
   const check = (file: string, rest = 'main -I ~/repo/common') =>
     samsa(`schema check ~/repo/shop/${file} --against-revision ${rest}`)
   expect((await check('order.proto')).stdout).toMatch(/^\S+ is compatible with main:.*\n$/)
@@ -83,6 +91,21 @@ test('a git revision has its own imports in each format, and may lack the file',
     code: 1,
     stderr: expect.stringContaining('no revision typo'),
   })
+})
+
+test('each of several files is compared with the revision, also after it has moved', async () => {
+  commitTree('moved', '/before')
+  git('moved', 'mv before after')
+  writeTree('moved/after', 'string')
+  git('moved', 'mv after/shop/order.avsc after/shop/renamed.avsc')
+  const files = ['shop/order.proto', 'shop/renamed.avsc', 'common/money.json']
+  const line = `schema check ${files.map((file) => `~/moved/after/${file}`).join(' ')}`
+  const { code, stdout } = await samsa(`${line} --against-revision main -I ~/moved/after/common`)
+  expect([code, stdout.match(/(?<=not compatible with main:\S+\/before\/)\S+/g)]).toEqual([
+    1,
+    ['shop/order.proto', 'shop/order.avsc', 'common/money.json'],
+  ])
+  expect((await samsa(`${line} --subject orders-value`)).stderr).toContain('one FILE')
 })
 
 test('a compatible change that alters values is a warning, which can fail the check', async () => {

@@ -1,6 +1,6 @@
 import { escapeUnprintable } from '@samsa/base'
 import { command, type Command, ExitCode } from '../frame/command.ts'
-import { flag, text, texts, type ValuesOf, word } from '../frame/option.ts'
+import { flag, text, texts, type ValuesOf, words } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, keepDocumented, list, nullable, number, object, string } from '../frame/shape.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -10,6 +10,7 @@ import {
   formatWarnings,
   warningsShape,
 } from '../schemas/conflicts.ts'
+import type { OpenRevision } from '../schemas/git-revision.ts'
 import {
   checkSubject,
   fileOptions,
@@ -74,7 +75,7 @@ const checkOptions = {
 type Options = ValuesOf<typeof checkOptions>
 
 export const schemaCheckCommand: Command = command({
-  words: { file: word('FILE', 'the new .avsc, .json or .proto file', { completes: 'file' }) },
+  words: { files: words('FILE', 'the new .avsc, .json or .proto files', { completes: 'file' }) },
   options: checkOptions,
   notes: `The exit code is 1 if the schema is invalid or incompatible. Each incompatible change is shown with its field, a value
 that breaks, and a fix. With nothing to compare with, the file is only validated. Nothing is registered. An --against file
@@ -84,20 +85,21 @@ ${LEVEL_NOTES}`,
   examples: [
     { line: 'samsa schema check order.avsc --subject orders-value' },
     {
-      line: 'samsa schema check order.avsc --against-revision origin/main --level FULL',
+      line: 'samsa schema check schemas/*.avsc --against-revision origin/main --level FULL',
       about: 'in CI, without a registry',
     },
   ],
   json,
 
-  async run({ words: { file }, options, terminal }) {
-    validateOptions(options)
+  async run({ words: { files }, options, terminal }) {
+    validateOptions(options, files)
     const { subject } = options
-    const checks = await withRegistry(options, async (registry) =>
-      subject === undefined
-        ? [await checkAgainstFiles(registry, file, options)]
-        : checkAgainstSubject(registry, file, subject, options),
-    )
+    const checks = await withRegistry(options, async (registry) => {
+      if (subject !== undefined) return checkAgainstSubject(registry, files[0]!, subject, options)
+      const { cacheRevisions } = await import('../schemas/git-revision.ts')
+      const open = cacheRevisions()
+      return Array.fromAsync(files, (file) => checkAgainstFiles(registry, file, options, open))
+    })
     const isCompatible = checks.every(({ conflicts }) => conflicts.length === 0)
     const result = { isCompatible, checks: checks.map((it) => keepDocumented(checkShape, it)) }
     await show(terminal, options.output, json, result, () =>
@@ -106,13 +108,16 @@ ${LEVEL_NOTES}`,
         .join('')
         .replace(/\n+$/, '\n'),
     )
+    // With a revision or with --against-import-path, a shared import is a dependency that has no earlier version.
+    const mayShare = options.against.length === 0 || options['against-import-path'].length > 0
     const failsOnWarnings =
-      options['fail-on-warnings'] && checks.some(({ warnings }) => warnings.length > 0)
+      options['fail-on-warnings'] &&
+      checks.some((it) => it.warnings.length > 0 || (!mayShare && it.sharedImports.length > 0))
     return isCompatible && !failsOnWarnings ? ExitCode.done : ExitCode.failed
   },
 })
 
-function validateOptions(options: Options): void {
+function validateOptions(options: Options, files: readonly string[]): void {
   const { subject, against, 'against-revision': revisions, level, policy } = options
   const given = [
     subject !== undefined && '--subject',
@@ -120,6 +125,8 @@ function validateOptions(options: Options): void {
     revisions.length > 0 && '--against-revision',
   ].filter((name) => name !== false)
   if (given.length > 1) throw new UsageError(`${given.join(' and ')} cannot be used together.`)
+  if (files.length > 1 && given.length > 0 && revisions.length === 0)
+    throw new UsageError(`${given[0]} compares one FILE, but ${files.length} were given.`)
   if (against.length + revisions.length > 1 && !level?.endsWith('_TRANSITIVE')) {
     const earlier = against.length > 0 ? '--against files' : 'revisions'
     throw new UsageError(
@@ -137,6 +144,7 @@ async function checkAgainstFiles(
   registry: SchemaRegistry,
   file: string,
   options: Options,
+  open: OpenRevision,
 ): Promise<Check> {
   const { loadFile } = await import('../schemas/load-schema.ts')
   const { findConflicts, findWarnings } = await import('../schemas/check-schema.ts')
@@ -147,7 +155,9 @@ async function checkAgainstFiles(
     ...against.map((path) =>
       loadEarlierFile(registry, schema, path, options, options['against-import-path']),
     ),
-    ...revisions.map((revision) => loadRevision(registry, schema, revision, options)),
+    ...revisions.map(async (revision) =>
+      loadRevision(registry, schema, open(file, revision), options),
+    ),
   ])
   const earlier = loaded.filter((each) => each !== undefined)
   const find = (how: typeof findConflicts) =>

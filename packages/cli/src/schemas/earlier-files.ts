@@ -5,7 +5,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { DISK, type FileAccess } from '@samsa/serde/imports'
-import { GitRevision, isInside } from './git-revision.ts'
+import { type GitRevision, isInside } from './git-revision.ts'
 import { type LoadedSchema, loadFile } from './load-schema.ts'
 import type { FileArgs } from './options.ts'
 import type { SchemaRegistry } from './schema-registry.ts'
@@ -20,10 +20,8 @@ interface Trees {
   readonly other: string
 }
 
-/** Takes the folders in which two paths last differ for the roots of two checkouts. A pipe has no checkout. */
+/** Takes the folders in which two paths last differ for the roots of two checkouts. */
 function findTrees(file: string, otherFile: string): Trees | undefined {
-  const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile()
-  if (!isFile(file) || !isFile(otherFile)) return undefined
   let [own, other] = [dirname(resolve(file)), dirname(resolve(otherFile))]
   if (own === other) return undefined
   while (basename(own) === basename(other) && basename(own) !== '')
@@ -33,7 +31,10 @@ function findTrees(file: string, otherFile: string): Trees | undefined {
 
 /** Returns the `-I` folders for `file`. One in the checkout of `otherFile` goes last, and its counterpart takes its place. */
 export function inOwnTree(given: FileArgs, file: string, otherFile: string | undefined): FileArgs {
-  const trees = otherFile === undefined ? undefined : findTrees(file, otherFile)
+  // A pipe has no checkout.
+  const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile()
+  if (otherFile === undefined || !isFile(file) || !isFile(otherFile)) return given
+  const trees = findTrees(file, otherFile)
   if (trees === undefined) return given
   const { own, other } = trees
   // One checkout is often inside the other.
@@ -80,13 +81,19 @@ function withoutShared(proposed: LoadedSchema, folders: readonly string[]): File
 export async function loadRevision(
   registry: SchemaRegistry,
   proposed: LoadedSchema,
-  revision: string,
+  git: GitRevision,
   given: FileArgs,
 ): Promise<EarlierSchema | undefined> {
-  const { label: path, source } = proposed
-  const git = new GitRevision(path, revision)
-  if (!(await git.isFile(path))) return undefined
-  const untracked = given['import-path'].filter((folder) => !git.hasFolder(folder))
+  const path = git.findEarlierPath(proposed.label)
+  if (path === undefined) return undefined
+  const trees = findTrees(proposed.label, path)
+  const folders = given['import-path'].flatMap((folder) => {
+    // The folder may have moved together with the file.
+    const before =
+      trees && isInside(trees.own, folder) && join(trees.other, relative(trees.own, folder))
+    return before && git.hasFolder(before) ? [before, folder] : [folder]
+  })
+  const untracked = folders.filter((folder) => !git.hasFolder(folder))
   const isOnDisk = (folder: string): boolean =>
     untracked.some((it) => isInside(it, folder)) && !git.hasFolder(folder)
   const accessOf = (folder: string): FileAccess => (isOnDisk(folder) ? DISK : git)
@@ -95,12 +102,17 @@ export async function loadRevision(
     isFile: (file) => accessOf(dirname(file)).isFile(file),
     listFolder: (folder) => accessOf(folder).listFolder(folder),
   }
-  const label = `${revision}:${path}`
-  const earlier = await loadFile(registry, path, given, {
-    usualFormat: source.format,
-    access,
-    label,
-  })
+  const label = `${git.name}:${path}`
+  const earlier = await loadFile(
+    registry,
+    path,
+    { ...given, 'import-path': folders },
+    {
+      usualFormat: proposed.source.format,
+      access,
+      label,
+    },
+  )
   const sharedImports = listSharedImports(proposed, earlier).filter((file) =>
     isOnDisk(dirname(file)),
   )
