@@ -15,7 +15,7 @@ import {
   VARIABLE_DECIMAL,
 } from '../../sinks/logical-types.ts'
 import { bindNumber, isNumberType, keepsDigits } from './number-binder.ts'
-import { bindIsoTime, bindTime } from './time-binders.ts'
+import { bindIsoTime, bindTime, bindTimestampText } from './time-binders.ts'
 
 const TIME_TYPE = /^(date|datetime|time(stamp)?(tz)?|interval)$/
 const GEOMETRY_TYPE = /^(geom\w+|geography|(multi)?(point|linestring|polygon))$/
@@ -24,6 +24,8 @@ export function createBinder(column: BoundColumn, schema: Schema): Binder {
   const { dialect, type } = column
   const logical = bindLogical(column, schema)
   if (logical !== undefined) return logical
+  if (schema.type === 'string' && /^(timestamp|datetime)$/.test(type))
+    return bindTimestampText(column)
   if (schema.type === 'map' && type === 'hstore') return (value) => formatHstore(value, schema)
   if (schema.type === 'array' && dialect === 'postgres')
     if (/^jsonb?$/.test(type) ? column.isArray : !/^(vector|halfvec)$/.test(type))

@@ -23,6 +23,8 @@ const CONNECT_INFINITIES: ReadonlySet<unknown> = new Set([
 /** PostgreSQL's timestamps reach from 4714 BC to the end of 294276. */
 const POSTGRES_SECONDS_MIN = -210_866_803_200
 const POSTGRES_SECONDS_MAX = 9_224_318_015_999
+const ZONED_TEXT =
+  /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::[0-5]\d(?:\.\d+)?)?) ?(?:Z|([+-]\d\d):?(\d\d)?)$/i
 
 /** Converts a numeric date or time to SQL text. `isInstant` says that it is in UTC, not a local time without a zone. */
 export function bindTime(column: BoundColumn, name: string, isInstant: boolean): Binder {
@@ -67,6 +69,20 @@ export function bindIsoTime(column: BoundColumn, name: string): Binder {
       return format(seconds, micros)
     }
     return formatMoment(column, parseIsoSeconds(text), micros, isInstant)
+  }
+}
+
+/**
+ * Converts text with an offset, such as JSON Schema's `date-time`, because PostgreSQL's `timestamp` would ignore the
+ * offset. Other text is left to the database.
+ */
+export function bindTimestampText(column: BoundColumn): Binder {
+  const bind = bindIsoTime(column, 'ZonedTimestamp')
+  return (value) => {
+    const [, date, clock, hours = '+00', minutes = '00'] = ZONED_TEXT.exec(value as string) ?? []
+    // JavaScript would take February 30 for a day in March.
+    const isValid = date !== undefined && new Date(date).getUTCDate() === Number(date.slice(-2))
+    return isValid ? bind(`${date}T${clock}${hours}:${minutes}`) : (value as string)
   }
 }
 
