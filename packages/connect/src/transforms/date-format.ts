@@ -13,6 +13,8 @@ export interface DateFormat {
 interface Letters {
   readonly letter: string
   readonly count: number
+  /** True for `.SSS` and longer. Java would read `.123456` as that many milliseconds, which are two minutes. */
+  readonly isFraction: boolean
 }
 
 const MONTHS =
@@ -23,13 +25,15 @@ const HOUR_MS = 3_600_000
 /** Compiles a SimpleDateFormat pattern. Throws `ConfigError` for the config key `key` if it is invalid. */
 export function compileDateFormat(key: string, pattern: string): DateFormat {
   const matches = pattern.matchAll(/''|'((?:[^']|'')+)'|([A-Za-z])\2*|[^]/g)
-  const tokens = [...matches].map(([text, quoted, letter]): string | Letters => {
+  const tokens = [...matches].map((match): string | Letters => {
+    const [text, quoted, letter] = match
+    const isFraction = text.startsWith('SSS') && /s'?[.,]'?$/.test(pattern.slice(0, match.index))
     if (text === "''") return "'"
     if (quoted !== undefined) return quoted.replaceAll("''", "'")
     if (text === "'") throw new ConfigError(key, `A quote in ${key} is not closed.`)
     if (letter === undefined) return text
     if ('GyYMLwWDdFEuaHkKhmsSzZX'.includes(letter) && !text.startsWith('XXXX'))
-      return { letter, count: text.length }
+      return { letter, count: text.length, isFraction }
     throw new ConfigError(
       key,
       `${text} in ${key} is not a pattern letter. Put text in single quotes.`,
@@ -88,6 +92,7 @@ function formatLetters(date: Date, token: Letters): string {
   const { letter, count } = token
   if (isNumeric(token)) {
     const number = NUMBERS[letter]!(date)
+    if (token.isFraction) return String(number).padStart(3, '0').padEnd(count, '0')
     return String('yY'.includes(letter) && count === 2 ? number % 100 : number).padStart(count, '0')
   }
   if (letter === 'G') return date.getUTCFullYear() > 0 ? 'AD' : 'BC'
@@ -151,6 +156,7 @@ function parseLetters(token: Letters, text: string, isFollowedByNumber: boolean)
   }
   const digits = /^-?\d+/.exec(isFollowedByNumber ? text.slice(0, count) : text)?.[0]
   if (digits === undefined) return undefined
+  if (token.isFraction) return [Number(digits.slice(0, 3).padEnd(3, '0')), digits.length]
   if (!'yY'.includes(letter) || count > 2 || digits.length !== 2)
     return [Number(digits), digits.length]
   // A year of two digits is at most 80 years ago and less than 20 years ahead.

@@ -123,6 +123,8 @@ interface Leaf extends Field {
   readonly path: readonly Field[]
 }
 
+const EMPTY_STRUCT_TEXT: Schema = { type: 'string', isOptional: true }
+
 function listLeaves(root: StructSchema, delimiter: string): Leaf[] {
   const visit = (
     struct: StructSchema,
@@ -133,8 +135,17 @@ function listLeaves(root: StructSchema, delimiter: string): Leaf[] {
     struct.fields.flatMap((field) => {
       const path = [...parents, field]
       const name = path.map((each) => each.name).join(delimiter)
-      if (field.schema.type === 'map' || parents.includes(field))
-        throw new DataError(`Flatten cannot flatten ${name}, which is a map or contains itself.`)
+      if (parents.includes(field))
+        throw new DataError(
+          `Flatten cannot flatten ${name}, which contains itself. Drop the field with ReplaceField.`,
+        )
+      // Whether an empty struct is set carries meaning, as in a Protobuf oneof of empty messages.
+      if (
+        field.schema.type === 'struct' &&
+        field.schema.fields.length === 0 &&
+        field.schema.isOptional
+      )
+        return [{ name, schema: EMPTY_STRUCT_TEXT, path }]
       const schema = {
         ...field.schema,
         isOptional: isOptional || field.schema.isOptional,
@@ -174,11 +185,11 @@ const flatten = defineForBothParts(
       const flat: Record<string, Value> = {}
       const plan = schema && planOf(schema)
       if (plan === undefined) addMembers(flat, requireStruct(value, 'Flatten'), '')
-      for (const { name, path } of plan?.leaves ?? []) {
+      for (const { name, path, schema: leaf } of plan?.leaves ?? []) {
         let current: Value = value
         for (const field of path)
           if (current !== null) current = readField(requireStruct(current, 'Flatten'), field, false)
-        setField(flat, name, current)
+        setField(flat, name, leaf === EMPTY_STRUCT_TEXT && current !== null ? '{}' : current)
       }
       return { value: flat, schema: plan?.schema }
     }

@@ -9,6 +9,7 @@ import {
   type TransformPlugin,
   type Value,
 } from '../api/index.ts'
+import { avroLogicalTypeOf, unitNanosOf } from '../converters/logical-types.ts'
 import {
   cacheBySchema,
   DAY_MS,
@@ -41,6 +42,14 @@ const UNIT_NS = {
   nanoseconds: 1n,
 } as const
 
+const DEBEZIUM_UNIT_NS: ReadonlyMap<string | undefined, bigint> = new Map([
+  ['io.debezium.time.Timestamp', UNIT_NS.milliseconds],
+  ['io.debezium.time.MicroTime', UNIT_NS.microseconds],
+  ['io.debezium.time.MicroTimestamp', UNIT_NS.microseconds],
+  ['io.debezium.time.NanoTime', UNIT_NS.nanoseconds],
+  ['io.debezium.time.NanoTimestamp', UNIT_NS.nanoseconds],
+])
+
 interface Conversion {
   readonly target: keyof typeof TARGETS
   readonly unitNs: bigint
@@ -71,7 +80,7 @@ export const timestampConverter: readonly TransformPlugin[] = defineForBothParts
       type: 'string',
       default: 'milliseconds',
       oneOf: ['seconds', 'milliseconds', 'microseconds', 'nanoseconds'],
-      about: 'The unit of a Unix time that is read or written.',
+      about: 'The unit of a Unix time whose schema has none.',
     },
     ...replaceNullKeys,
   },
@@ -126,8 +135,10 @@ function readTimeMs(value: Value, schema: Schema | undefined, conversion: Conver
   }
   const timeMs = timeMsOf(value, schema)
   if (timeMs !== undefined) return timeMs
+  const ownUnitNs =
+    schema && (DEBEZIUM_UNIT_NS.get(schema.name) ?? unitNanosOf(avroLogicalTypeOf(schema)))
   if (fitsInteger(value, 64) && (schema === undefined || schema.type === 'int64'))
-    return Number((BigInt(value) * unitNs) / UNIT_NS.milliseconds)
+    return Number((BigInt(value) * (ownUnitNs ?? unitNs)) / UNIT_NS.milliseconds)
   const found = schema?.type.toUpperCase() ?? describeType(value)
   throw new DataError(
     `TimestampConverter reads a string, INT64, Date, Time or Timestamp, but ${subject} is ${found}.`,
