@@ -125,3 +125,13 @@ test('a compatible change that alters values is a warning, which can fail the ch
     { isCompatible: true, checks: [{ warnings: [{ field: 'R.price' }] }] },
   ])
 })
+
+test.for([
+  ['a/com/acme/shop', 'a/com/acme/common', ''],
+  ['b/shop', 'b/common', ''],
+  ['c', 'vendor/com/acme/common', ' -I ~/vendor'],
+])('an Avro schema in %s finds a type by its namespace in %s', async ([own, other, rest]) => {
+  write(`${own}/Order.avsc`, avroRecord('com.acme.shop.Order', 'total', 'com.acme.common.Money'))
+  write(`${other}/Money.avsc`, avroRecord('com.acme.common.Money', 'units', 'long'))
+  expect(await samsa(`schema check ~/${own}/Order.avsc${rest}`)).toMatchObject(printing(0, 'valid'))
+})

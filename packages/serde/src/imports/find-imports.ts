@@ -187,9 +187,24 @@ class ImportFinder {
 
   async #locate(name: string, importer: string, outline: Outline): Promise<string | undefined> {
     const { format } = this.#file
-    if (format === 'AVRO') return this.#locateByName(name, this.#folders)
+    if (format === 'AVRO') return this.#locateAvroType(name, importer, outline)
     if (format === 'JSON') return this.#locateJsonSchema(name, importer, outline)
     return KNOWN_FILES.has(name) ? undefined : this.#locateByPath([name], this.#folders)
+  }
+
+  /** The folders of Avro files often repeat the last steps of their namespaces, as those of Java classes do. */
+  #locateAvroType(name: string, importer: string, outline: Outline): Promise<string | undefined> {
+    const stepsOf = (full = ''): string[] => full.split('.').slice(0, -1).slice(-ID_FOLDERS_MAX)
+    const roots = [...this.#folders, dirname(importer)]
+    for (const step of stepsOf(outline.name).toReversed()) {
+      if (basename(resolve(roots.at(-1)!)) !== step) break
+      roots.push(join(roots.at(-1)!, '..'))
+    }
+    const steps = stepsOf(name)
+    const likely = roots.flatMap((root) =>
+      steps.map((_, index) => join(root, ...steps.slice(index))),
+    )
+    return this.#locateByName(name, [...this.#folders, ...likely])
   }
 
   async #locateJsonSchema(
