@@ -203,3 +203,36 @@ test('half of a surrogate pair is written as valid UTF-8', () => {
   const schema = new AvroSchema({ format: 'AVRO', text: '{"type":"map","values":"string"}' })
   expect(schema.encode({ '\ud83d': '\ud83d' }).toString('hex')).toBe('0206efbfbd06efbfbd00')
 })
+
+const optionalPrice = () =>
+  compile({
+    type: 'record',
+    name: 'R',
+    fields: [
+      {
+        name: 'd',
+        type: [{ type: 'bytes', logicalType: 'decimal', precision: 15, scale: 2 }, 'null'],
+        default: '0',
+      },
+    ],
+  }).root
+
+test("in Avro's JSON encoding, digits in a union are a decimal's bytes only if wrapped or a default", () => {
+  const root = optionalPrice()
+  const read = (json: string) =>
+    stringifyJson(avroToJson(root, avroFromJson(root, parseJson(json), false), true))
+  expect(['{"d":"12.34"}', '{"d":{"bytes":"12"}}', '{}'].map(read)).toEqual([
+    '{"d":12.34}',
+    '{"d":125.94}',
+    '{"d":0.48}',
+  ])
+})
+
+test.for([1.234, { bytes: 1.234 }])(
+  'the error for the optional value %j says what is wrong',
+  (d) => {
+    expect(() => avroFromJson(optionalPrice(), { d }, true)).toThrow(
+      'Field d is not a decimal of 15 digits with 2 places',
+    )
+  },
+)

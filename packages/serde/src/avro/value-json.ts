@@ -141,6 +141,10 @@ function chooseBranch(
   // Avro never wraps a null, so `{"null":null}` is a map or a record if it can be.
   if (named !== undefined && named.kind !== 'null') return [named, inner]
   const fitting = branches.filter((each) => resembles(each, json, isPlain))
+  const [only, ...others] = branches.filter(({ kind }) => kind !== 'null')
+  // The only branch of an optional value can say what is wrong with it.
+  if (fitting.length + others.length === 0 && named === undefined && only !== undefined)
+    return [only, name === branchNameOf(only) ? inner : json]
   const branch =
     fitting.find((each) => !roundsNumber(each, json)) ??
     fitting[0] ??
@@ -151,7 +155,7 @@ function chooseBranch(
 
 /** Converts a default in a schema to an Avro value. Throws `SerdeError` if it does not match its type. */
 export function readAvroDefault(type: AvroType, written: JsonNode, path: string = ''): unknown {
-  return avroFromJson(type, toPlainJson(written), false, path)
+  return avroFromJson(type, toPlainJson(written), false, path, true)
 }
 
 /** Converts JSON to an Avro value. A union's branch name is optional, and a missing field gets its default. */
@@ -160,19 +164,24 @@ export function avroFromJson(
   json: Json,
   isPlain: boolean,
   path: string = '',
+  isDefault: boolean = false,
 ): unknown {
   const read = (child: AvroType, member: Json, name: string): unknown =>
-    avroFromJson(child, member, isPlain, `${path}.${name}`)
+    avroFromJson(child, member, isPlain, `${path}.${name}`, isDefault)
   const fail = (problem: string): never => {
     const where = path === '' ? 'The value' : `Field ${path.slice(1, 200)}`
     throw new SerdeError('record', `${where} ${problem}.`)
   }
   if (type.kind === 'union') {
-    const [branch, inner] = chooseBranch(type, json, isPlain)
+    // Avro's JSON encoding wraps a union's bytes, except in a default, so a bare "12.34" is not the bytes of a decimal.
+    const isBareNumber = !isDefault && typeof json === 'string' && /^-?\d+(\.\d+)?$/.test(json)
+    const [branch, inner] = chooseBranch(type, json, isPlain || isBareNumber)
     if (branch === undefined)
       return fail(`must be one of ${type.branches.map(branchNameOf).join(', ')}`)
     if (branch.kind === 'null') return null
-    return { [branchNameOf(branch)]: avroFromJson(branch, inner, isPlain, path) }
+    return {
+      [branchNameOf(branch)]: avroFromJson(branch, inner, isPlain || isBareNumber, path, isDefault),
+    }
   }
   if (type.kind === 'array' && isJsonArray(json))
     return json.map((item, index) => read(type.element, item, String(index)))
