@@ -364,6 +364,18 @@ export const suites: readonly Suite[] = [
     paths: ['test/compat/migration/'],
   },
   {
+    name: 'applications',
+    description: 'Flink, Spark, Spring Boot and NestJS, through a rolling restart',
+    command: 'node test/applications/main.ts',
+    short: '--seconds 10',
+    long: '',
+    budgetSeconds: 60,
+    kind: 'real',
+    requires: [apacheKafka, packageRegistry],
+    packages: ['broker', 'coordinator'],
+    paths: ['test/applications/'],
+  },
+  {
     name: 'bridge',
     description: 'The HTTP Bridge under load, with kills, a browser and Apache Kafka',
     command: 'vitest run --project bridge',

@@ -101,9 +101,14 @@ export async function buildGoProgram(
   await runProgram('go', ['build', '-o', 'bin/', join(module, program)], { cwd: directory, env })
 }
 
-export async function installNpmPackage(directory: string, name: string): Promise<void> {
+export async function installNpmPackages(
+  directory: string,
+  ...names: readonly string[]
+): Promise<void> {
   await writeFile(join(directory, 'package.json'), '{}')
-  await runProgram('npm', ['install', '--ignore-scripts', '--no-audit', name], { cwd: directory })
+  await runProgram('npm', ['install', '--ignore-scripts', '--no-audit', ...names], {
+    cwd: directory,
+  })
 }
 
 export async function createPythonEnvironment(

@@ -6,12 +6,16 @@ import {
   createCondaEnvironment,
   createPythonEnvironment,
   installJars,
-  installNpmPackage,
+  installNpmPackages,
   unpackDebianPackages,
 } from './installers.ts'
 import { installPeerWithKit } from './kits.ts'
 
 export type ReleaseName =
+  | 'flink'
+  | 'spark'
+  | 'spring'
+  | 'nest'
   | 'connect'
   | 'postgres'
   | 'mysql'
@@ -35,6 +39,37 @@ interface Release {
 }
 
 export const releases: Readonly<Record<ReleaseName, Release>> = {
+  flink: {
+    version: '2.2.1',
+    install: (directory, version) =>
+      installJars(join(directory, 'libs'), [
+        ...['streaming-java', 'clients', 'connector-base'].map(
+          (name) => `org.apache.flink:flink-${name}:${version}`,
+        ),
+        'org.apache.flink:flink-connector-kafka:5.0.0-2.2',
+        'org.slf4j:slf4j-simple:1.7.36',
+      ]),
+  },
+  spark: {
+    version: '4.3.0',
+    install: (directory, version) =>
+      installJars(
+        join(directory, 'libs'),
+        ['sql', 'sql-kafka-0-10'].map((name) => `org.apache.spark:spark-${name}_2.13:${version}`),
+      ),
+  },
+  spring: {
+    version: '4.2.0',
+    install: (directory, version) =>
+      installJars(join(directory, 'libs'), [
+        `org.springframework.boot:spring-boot-starter-kafka:${version}`,
+      ]),
+  },
+  nest: {
+    version: '12.6.3',
+    install: (directory, version) =>
+      installNpmPackages(directory, `@nestjs/microservices@${version}`, 'kafkajs@2.2.4'),
+  },
   connect: { version: '3.7.1.Final', install: installDebezium },
   postgres: {
     version: '18.6',
@@ -69,7 +104,7 @@ export const releases: Readonly<Record<ReleaseName, Release>> = {
   },
   azurite: {
     version: '3.37.0',
-    install: (directory, version) => installNpmPackage(directory, `azurite@${version}`),
+    install: (directory, version) => installNpmPackages(directory, `azurite@${version}`),
   },
   registry: {
     version: 'v0.2.1',
