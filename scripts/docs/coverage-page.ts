@@ -38,7 +38,7 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 | [Clusters](clusters.md) | Replication with acks=all, \`min.insync.replicas\` and eligible leader replicas (KIP-966); failover of partitions, groups and the active controller; rack-aware placement |
 | [Dynamic quorum](operations/voters.md) | Adding, removing and replacing voters at runtime (KIP-853) |
 | [Reassignment](operations/reassignment.md) | Reassigning partitions between brokers, and changing the replication factor |
-| [Tiered storage](tiered-storage.md) | In S3 or a folder (KIP-405), with disabling, quotas and delayed copies; restoring a topic from the store, which Apache Kafka does not have |
+| [Tiered storage](tiered-storage.md) | In an object store (KIP-405), with disabling, quotas and delayed copies; restoring a topic from the store, which Apache Kafka does not have |
 | [Client metrics](client-metrics.md) | Subscriptions and pushes (KIP-714), served in Prometheus' format |
 | [Schema registry](registry.md) | Confluent's REST API for Avro, JSON Schema and Protobuf, which Apache Kafka does not have |
 | [Security](security.md) | TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas |
