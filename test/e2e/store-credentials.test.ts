@@ -116,6 +116,10 @@ describe('AWS', () => {
     ])
   })
 
+  test('keys may have the older names of the SDK for Java', async () => {
+    expect(await identify('s3', { AWS_ACCESS_KEY: 'old', AWS_SECRET_KEY: 's' })).toBe('old')
+  })
+
   test('a profile has keys, a role or a process', async () => {
     const sts = await startHttpServer(() => stsKeys('assumed'))
     const config = [
@@ -288,6 +292,14 @@ test('no error has a secret, even if a server repeats it or it is in the wrong s
         message: expect.not.stringContaining('secret-'),
       },
     })
+})
+
+test('variables may end in a line break, as those from a Secret often do', async () => {
+  const keys = { AWS_ACCESS_KEY_ID: 'own\r\n', AWS_SECRET_ACCESS_KEY: 's\n', AWS_REGION: 'r\n' }
+  expect(await identify('s3', keys)).toBe('own')
+  const { url, requests } = await startTokenService()
+  await identify('az', { ...azureApplication(url), AZURE_CLIENT_SECRET: 's\n' })
+  expect(formOf(requests[0]!)).toMatchObject({ client_secret: 's' })
 })
 
 // Opening a store sends no request, so this test contacts nothing even if it fails.

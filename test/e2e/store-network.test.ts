@@ -1,15 +1,18 @@
 /** Slow links, proxies, wrong clocks and regions, and Google's and Azure's errors, with servers on loopback. */
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { NodeClock, NodeRandom } from '@samsa/base/node'
 import { startHttpServer } from '@samsa/connectors/sink-testing'
 import { S3Store } from '@samsa/object-store'
 import { openSegmentStore, readStoreConfig, storePropertiesOf } from '@samsa/remote/node'
-import { issueNodeCertificate } from './support/tls-nodes.ts'
+import { issueNodeCertificate, trustedCa } from './support/tls-nodes.ts'
 
 type Settings = Record<string, string>
 
@@ -201,4 +204,28 @@ test('an upload to Google sends multiples of 256 KiB, and repeats a chunk that w
     (texts) => `md5=${hash('md5', texts.join(''), 'base64')}`,
   )
   expect(hashes).toEqual(Array(2).fill(chunks[2]!.headers['x-goog-hash']))
+})
+
+test('an unknown CA gets advice, and AWS_CA_BUNDLE makes it trusted for S3 alone', async () => {
+  const { key, chain } = issueNodeCertificate()
+  const { url } = await startHttpServer(undefined, { key, cert: chain.join('') })
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-ca-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const env = { AWS_CA_BUNDLE: join(folder, 'ca.pem') }
+  await expect(open(`s3://b?endpoint=${url}`, env).check()).rejects.toThrow('AWS_CA_BUNDLE')
+  writeFileSync(env.AWS_CA_BUNDLE, trustedCa.chain.join(''))
+  await open(`s3://b?endpoint=${url}`, env).check()
+  await expect(open(`az://b?endpoint=${url}`, env).check()).rejects.toThrow('NODE_EXTRA_CA_CERTS')
+})
+
+test.for([
+  ['s3://b?', '/b', 'NoSuchKey'],
+  ['az://b?', '/b', 'BlobNotFound'],
+  ['gs://b?credentials=false&', '/storage/v1', ''],
+])('%s blames an endpoint that ends in %s, and not the bucket', async ([store, path, code]) => {
+  const { url } = await startHttpServer(() => ({ status: 404, body: `<Code>${code}</Code>` }))
+  const objects = open(`${store}endpoint=${url}${path}/`)
+  const error = { code: 'STORE_REFUSED', message: expect.stringContaining(`Remove ${path} from`) }
+  await expect(objects.check()).rejects.toMatchObject(error)
+  await expect(objects.list({ prefix: '' })).rejects.toMatchObject(error)
 })

@@ -32,7 +32,13 @@ export function settingsOfService(
   { readCredentials, ...plain }: ServiceBackend,
   env: Environment,
 ): ServiceSettings {
-  return { ...plain, credentials: readCredentials(), env: { ...env } } as ServiceSettings
+  // A value from a Kubernetes Secret or an env file often ends in a line break.
+  const trimmed = Object.entries(env).map(([name, value]) => [name, value?.trim()] as const)
+  return {
+    ...plain,
+    credentials: readCredentials(),
+    env: Object.fromEntries(trimmed),
+  } as ServiceSettings
 }
 
 /** Contacts nothing. Throws REMOTE_STORE_CONFIG if a setting or the credentials are missing. */

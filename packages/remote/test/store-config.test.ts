@@ -87,6 +87,11 @@ test.for([
   expect(() => read(keys)).toThrow(expect.objectContaining(error))
 })
 
+test("a storage class may have another service's name", () => {
+  const { backend } = read({ 'storage.s3.storage.class': 'cold-1' })
+  expect(backend).toMatchObject({ storageClass: 'cold-1' })
+})
+
 test('keys without effect are named, and a printed config has no secret', () => {
   const more = {
     'compression.enabled': 'true',

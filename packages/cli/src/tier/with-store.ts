@@ -24,7 +24,7 @@ export function describeEmpty({ objects, prefix }: SegmentStore): string {
   const bare =
     prefix === ''
       ? ''
-      : ` If that does not end in a slash, write ${objects.location}?prefix=PREFIX.`
+      : ` If that does not end in a slash, move it from the URL's path to the parameter prefix=PREFIX.`
   return `There are no topics in ${where}. Name the brokers' folder or bucket, followed by their rsm.config.key.prefix.${bare}`
 }
 

@@ -9,7 +9,7 @@ import {
 } from '../http/client.ts'
 import { sendWithCredentials, type Supplier } from '../http/credentials.ts'
 import { deleteEach } from '../http/delete-each.ts'
-import { errorOfStatus, rejectIncomplete } from '../http/errors.ts'
+import { errorOfMissingBucket, errorOfStatus, rejectIncomplete } from '../http/errors.ts'
 import { rangeHeaderOf } from '../http/read-range.ts'
 import {
   hasXmlElement,
@@ -97,7 +97,7 @@ export class AzureStore implements ObjectStore {
       query: { ...LISTING, maxresults: 1 },
       signal,
     })
-    if (response.status !== 403) requireStatus(200, response)
+    if (response.status !== 403) this.#requireListing(response)
   }
 
   async put(key: string, body: Uint8Array, signal?: AbortSignal): Promise<void> {
@@ -131,7 +131,7 @@ export class AzureStore implements ObjectStore {
       maxresults: listed.countMax ?? KEYS_PER_REQUEST_MAX,
     }
     const response = await this.#send({ method: 'GET', query, signal })
-    requireStatus(200, response)
+    this.#requireListing(response)
     const xml = response.text
     if (!hasXmlElement(xml, 'EnumerationResults')) rejectIncomplete(response, 'EnumerationResults')
     return {
@@ -192,6 +192,13 @@ export class AzureStore implements ObjectStore {
 
   close(): void {
     this.#http.close()
+  }
+
+  #requireListing(response: HttpResponse): void {
+    const { container, endpoint } = this.#options
+    if (response.status === 404 && codeOf(response) !== 'ContainerNotFound')
+      throw errorOfMissingBucket(`Container ${container}`, endpoint, `/${container}`)
+    requireStatus(200, response)
   }
 
   #send(request: BlobRequest): Promise<HttpResponse> {

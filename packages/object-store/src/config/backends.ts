@@ -77,7 +77,7 @@ function readS3(keys: KeyReader): S3Backend {
   const region = keys.name('storage.s3.region')
   const endpoint = keys.endpoint('storage.s3.endpoint.url')
   const storageClass = keys.text('storage.s3.storage.class')
-  if (storageClass !== undefined && !/^(?!GLACIER$|DEEP_ARCHIVE$)[A-Z_]+$/.test(storageClass))
+  if (storageClass !== undefined && !/^(?!GLACIER$|DEEP_ARCHIVE$)[\w.-]+$/i.test(storageClass))
     keys.reject(
       'storage.s3.storage.class',
       'must be a class that can be read at once, such as STANDARD',

@@ -11,7 +11,7 @@ import {
 } from '../http/client.ts'
 import { sendWithCredentials, type Supplier } from '../http/credentials.ts'
 import { deleteEach } from '../http/delete-each.ts'
-import { errorOfStatus, rejectIncomplete } from '../http/errors.ts'
+import { errorOfMissingBucket, errorOfStatus, rejectIncomplete } from '../http/errors.ts'
 import { rangeHeaderOf } from '../http/read-range.ts'
 import {
   type DeleteFailure,
@@ -66,6 +66,7 @@ export class GcsStore implements ObjectStore {
   readonly location: string
   readonly #tokens: Supplier<string>
   readonly #http: HttpClient
+  readonly #endpoint: string
   readonly #objectsUrl: string
   readonly #uploadUrl: string
   readonly #uploads = new Map<string, ResumableUpload>()
@@ -75,6 +76,7 @@ export class GcsStore implements ObjectStore {
     this.location = `gs://${bucket}`
     this.#tokens = options.tokens
     this.#http = new HttpClient(options)
+    this.#endpoint = endpoint
     this.#objectsUrl = `${endpoint}/storage/v1/b/${bucket}/o`
     this.#uploadUrl = `${endpoint}/upload/storage/v1/b/${bucket}/o`
   }
@@ -290,10 +292,8 @@ export class GcsStore implements ObjectStore {
   }
 
   #readListing(response: HttpResponse): Listing {
-    if (response.status === 404) {
-      const message = `Bucket ${this.location} does not exist at ${new URL(this.#objectsUrl).origin}. Create it first.`
-      throw new ObjectStoreError('STORE_REFUSED', message)
-    }
+    if (response.status === 404)
+      throw errorOfMissingBucket(`Bucket ${this.location}`, this.#endpoint, '/storage/v1')
     if (response.status !== 200) throw errorOfGoogle(response)
     const listing: Listing = tryParseObject(response.text) ?? {}
     return listing.kind === 'storage#objects'

@@ -6,6 +6,7 @@ import {
   request as requestHttp,
 } from 'node:http'
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https'
+import tls from 'node:tls'
 import { checkedLookup, rejectLinkLocal } from '@samsa/base/node'
 import { cancelledError, ObjectStoreError, type ReadRange } from '../object-store.ts'
 import { errorOfNetwork, type FailedRequest } from './errors.ts'
@@ -20,6 +21,8 @@ export interface HttpOptions {
   readonly requestMsMax?: number | undefined
   /** False accepts any TLS certificate. */
   readonly checksCertificate?: boolean
+  /** Returns CA certificates in PEM format, which are trusted besides those of the process. */
+  readonly readCas?: ((env: Environment) => string | undefined) | undefined
   /** Allows link-local addresses, and uses no proxy. Never set it for a URL from a connector's config. */
   readonly isForMetadata?: boolean
   /** Aborting this signal cancels all requests that have no signal of their own. */
@@ -147,16 +150,26 @@ export class HttpClient {
 
   #agentOf({ protocol }: URL, tunnel?: URL): Agent {
     const name = tunnel === undefined ? protocol : 'tunnel'
+    const known = this.#agents.get(name)
+    if (known !== undefined) return known
+    const cas = protocol === 'https:' && this.#options.readCas?.(this.#options.env ?? {})
     const options = {
+      ...(cas && { secureContext: trustAlso(cas) }),
       keepAlive: true,
       timeout: IDLE_MS_MAX,
       ...(this.#options.checksCertificate === false && { rejectUnauthorized: false }),
     }
     const Direct = protocol === 'https:' ? HttpsAgent : Agent
-    if (!this.#agents.has(name))
-      this.#agents.set(name, tunnel ? new TunnelAgent(tunnel, options) : new Direct(options))
-    return this.#agents.get(name)!
+    const agent = tunnel ? new TunnelAgent(tunnel, options) : new Direct(options)
+    this.#agents.set(name, agent)
+    return agent
   }
+}
+
+function trustAlso(cas: string): tls.SecureContext {
+  // Node.js 23 has this function only from 23.10.
+  const usual = tls.getCACertificates?.() ?? tls.rootCertificates
+  return tls.createSecureContext({ ca: [...usual, cas] })
 }
 
 /** Falls back to this machine's time. */

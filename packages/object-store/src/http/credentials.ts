@@ -6,6 +6,7 @@ import { ObjectStoreError } from '../object-store.ts'
 import {
   encodeQuery,
   HttpClient,
+  type HttpOptions,
   type HttpRequest,
   type HttpResponse,
   serverTimeOf,
@@ -88,8 +89,9 @@ export function requireUrl(url: string, setting: string): string {
 export function callTokenService(
   env: Environment,
   sign: (timeMs: number) => HttpRequest,
+  readCas?: HttpOptions['readCas'],
 ): Promise<HttpResponse> {
-  const client = new HttpClient({ env, requestMsMax: TOKEN_MS_MAX })
+  const client = new HttpClient({ env, readCas, requestMsMax: TOKEN_MS_MAX })
   return client.sendSigned(sign).finally(() => client.close())
 }
 

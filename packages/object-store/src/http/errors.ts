@@ -30,14 +30,37 @@ export function errorOfStatus(
 export function errorOfNetwork(subject: string, error: unknown): ObjectStoreError {
   const { message, code = '' } = error as NodeJS.ErrnoException
   const isFatal = /CERT|SIGNATURE|NET_PERMISSION|ERR_INVALID|EPROTO/.test(code)
-  const isPlainHttp =
-    code === 'EPROTO' && /wrong version number|packet length too long/.test(message)
-  const reason = isPlainHttp
-    ? 'the server does not use TLS. The endpoint may need http:// instead'
-    : message.trim() || code
   return new ObjectStoreError(
     isFatal ? 'STORE_REFUSED' : 'STORE_UNAVAILABLE',
-    `${subject} failed: ${reason}.`,
+    `${subject} failed: ${explainNetworkError(code, message)}.`,
+  )
+}
+
+function explainNetworkError(code: string, message: string): string {
+  if (code === 'EPROTO' && /wrong version number|packet length too long/.test(message))
+    return 'the server does not use TLS. The endpoint may need http:// instead'
+  if (/SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/.test(code))
+    return `the server's certificate is not trusted (${code}). Set NODE_EXTRA_CA_CERTS to the PEM file of its CA`
+  return message.trim() || code
+}
+
+/**
+ * Explains HTTP 404 for a listing. Vendors' consoles show URLs that already end in the path that Samsa adds, and with
+ * such an endpoint, the bucket only seems to be missing.
+ */
+export function errorOfMissingBucket(
+  name: string,
+  endpoint: string,
+  addedPath: string,
+): ObjectStoreError {
+  const { origin, pathname } = new URL(endpoint)
+  const path = pathname.replace(/\/+$/, '')
+  const advice = path.endsWith(addedPath)
+    ? `Remove ${addedPath} from the end of the endpoint.`
+    : 'Create it first.'
+  return new ObjectStoreError(
+    'STORE_REFUSED',
+    `${name} does not exist at ${origin}${path}. ${advice}`,
   )
 }
 

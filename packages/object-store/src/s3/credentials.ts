@@ -64,10 +64,12 @@ export function findCredentials(env: Environment, region: string): CredentialsSo
   )
 }
 
+/** The SDK for Java trims these values, and its version 1 also takes the shorter names. */
 function findAccessKeys(env: Environment): CredentialsSource | undefined {
-  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = env
+  const accessKeyId = (env['AWS_ACCESS_KEY_ID'] || env['AWS_ACCESS_KEY'])?.trim()
+  const secretAccessKey = (env['AWS_SECRET_ACCESS_KEY'] || env['AWS_SECRET_KEY'])?.trim()
   if (!accessKeyId || !secretAccessKey) return undefined
-  const keys = { accessKeyId, secretAccessKey, sessionToken: env['AWS_SESSION_TOKEN'] }
+  const keys = { accessKeyId, secretAccessKey, sessionToken: env['AWS_SESSION_TOKEN']?.trim() }
   return () => Promise.resolve(keys)
 }
 

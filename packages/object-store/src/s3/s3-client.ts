@@ -10,7 +10,7 @@ import {
 import { sendWithCredentials } from '../http/credentials.ts'
 import { type OptionalFeature, requireKey } from '../object-store.ts'
 import { bucketRegionOf, hasStaleKeys, isUnsupported } from './errors.ts'
-import { hostOfService } from './shared-config.ts'
+import { hostOfService, readCaBundle } from './shared-config.ts'
 import { type AccessKeys, signRequest } from './signature.ts'
 import type { CredentialsSource } from './sts.ts'
 
@@ -46,7 +46,7 @@ export class S3Client {
 
   constructor(options: S3ClientOptions) {
     this.#options = options
-    this.#http = new HttpClient(options)
+    this.#http = new HttpClient({ ...options, readCas: readCaBundle })
     this.#region = options.region
   }
 

@@ -1,6 +1,6 @@
 import type { HttpResponse, Query } from '../http/client.ts'
 import { deleteEach } from '../http/delete-each.ts'
-import { rejectIncomplete } from '../http/errors.ts'
+import { errorOfMissingBucket, rejectIncomplete } from '../http/errors.ts'
 import { rangeHeaderOf } from '../http/read-range.ts'
 import {
   hasXmlElement,
@@ -65,12 +65,10 @@ export class S3Store implements ObjectStore, ObjectWriter {
     if (passes(head)) return
     if (errorOfAws(head).isRetriable) throw errorOfAws(head)
     // A listing replaces HeadBucket, and its error has a body that says what is wrong.
-    const listing = await this.#client.send({ method: 'GET', query: { 'max-keys': 1 }, signal })
+    const listing = await this.#sendListing({ 'max-keys': 1 }, signal)
     // HTTP 400 is also the response to a wrong region or expired keys, which the listing has then corrected.
     if (passes(listing)) return head.status === 400 ? undefined : this.#recordLack('headBucket')
-    if (listing.status !== 404) throw errorOfAws(listing)
-    const message = `Bucket ${this.#options.bucket} does not exist at ${this.#client.origin}. Create it first.`
-    throw new ObjectStoreError('STORE_REFUSED', message)
+    throw errorOfAws(listing)
   }
 
   async put(key: string, body: Uint8Array, signal?: AbortSignal): Promise<void> {
@@ -114,14 +112,10 @@ export class S3Store implements ObjectStore, ObjectWriter {
     }
     const isFirst = listed.token === undefined
     if (isFirst ? !this.#lacking.has('listV2') : !('marker' in position)) {
-      const response = await this.#client.send({
-        method: 'GET',
-        query: { ...query, 'list-type': 2 },
-        signal,
-      })
+      const response = await this.#sendListing({ ...query, 'list-type': 2 }, signal)
       if (!isFirst || !isUnsupported(response)) return readObjectPage(response)
     }
-    const page = readObjectPage(await this.#client.send({ method: 'GET', query, signal }))
+    const page = readObjectPage(await this.#sendListing(query, signal))
     this.#recordLack('listV2')
     return page
   }
@@ -262,6 +256,13 @@ export class S3Store implements ObjectStore, ObjectWriter {
 
   close(): void {
     this.#client.close()
+  }
+
+  async #sendListing(query: Query, signal: AbortSignal | undefined): Promise<HttpResponse> {
+    const response = await this.#client.send({ method: 'GET', query, signal })
+    if (response.status !== 404) return response
+    const { bucket, endpoint = this.#client.origin } = this.#options
+    throw errorOfMissingBucket(`Bucket ${bucket}`, endpoint, `/${bucket}`)
   }
 
   async #isAbsent(key: string, signal: AbortSignal | undefined): Promise<boolean> {

@@ -1,7 +1,7 @@
 /** The settings that all of AWS's tools share: the `AWS_*` variables, and the profiles in `~/.aws`. */
 import { join } from 'node:path'
 import { readSmallFileSync } from '@samsa/base/node'
-import { requireUrl } from '../http/credentials.ts'
+import { rejectCredentials, requireUrl } from '../http/credentials.ts'
 import type { Environment } from '../http/proxy.ts'
 
 /** A nested setting has a name such as `s3.endpoint_url`. */
@@ -26,6 +26,22 @@ export function findEndpoint(service: 's3' | 'sts', env: Environment): string | 
   const url = services.get(`${service}.endpoint_url`) ?? profile.get('endpoint_url')
   return url && requireUrl(url, "The AWS profile's endpoint_url")
 }
+
+export function readCaBundle(env: Environment): string | undefined {
+  const path = env['AWS_CA_BUNDLE'] || readProfile(env).get('ca_bundle')
+  try {
+    return path && Buffer.from(readSmallFileSync(expandHome(path, env))).toString()
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException
+    return rejectCredentials(
+      `Cannot read the file that AWS_CA_BUNDLE or the profile's ca_bundle names: ${code ?? message}.`,
+    )
+  }
+}
+
+const homeOf = (env: Environment): string | undefined => env['HOME'] || env['USERPROFILE']
+const expandHome = (path: string, env: Environment): string =>
+  path.replace(/^~(?=\/)/, homeOf(env) ?? '~')
 
 export function profileNameOf(env: Environment): string {
   return env['AWS_PROFILE'] || 'default'
@@ -66,9 +82,9 @@ function readSections(
 
 /** As in the SDKs, a file that cannot be read counts as empty. */
 function readSharedFile(env: Environment, file: 'config' | 'credentials'): string {
-  const home = env['HOME'] || env['USERPROFILE']
+  const home = homeOf(env)
   const named = env[file === 'config' ? 'AWS_CONFIG_FILE' : 'AWS_SHARED_CREDENTIALS_FILE']
-  const path = named?.replace(/^~(?=\/)/, home ?? '~') || (home && join(home, '.aws', file))
+  const path = named ? expandHome(named, env) : home && join(home, '.aws', file)
   try {
     return path ? Buffer.from(readSmallFileSync(path)).toString() : ''
   } catch {

@@ -12,7 +12,7 @@ import {
 import type { Environment } from '../http/proxy.ts'
 import { readXmlElement } from '../http/xml.ts'
 import { errorOfAws, hasStaleKeys } from './errors.ts'
-import { findEndpoint, hostOfService } from './shared-config.ts'
+import { findEndpoint, hostOfService, readCaBundle } from './shared-config.ts'
 import { type AccessKeys, signPost } from './signature.ts'
 
 export type CredentialsSource = Supplier<AccessKeys>
@@ -72,11 +72,12 @@ function callSts(
   const region = env['AWS_REGION'] || bucketRegion
   const url = findEndpoint('sts', env) ?? `https://${hostOfService('sts', region)}`
   const post = buildFormPost(url, { Version: '2011-06-15', ...fields })
-  return callTokenService(env, (timeMs) => ({
+  const sign = (timeMs: number) => ({
     ...post,
     headers: caller ? signPost(post, caller, { region, service: 'sts', timeMs }) : post.headers,
     secrets: [...post.secrets!, caller?.sessionToken],
-  }))
+  })
+  return callTokenService(env, sign, readCaBundle)
 }
 
 function readSession(response: HttpResponse): Session<AccessKeys> {
