@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import {
   cpSync,
   globSync,
@@ -10,7 +11,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import { Producer } from '@samsa/client'
+import { Admin, Producer } from '@samsa/client'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { prepareTier } from '../src/local/dev-tier.ts'
 import { type CommandNode, startCommandNode } from './support/command-node.ts'
@@ -220,3 +221,34 @@ test('a pattern does not trim the metadata of tiered storage', async () => {
   expect(stdout).toContain('t-0')
   expect(stdout).not.toContain('__remote_log_metadata')
 })
+
+test(
+  'a restore does not wait for uploads that wait for a repair, which would delete its source',
+  { tags: 'thorough', timeout: 90_000 },
+  async ({ onTestFinished }) => {
+    const own = join(folder, 'conflict')
+    const restored = await startCommandNode((await prepareTier(own, 1)).overrides)
+    onTestFinished(() => restored.stop())
+    const untilPrinted = (line: string, text: RegExp) =>
+      vi.waitUntil(async () => text.test((await restored.samsa(line)).stdout), {
+        timeout: 40_000,
+        interval: 300,
+      })
+    await restored.samsa('topic create big -c remote.storage.enable=true,segment.bytes=1048576')
+    await using producer = new Producer(restored.client)
+    for (let at = 0; at < 30; at++)
+      await producer.send({ topic: 'big', value: randomBytes(1_000_000) })
+    await untilPrinted(`tier list ${own} -o json`, /"segments": 29/)
+    writeFileSync(join(own, 'samsa-conflict.json'), '{}')
+    await untilPrinted('status', /samsa tier repair/)
+    const line = `tier restore ${own} big --as saved --yes`
+    // The first run starts as if the brokers had not reported the conflict yet.
+    using describing = vi.spyOn(Admin.prototype, 'describeLogDirs')
+    describing.mockResolvedValueOnce(new Map())
+    expect((await restored.samsa(line)).stderr).toContain('Run the restore again before')
+    expect(await restored.samsa(line)).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('only after this restore'),
+    })
+  },
+)

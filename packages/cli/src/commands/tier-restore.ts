@@ -4,6 +4,7 @@ import {
   checkTarget,
   chooseConfigs,
   fitToCluster,
+  isAwaitingRepair,
   listTopicsWithObjects,
   planRestore,
   readSourceTopic,
@@ -32,6 +33,11 @@ import {
 import { CREDENTIALS_NOTE, describeEmpty, storeWord, withStore } from '../tier/with-store.ts'
 
 const TIERED = 'remote.storage.enable'
+const REPAIR_NOTE =
+  'The brokers copy nothing until "samsa tier repair", so all records stay on their disks. Run it only after this restore, because it can delete the source.'
+const WITHOUT_TIERING = 'The cluster has no tiered storage. Enable it, or add disks.'
+const BEFORE_REPAIR =
+  'The brokers copy nothing until "samsa tier repair", which can delete the source. First copy the prefix to another bucket, then repair, and restore from the copy.'
 
 const restoreOptions = {
   'topic-id': text({ value: 'ID', about: 'choose among topics of this name in the store' }),
@@ -144,15 +150,19 @@ async function restore(context: Context, stored: StoredTopic): Promise<RestoreRe
   const topic = TIERED in options.config ? wanted : await fitToCluster(admin, wanted)
   // Before the download, which can take hours.
   const target = await checkTarget(admin, topic)
-  if (!(TIERED in topic.configs) && target.existing === undefined)
-    await requireFreeSpace(admin, source.sizeBytes * target.replicationFactor)
+  const isPaused = await isAwaitingRepair(admin)
+  if (isPaused || !(TIERED in topic.configs)) {
+    const sizeBytes = source.sizeBytes * target.replicationFactor
+    await requireFreeSpace(admin, topic.name, sizeBytes, isPaused ? BEFORE_REPAIR : WITHOUT_TIERING)
+  }
   let readBytes = 0
   const whole = await planRestore(from, source, (bytes) => {
     readBytes += bytes
     progress.update(() => `checked ${formatSize(readBytes)} of ${formatSize(source.sizeBytes)}`)
   })
   const plan = options['skip-groups'] ? { ...whole, groupOffsets: [] } : whole
-  const report = buildReport(source, plan, topic, target)
+  const usual = buildReport(source, plan, topic, target)
+  const report = isPaused ? { ...usual, notes: [...usual.notes, REPAIR_NOTE] } : usual
   if (options['dry-run']) return report
   await confirm(context, report)
   const ends = new Map<number, number>()
@@ -161,18 +171,25 @@ async function restore(context: Context, stored: StoredTopic): Promise<RestoreRe
     const waiting = isWaiting ? '; waiting for uploads (see samsa status)' : ''
     progress.update(() => describeProgress(plan, ends) + waiting)
   }
-  await restoreTopic({ from, plan, topic, admin, client, onProgress })
+  await restoreTopic({ from, plan, topic, admin, client, onProgress, waitsForUploads: !isPaused })
   return report
 }
 
 /** A tiered topic is often larger than all disks. Nothing is checked if the user may not describe them. */
-async function requireFreeSpace(admin: Admin, neededBytes: number): Promise<void> {
-  const brokers = [...(await admin.describeLogDirs({ partitions: [] })).values()]
+async function requireFreeSpace(
+  admin: Admin,
+  topic: string,
+  sizeBytes: number,
+  advice: string,
+): Promise<void> {
+  const brokers = [...(await admin.describeLogDirs()).values()]
   const known = brokers.flatMap((it) => (it.ok ? it.value : [])).filter((it) => it.usableBytes >= 0)
   const freeBytes = known.reduce((sum, { usableBytes }) => sum + usableBytes, 0)
+  const written = known.flatMap((it) => it.replicas).filter((it) => it.topic === topic)
+  const neededBytes = written.reduce((rest, it) => rest - it.sizeBytes, sizeBytes)
   if (known.length === 0 || neededBytes <= freeBytes) return
   throw new CommandError(
-    `the cluster has no tiered storage, and the topic's replicas need ${formatSize(neededBytes)}, but its disks have ${formatSize(freeBytes)} free. Enable tiered storage, or add disks.`,
+    `the topic's replicas need ${formatSize(neededBytes)}, but the brokers' disks have ${formatSize(freeBytes)} free. ${advice}`,
   )
 }
 

@@ -28,5 +28,6 @@ export {
   restoreTopic,
   type Target,
 } from '../restore/restore-topic.ts'
+export { isAwaitingRepair } from '../restore/upload-backlog.ts'
 export type { SegmentStore } from '../segments/index.ts'
 export { openSegmentStore } from './open-store.ts'

@@ -120,6 +120,8 @@ export interface Restore {
   readonly topic: NewRestoredTopic
   readonly admin: Admin
   readonly client: ProducerOptions
+  /** False if the uploads wait for a repair, which would delete the segments that are being restored. */
+  readonly waitsForUploads?: boolean
   onProgress(partition: number, endOffset: number, isWaiting: boolean): void
 }
 

@@ -1,5 +1,6 @@
 import { type Clock, partitionNameOf, sleep, type TopicPartition } from '@samsa/base'
 import { type Admin, valueOf } from '@samsa/client'
+import { CONFLICT_TEXT } from '../work/problems.ts'
 import { RestoreError } from './errors.ts'
 
 /** With small segments, a smaller backlog would leave the uploads idle between two polls. */
@@ -7,6 +8,15 @@ const BACKLOG_BYTES_MIN = 12 * 1024 * 1024
 const POLL_MS = 200
 /** Progress shows only in whole segments, and one of 1 GiB can share a slow link with nine others. */
 const STALL_MS_MAX = 3 * 3_600_000
+const POLLS_PER_CONFLICT_CHECK = 25
+
+/** Whether brokers copy nothing until `samsa tier repair`. False if the user may not describe the cluster. */
+export async function isAwaitingRepair(admin: Admin): Promise<boolean> {
+  const brokers = await admin.describeLogDirs({ partitions: [], includesTruncations: true })
+  return [...brokers.values()]
+    .flatMap((it) => (it.ok ? it.value : []))
+    .some(({ problems }) => problems?.some((problem) => problem.includes(CONFLICT_TEXT)))
+}
 
 /**
  * What a restore has written to a partition, and the leader has not yet copied to remote storage. Disks are faster
@@ -40,11 +50,15 @@ export class UploadBacklog {
     this.#segmentBytes ??= await this.#readSegmentBytes()
     const bytesMax = Math.max(BACKLOG_BYTES_MIN, segments * this.#segmentBytes)
     let progressMs = this.#clock.monotonicMs()
-    while (this.#sizeBytes > bytesMax) {
+    for (let polls = 1; this.#sizeBytes > bytesMax; polls++) {
       if (await this.#removeCopied()) progressMs = this.#clock.monotonicMs()
       else if (this.#clock.monotonicMs() - progressMs > STALL_MS_MAX) {
         throw new RestoreError(
           `The brokers have stopped copying ${partitionNameOf(this.#target)} to remote storage. Run "samsa status" to see why, and then run the restore again.`,
+        )
+      } else if (polls % POLLS_PER_CONFLICT_CHECK === 0 && (await isAwaitingRepair(this.#admin))) {
+        throw new RestoreError(
+          'The brokers have stopped copying, because the cluster was cloned or restored from a backup. Run the restore again before "samsa tier repair", which can delete its source.',
         )
       } else {
         onWait()

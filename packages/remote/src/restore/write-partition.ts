@@ -36,6 +36,7 @@ export interface PartitionWrite {
   readonly target: RestoreTarget
   readonly admin: Admin
   readonly client: ProducerOptions
+  readonly waitsForUploads?: boolean
   /** Reports the offset up to which the partition is written, and whether it is waiting for the brokers' uploads. */
   onProgress(endOffset: number, isWaiting: boolean): void
 }
@@ -181,7 +182,8 @@ class PartitionWriter {
       const batches = this.#queued.splice(0, IN_FLIGHT_MAX)
       const sizeBytes = batches.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0)
       await this.#restorer.write(this.#write.target, batches)
-      this.#backlog.add(batches[0]!.baseOffset, sizeBytes)
+      if (this.#write.waitsForUploads !== false)
+        this.#backlog.add(batches[0]!.baseOffset, sizeBytes)
       this.endOffset = this.#queued[0]?.baseOffset ?? this.#queuedEnd
       this.#verifiedEnd = this.endOffset
     }
