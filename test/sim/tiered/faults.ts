@@ -104,6 +104,13 @@ export const losslessFaults: Readonly<Record<string, Fault>> = {
     world.simulation.host(hostOf(await aim(world))).freeze(ms)
     await world.sleep(ms)
   },
+  /** It still reaches the bucket, where it sees the objects of its successors. */
+  async 'a broker is isolated'(world) {
+    const cuts = world.simulation.network.newCuts()
+    cuts.isolate(hostOf(await aim(world)))
+    await world.sleep(world.random.between(1000, 15_000))
+    cuts.heal()
+  },
   async 'a broker gets a new disk'(world) {
     const id = await aim(world)
     await world.wipe(hostOf(id))
