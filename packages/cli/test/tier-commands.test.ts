@@ -173,6 +173,16 @@ test('a cluster without tiered storage restores to its disks, and says so', asyn
   expect((await plain.samsa('consume t --exit')).stdout).toMatch(/^0 +\n(.*\n){10}11 +\n/)
 })
 
+test('the check fails while a clone has stopped tiering', async () => {
+  const copy = join(folder, 'cloned')
+  cpSync(store, copy, { recursive: true })
+  writeFileSync(join(copy, 'samsa-conflict.json'), '{}')
+  expect(await node.samsa(`tier check ${copy} t`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('cloned'),
+  })
+})
+
 test('a wrong prefix is reported as such, and not as missing segments', async () => {
   const empty = join(folder, 'empty')
   mkdirSync(empty)

@@ -104,6 +104,10 @@ READ on the topic __remote_log_metadata. ${CREDENTIALS_NOTE}`,
       ),
       ...result.unreadable.map((record) => `cannot decode ${record}`),
     ]
+    if (result.conflict !== undefined)
+      failures.push(
+        'tiering has stopped, because the cluster was cloned or restored from a backup. Run "samsa status" for the next steps.',
+      )
     if (failures.length > 0) throw new CommandError(failures.join('\n'))
     return findings.length === 0 ? ExitCode.done : ExitCode.failed
   },

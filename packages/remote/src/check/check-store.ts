@@ -10,7 +10,12 @@ import type {
   SegmentName,
   SegmentStore,
 } from '../segments/types.ts'
-import { PARTITION_OBJECT, readClusterId, readPartitionObject } from '../tasks/own-objects.ts'
+import {
+  PARTITION_OBJECT,
+  readClusterId,
+  readConflict,
+  readPartitionObject,
+} from '../tasks/own-objects.ts'
 import { codeOf, TierError } from '../work/problems.ts'
 import { MetadataReader } from './metadata-reader.ts'
 
@@ -37,6 +42,8 @@ export interface CheckResult extends CheckProgress {
   readonly unreadable: readonly string[]
   /** The requested topics that neither the metadata nor the store has. */
   readonly unknownTopics: readonly string[]
+  /** The evidence of a clone, if brokers have stopped because of it. */
+  readonly conflict: string | undefined
 }
 
 export interface StoreCheck {
@@ -92,7 +99,8 @@ export async function checkStore(check: StoreCheck): Promise<CheckResult> {
     .filter((it) => !changed.has(partitionKeyOf(it)) && !changed.has(it.segmentId ?? ''))
   const seen = new Set([...partitions.values()].map(({ topic }) => topic))
   const unknownTopics = topics.filter((topic) => !seen.has(topic))
-  return { ...progress, findings, unreadable: metadata.problems, unknownTopics }
+  const conflict = await readConflict(store)
+  return { ...progress, findings, unreadable: metadata.problems, unknownTopics, conflict }
 }
 
 async function checkPartition(
