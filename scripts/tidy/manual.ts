@@ -10,12 +10,12 @@ const INDEX = 'docs/README.md'
  */
 const wordBudgets: Readonly<Record<string, number>> = {
   'Start and develop': 13_200,
-  'Operate and secure': 26_850,
+  'Operate and secure': 26_775,
   Kubernetes: 17_575,
   Services: 27_575,
   Performance: 4000,
   Reference: 55_825,
-  Contributors: 48_525,
+  Contributors: 48_600,
 }
 
 const countWords = (text: string): number => text.match(/\S+/g)?.length ?? 0
