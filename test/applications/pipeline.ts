@@ -125,8 +125,9 @@ export class Pipeline {
 
   async #send(): Promise<void> {
     await using producer = new Producer(this.#client)
-    for (; this.#isSending; this.#sent++) {
+    while (this.#isSending) {
       await producer.send({ topic: 'input', key: `k${this.#sent % 50}`, value: String(this.#sent) })
+      this.#sent++
       await setTimeout(RECORD_INTERVAL_MS)
     }
   }

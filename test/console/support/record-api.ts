@@ -5,7 +5,11 @@ export interface Row {
   readonly offset: string
   readonly fingerprint: string
   readonly kind: string
-  readonly value: { readonly text: string; readonly problem?: string } | null
+  readonly value: {
+    readonly text: string
+    readonly problem?: string
+    readonly warning?: string
+  } | null
 }
 
 /** The fields of all the events of the streams of records. */

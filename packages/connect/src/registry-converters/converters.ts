@@ -95,11 +95,7 @@ function createConverter(
           return registry.chooseSchema(subject, { format, text })
         }),
     )
-    // Encode Protobuf with the schema that the registry stores under the ID, because consumers decode with that one.
-    // The registry may return the ID of an existing schema whose `optional` labels differ from the submitted one's.
-    const stored =
-      format === 'PROTOBUF' ? checkFormat(await registry.getById(source.id, subject)) : source
-    const write = mapping.createWriter(stored, schema)
+    const write = mapping.createWriter(source, schema)
     return (value) => frame(source.id, write(value))
   }
   const ageMsMax = settings.usesLatest ? settings.latestAgeMsMax : Infinity
