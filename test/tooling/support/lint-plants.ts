@@ -34,7 +34,7 @@ function importViolation(
 function globalViolation(what: string, file: string, expression: string): Violation {
   return {
     promise: `${what} outside the doors`,
-    path: `packages/log/src/${file}.ts`,
+    path: `packages/log/src/segment/${file}.ts`,
     text: `export function reach(): unknown {\n  return ${expression}\n}\n`,
     rule: globals,
     expectedMessage: /Use the \w+ door|Use a door|Pass the value in|Logger/,
@@ -49,8 +49,14 @@ const importViolations: readonly Violation[] = [
     /No row .* covers packages\/novelty/,
   ),
   importViolation(
+    'an import from a higher layer of log',
+    'packages/log/src/segment/layers.ts',
+    "export * from '../manager/log-manager.ts'\n",
+    /manager/,
+  ),
+  importViolation(
     'an import of a higher-level package',
-    'packages/log/src/upwards.ts',
+    'packages/log/src/segment/upwards.ts',
     "export { start } from '@samsa/broker'",
     /may not import @samsa\/broker/,
   ),
@@ -86,13 +92,13 @@ const importViolations: readonly Violation[] = [
   ),
   importViolation(
     'node:fs outside the doors',
-    'packages/log/src/files.ts',
+    'packages/log/src/segment/files.ts',
     "import { readFileSync } from 'node:fs'\nexport const text = readFileSync",
     /may not import node:fs.*Use a door/,
   ),
   importViolation(
     'Node.js modules without the node: prefix',
-    'packages/log/src/old-names.ts',
+    'packages/log/src/segment/old-names.ts',
     "import { readFileSync } from 'fs'\nexport const text = readFileSync",
     /may not import fs/,
   ),
@@ -122,14 +128,14 @@ const importViolations: readonly Violation[] = [
   ),
   importViolation(
     "an import from another package's src directory",
-    'packages/log/src/inner.ts',
+    'packages/log/src/segment/inner.ts',
     "export { Reader } from '@samsa/protocol/src/codec/reader.ts'",
     /is internal to another package/,
   ),
   importViolation(
     'another package by path',
-    'packages/log/src/by-path.ts',
-    "export { one } from '../../protocol/src/index.ts'",
+    'packages/log/src/segment/by-path.ts',
+    "export { one } from '../../../protocol/src/index.ts'",
     /by path/,
   ),
   importViolation(
@@ -152,25 +158,25 @@ const importViolations: readonly Violation[] = [
   ),
   importViolation(
     'an import() of a forbidden module',
-    'packages/log/src/dynamic.ts',
+    'packages/log/src/segment/dynamic.ts',
     "export const later = (): Promise<unknown> => import('node:os')",
     /may not import node:os/,
   ),
   importViolation(
     'an import() of a computed module name',
-    'packages/log/src/computed.ts',
+    'packages/log/src/segment/computed.ts',
     'export const later = (name: string): Promise<unknown> => import(name)',
     /computed/,
   ),
   importViolation(
     "an import('…') type from a forbidden module",
-    'packages/log/src/type.ts',
+    'packages/log/src/segment/type.ts',
     "export type Server = import('node:net').Server",
     /may not import node:net/,
   ),
   importViolation(
     'export * from a forbidden module',
-    'packages/log/src/everything.ts',
+    'packages/log/src/segment/everything.ts',
     "export * from '@samsa/raft'",
     /may not import @samsa\/raft/,
   ),
@@ -188,7 +194,7 @@ const importViolations: readonly Violation[] = [
   ),
   importViolation(
     'the real doors in a package that gets its doors injected',
-    'packages/log/src/real-doors.ts',
+    'packages/log/src/segment/real-doors.ts',
     "import { nodeDoors } from '@samsa/base/node'\nexport const doors = nodeDoors",
     /may not import @samsa\/base\/node/,
   ),
@@ -220,7 +226,7 @@ const doorViolations: readonly Violation[] = [
   globalViolation('the console', 'console', "console.log('one')"),
   {
     promise: 'Math.random',
-    path: 'packages/log/src/math.ts',
+    path: 'packages/log/src/segment/math.ts',
     text: 'export const random = (): number => Math.random()\n',
     rule: 'eslint(no-restricted-properties)',
     expectedMessage: /Math.random/,
@@ -230,14 +236,14 @@ const doorViolations: readonly Violation[] = [
 const shapeViolations: readonly Violation[] = [
   {
     promise: 'a function of 71 lines',
-    path: 'packages/log/src/long-function.ts',
+    path: 'packages/log/src/segment/long-function.ts',
     text: longFunction(67),
     rule: 'eslint(max-lines-per-function)',
     expectedMessage: /70/,
   },
   {
     promise: 'a source file of 501 lines',
-    path: 'packages/log/src/long-file.ts',
+    path: 'packages/log/src/segment/long-file.ts',
     text: lines(501, (index) => `export const value${index} = ${index}`),
     rule: 'eslint(max-lines)',
     expectedMessage: /501/,
@@ -251,7 +257,7 @@ const shapeViolations: readonly Violation[] = [
   },
   {
     promise: 'a floating promise',
-    path: 'packages/log/src/floating.ts',
+    path: 'packages/log/src/segment/floating.ts',
     text: 'export function start(work: () => Promise<void>): void {\n  work()\n}\n',
     rule: 'typescript(no-floating-promises)',
     expectedMessage: /[Pp]romise/,
@@ -265,35 +271,35 @@ const shapeViolations: readonly Violation[] = [
   },
   {
     promise: 'an async callback whose promise is ignored',
-    path: 'packages/log/src/misused.ts',
+    path: 'packages/log/src/segment/misused.ts',
     text: 'export function all(items: number[], work: (item: number) => Promise<void>): void {\n  items.forEach(work)\n}\n',
     rule: 'typescript(no-misused-promises)',
     expectedMessage: /[Pp]romise/,
   },
   {
     promise: 'a switch that misses a member of its union',
-    path: 'packages/log/src/switch.ts',
+    path: 'packages/log/src/segment/switch.ts',
     text: "export function one(kind: 'a' | 'b'): number {\n  switch (kind) {\n    case 'a':\n      return 1\n  }\n  return 2\n}\n",
     rule: 'typescript(switch-exhaustiveness-check)',
     expectedMessage: /exhaustive/,
   },
   {
     promise: 'a mutable module-level variable',
-    path: 'packages/log/src/variable.ts',
+    path: 'packages/log/src/segment/variable.ts',
     text: 'let count = 0\nexport const next = (): number => ++count\n',
     rule: 'samsa(module-state)',
     expectedMessage: /count is module-level state/,
   },
   {
     promise: 'a mutable module-level map',
-    path: 'packages/log/src/map.ts',
+    path: 'packages/log/src/segment/map.ts',
     text: 'export const open = new Map<string, number>()\n',
     rule: 'samsa(module-state)',
     expectedMessage: /open is module-level state/,
   },
   {
     promise: 'any',
-    path: 'packages/log/src/any.ts',
+    path: 'packages/log/src/segment/any.ts',
     text: 'export const through = (value: any): unknown => value\n',
     rule: 'typescript(no-explicit-any)',
     expectedMessage: /any/,
@@ -327,9 +333,9 @@ export const allowed: Files = {
     501,
     (index) => `export const value${index} = ${index}`,
   ),
-  'packages/log/src/comments.ts': `${lines(600, () => '// why')}export const one = 1\n`,
-  'packages/log/src/long-function.ts': longFunction(66),
-  'packages/log/src/types.ts':
+  'packages/log/src/segment/comments.ts': `${lines(600, () => '// why')}export const one = 1\n`,
+  'packages/log/src/segment/long-function.ts': longFunction(66),
+  'packages/log/src/segment/types.ts':
     "import { one } from './comments.ts'\nexport const none: ReadonlyMap<string, number> = new Map()\nexport const bytes = (): number => one + Buffer.alloc(1).length\n",
   'packages/raft/src/core/step.ts':
     "import { assert } from '@samsa/base'\nimport type { VoteRequest } from '@samsa/protocol'\nexport const step = (request: VoteRequest): void => assert(request, 'there')\n",
