@@ -150,14 +150,7 @@ test.for(formats)(
       topic,
       file,
     ])
-    // Connect has no type for microseconds, so its Avro schema has a plain long, as that of Confluent's converter does.
-    const second =
-      topic === 'avro'
-        ? expect.stringMatching(
-            new RegExp(`${ID}.*Decimal\\('-12345678901234567890.12'\\).*1704067200123456`),
-          )
-        : 'equal'
-    expect(compared.trim().split('\n')).toEqual(['equal', second])
+    expect(compared.trim().split('\n')).toEqual(['equal', 'equal'])
 
     expect((await converter.decode(topic, await readLast())).value).toEqual(format.value)
     expect(await samsa(['consume', topic, '-e'])).toBe(`${json}\n`.repeat(3))
