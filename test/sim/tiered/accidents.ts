@@ -77,8 +77,12 @@ async function damageObjects(world: CampaignWorld): Promise<void> {
   const { bucket, operator, random } = world
   const partition = random.pick(PARTITIONS)
   await world.configure({ 'local.retention.bytes': '-2', 'local.retention.ms': '-2' })
-  await world.sleep(1000)
-  // An object that vanishes between its inspection and the deletion is lost, so these are far from any retention.
+  // An object that vanishes between its inspection and the deletion is lost. So the inspections that a slow bucket
+  // has delayed end first, and the damaged copies are far from any retention.
+  world.isBucketSpared = true
+  bucket.faults = {}
+  await world.sleep(bucket.slowMsMax + 1000)
+  world.isBucketSpared = false
   const listLocal = (): Copy[] =>
     listCopies(world, partition).filter(
       ({ startOffset, maxTimestampMs }) =>
