@@ -24,7 +24,7 @@ import { replicationMutants } from './replication-mutants.ts'
 import { shareMutants } from './share-mutants.ts'
 import { streamsMutants } from './streams-mutants.ts'
 import { TIERED_SIMULATION, tieredMutants, tieredTests } from './tiered-mutants.ts'
-import { MARKERS_SUITE, transactionMutants } from './transaction-mutants.ts'
+import { COORDINATOR_SUITE, MARKERS_SUITE, transactionMutants } from './transaction-mutants.ts'
 import { workerMutants } from './worker-mutants.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -188,6 +188,11 @@ const markers: Suite = {
   args: vitest('test/sim/transactions/transaction-markers.test.ts'),
 }
 
+const coordinator: Suite = {
+  name: COORDINATOR_SUITE,
+  args: vitest('packages/coordinator/test/transaction-coordinator.test.ts'),
+}
+
 const groupModel: Suite = {
   name: GROUP_MODEL_SUITE,
   args: vitest('packages/coordinator/test/consumer-group-model.test.ts'),
@@ -241,7 +246,9 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
     return [{ name: `${name} tests`, args: vitest(`packages/connectors/test/${name}.test.ts`) }]
   }
   if (transactionMutants.includes(mutant))
-    return [likeliestSuite === markers.name ? markers : transactingCluster]
+    return [
+      [markers, coordinator].find(({ name }) => name === likeliestSuite) ?? transactingCluster,
+    ]
   if (operationsMutants.includes(mutant))
     return [likeliestSuite === rates.name ? rates : reassigningCluster]
   if (controllerMutants.includes(mutant) || replicationMutants.includes(mutant)) {

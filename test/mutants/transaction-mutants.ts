@@ -12,6 +12,9 @@ export const MARKERS_SUITE = 'marker replication test'
  * Deliberate bugs for mutation testing, in the transaction coordinator, markers, partition verification and
  * transactional offsets.
  */
+/** The simulation rarely loses a coordinator between its decision and that decision's commit. */
+export const COORDINATOR_SUITE = 'transaction coordinator'
+
 export const transactionMutants: readonly Mutant[] = [
   {
     name: 'old-producer-epoch-is-accepted',
@@ -73,6 +76,7 @@ export const transactionMutants: readonly Mutant[] = [
     find: '{ ...stored, ...this.#endOnceCommitted(id, next) }',
     replace:
       '{ ...stored, ...this.#endOnceCommitted(id, next), onDecided: () => this.#writeMarkers(id, next) }',
+    likeliestSuite: COORDINATOR_SUITE,
   },
   {
     name: 'open-transaction-expires',
