@@ -7,14 +7,13 @@ const offsets = 'packages/coordinator/src/group/offsets'
 const gate = 'packages/replica/src/produce/transaction-gate.ts'
 
 export const MARKERS_SUITE = 'marker replication test'
+/** The simulation rarely loses a coordinator between its decision and that decision's commit. */
+export const COORDINATOR_SUITE = 'transaction coordinator'
 
 /**
  * Deliberate bugs for mutation testing, in the transaction coordinator, markers, partition verification and
  * transactional offsets.
  */
-/** The simulation rarely loses a coordinator between its decision and that decision's commit. */
-export const COORDINATOR_SUITE = 'transaction coordinator'
-
 export const transactionMutants: readonly Mutant[] = [
   {
     name: 'old-producer-epoch-is-accepted',

@@ -52,6 +52,8 @@ function translate<T>(run: () => T): T {
   }
 }
 
+type Reader = ReturnType<Mapping['createReader']>
+
 /** Creates a schema registry converter. Its Avro, Protobuf or JSON Schema library loads with the first record. */
 function createConverter(
   format: SchemaFormat,
@@ -102,10 +104,8 @@ function createConverter(
   const writersOf = cacheBySchema(
     () => new AsyncCache<string, (value: Value) => Uint8Array>(CACHED_SCHEMAS_MAX, ageMsMax),
   )
-  const readers = new AsyncCache<RegisteredSchema, ReturnType<Mapping['createReader']>>(
-    CACHED_SCHEMAS_MAX,
-  )
-  const readerOf = (id: number, topic: string): Awaitable<ReturnType<Mapping['createReader']>> =>
+  const readers = new AsyncCache<RegisteredSchema, Reader>(CACHED_SCHEMAS_MAX)
+  const readerOf = (id: number, topic: string): Awaitable<Reader> =>
     whenReady(registry.getById(id, registry.findTopicSubject(topic, part)), (source) =>
       readers.get(source, async () => (await load()).createReader(checkFormat(source))),
     )
