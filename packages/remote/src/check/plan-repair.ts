@@ -9,10 +9,10 @@ import { isStoreError, type UploadId } from '@samsa/object-store/core'
 import { ErrorCode } from '@samsa/protocol'
 import { partitionKeyOf } from '../metadata/events.ts'
 import type { PartitionSegments } from '../metadata/partition-segments.ts'
-import { type OffsetRange, overlaps } from '../metadata/spans.ts'
+import { findUncovered, type OffsetRange, overlaps } from '../metadata/spans.ts'
 import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
 import type { ListedSegment, RemotePartition, SegmentStore } from '../segments/types.ts'
-import { findUncovered, inspectCopy } from '../tasks/inspect-copies.ts'
+import { inspectCopy } from '../tasks/inspect-copies.ts'
 import {
   CLUSTER_OBJECT,
   type PartitionObject,
@@ -195,8 +195,14 @@ function planUnknown(
     return undefined
   }
   return {
-    ...{ partition, isInCluster: false, extra: segments, forgotten: entry?.all() ?? [], uploads },
-    ...{ lost: [], logStartOffset: undefined, foreignObject: object },
+    partition,
+    isInCluster: false,
+    extra: segments,
+    forgotten: entry?.all() ?? [],
+    uploads,
+    lost: [],
+    logStartOffset: undefined,
+    foreignObject: object,
   }
 }
 

@@ -17,6 +17,8 @@ export interface OffsetRange {
   readonly to: Offset
 }
 
+type SegmentOffsets = Omit<SegmentSpan, 'segment'>
+
 export function epochAt(epochs: readonly EpochStart[], at: number): LeaderEpoch {
   return epochs[floorIndex(epochs, at)]?.epoch ?? NO_LEADER_EPOCH
 }
@@ -84,11 +86,28 @@ export function chainOf(spans: readonly SegmentSpan[], from: Offset): SegmentSpa
 }
 
 /** Returns the parts of a range that a chain does not cover. */
-export function gapsIn(chain: readonly SegmentSpan[], { from, to }: OffsetRange): OffsetRange[] {
+export function gapsIn(chain: readonly SegmentSpan[], range: OffsetRange): OffsetRange[] {
+  return collectGaps(chain, Math.max(0, floorIndex(chain, range.from)), range)
+}
+
+/** Returns the parts of a range that none of the segments has, whatever their leader epochs are. They may overlap. */
+export function findUncovered(
+  segments: readonly SegmentOffsets[],
+  range: OffsetRange,
+): OffsetRange[] {
+  const sorted = segments.toSorted((one, other) => one.startOffset - other.startOffset)
+  return collectGaps(sorted, 0, range)
+}
+
+function collectGaps(
+  sorted: readonly SegmentOffsets[],
+  firstIndex: number,
+  { from, to }: OffsetRange,
+): OffsetRange[] {
   const gaps: OffsetRange[] = []
   let at = from
-  for (let index = Math.max(0, floorIndex(chain, from)); index < chain.length; index++) {
-    const { startOffset, endOffset } = chain[index]!
+  for (let index = firstIndex; index < sorted.length; index++) {
+    const { startOffset, endOffset } = sorted[index]!
     if (startOffset >= to) break
     if (startOffset > at) gaps.push({ from: at, to: startOffset })
     at = offset(Math.max(at, endOffset + 1))
@@ -102,7 +121,7 @@ export function findGaps(segments: PartitionSegments, log: LogShape): OffsetRang
   return gapsIn(chain, { from: log.logStartOffset, to: log.localLogStartOffset })
 }
 
-export const overlaps = (segment: Omit<SegmentSpan, 'segment'>, range: OffsetRange): boolean =>
+export const overlaps = (segment: SegmentOffsets, range: OffsetRange): boolean =>
   segment.startOffset < range.to && segment.endOffset >= range.from
 
 /** Estimates a span's size by its share of the segment's offsets, so that an overlap is not counted twice. */

@@ -1,7 +1,7 @@
 /** Looks at the objects of segments that the metadata lists as copied. Nothing here is cached. */
 import { forEachLimited, messageOf, offset, partitionNameOf } from '@samsa/base'
 import { isStoreError } from '@samsa/object-store/core'
-import { type OffsetRange, overlaps } from '../metadata/spans.ts'
+import { findUncovered, type OffsetRange, overlaps } from '../metadata/spans.ts'
 import { METADATA_TOPIC, type RemoteSegment } from '../metadata/types.ts'
 import { keyToRead } from '../segments/keys.ts'
 import type { SegmentStore } from '../segments/types.ts'
@@ -42,23 +42,6 @@ async function inspectOnce(
     if (!isStoreError(error, 'STORE_NOT_FOUND') && !isUnreadableObject(error)) throw error
     return messageOf(error).replace(/\.$/, '')
   }
-}
-
-/** Returns the parts of a range that none of the segments has, whatever their leader epochs are. */
-export function findUncovered(
-  segments: readonly Pick<RemoteSegment, 'startOffset' | 'endOffset'>[],
-  { from, to }: OffsetRange,
-): OffsetRange[] {
-  const gaps: OffsetRange[] = []
-  let at = from
-  for (const { startOffset, endOffset } of segments.toSorted(
-    (one, other) => one.startOffset - other.startOffset,
-  )) {
-    if (startOffset >= to) break
-    if (startOffset > at) gaps.push({ from: at, to: startOffset })
-    at = offset(Math.max(at, endOffset + 1))
-  }
-  return at < to ? [...gaps, { from: at, to }] : gaps
 }
 
 /** Returns the ranges from an offset on in which a log has local records. */

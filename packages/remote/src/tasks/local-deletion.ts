@@ -12,12 +12,12 @@
  * A damaged copy stays recorded until it is replaced. Otherwise a leader without its records would skip their offsets.
  */
 import { assert, forEachLimited, offset, type Offset, partitionNameOf } from '@samsa/base'
-import { isWhole, type OffsetRange, overlaps, spansOf } from '../metadata/spans.ts'
+import { findUncovered, isWhole, type OffsetRange, overlaps, spansOf } from '../metadata/spans.ts'
 import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
 import { Job } from '../work/job.ts'
 import { type Report, TierError } from '../work/problems.ts'
 import { updateOf } from './context.ts'
-import { findUncovered, inspectCopy, INSPECTIONS_AT_ONCE } from './inspect-copies.ts'
+import { inspectCopy, INSPECTIONS_AT_ONCE } from './inspect-copies.ts'
 import { findCopiedEnd } from './plans.ts'
 import { type ReplicaScope, shapeOf } from './replica-scope.ts'
 
