@@ -161,7 +161,7 @@ async function draftPart(
   const { json, schemaId } = (await codec.decode(record, part)) ?? {}
   if (json !== undefined && schemaId !== undefined) {
     const payload = { encoding: 'schema', text: json, schemaId } as const
-    const encoded = await codec.encode(record.topic, part, payload).catch(() => null)
+    const encoded = await codec.encode(part, payload).catch(() => null)
     if (encoded !== null && toBuffer(bytes).equals(encoded)) return payload
   }
   return draftBytes(bytes, part === 'key' ? /[\r\n]/ : /\r/)

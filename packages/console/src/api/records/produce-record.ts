@@ -71,7 +71,7 @@ export const routeRecord: Operation<RecordContract['records.route']> = {
   input: object<RouteInput>({ topic: topicName, key: nullable(payloadShape) }),
   async run({ topic, key }, context) {
     const { partitions } = await findTopic(context.kafka.admin, topic)
-    return routeKey(await new SchemaCodec(context).encode(topic, 'key', key), partitions.length)
+    return routeKey(await new SchemaCodec(context, topic).encode('key', key), partitions.length)
   },
 }
 
@@ -89,13 +89,13 @@ export const produceRecord: Operation<RecordContract['records.produce']> = {
   }),
   async run(input, context) {
     const topic = await findTopic(context.kafka.admin, input.topic)
-    const codec = new SchemaCodec(context)
-    const key = await codec.encode(topic.name, 'key', input.key)
-    const value = await codec.encode(topic.name, 'value', input.value)
+    const codec = new SchemaCodec(context, topic.name)
+    const key = await codec.encode('key', input.key)
+    const value = await codec.encode('value', input.value)
     const headers = await Promise.all(
       input.headers.map(async (header) => ({
-        key: (await codec.encode(topic.name, 'headers', header.key))!,
-        value: await codec.encode(topic.name, 'headers', header.value),
+        key: (await codec.encode('headers', header.key))!,
+        value: await codec.encode('headers', header.value),
       })),
     )
     return send(topic, input.partition, { key, value, headers }, context)

@@ -28,24 +28,22 @@ async function openSchema(
   return serde
 }
 
-/** Converts keys and values with the schema registry, for one request. */
+/** Converts a topic's keys and values with the schema registry, for one request. */
 export class SchemaCodec extends SchemaDecoder {
   readonly #context: OperationContext
+  readonly #topic: string
 
-  constructor(context: OperationContext, topic?: string) {
+  constructor(context: OperationContext, topic: string) {
     super(
       context.config.urls.registry.length > 0 ? (lookup) => openSchema(context, lookup) : undefined,
       topic,
     )
     this.#context = context
+    this.#topic = topic
   }
 
   /** Rejects with `ProblemError` if the text is invalid in its encoding. */
-  async encode(
-    topic: string,
-    part: Part | 'headers',
-    payload: Payload | null,
-  ): Promise<Uint8Array | null> {
+  async encode(part: Part | 'headers', payload: Payload | null): Promise<Uint8Array | null> {
     if (payload === null) return null
     const { encoding, schemaId, text } = payload
     const invalid = (problem: string) =>
@@ -64,6 +62,7 @@ export class SchemaCodec extends SchemaDecoder {
       throw invalid('is not valid Base64.')
     }
     if (part === 'headers') throw invalid('cannot have a schema.')
+    const topic = this.#topic
     try {
       const serde = await openSerde(this.#context)
       if (schemaId === undefined) await openSubject(this.#context, `${topic}-${part}`)

@@ -8,7 +8,7 @@ export type Part = 'key' | 'value'
 /** A schema's ID or GUID. */
 export type SchemaName = number | string
 
-/** `subject` chooses among the contexts that have an ID. It is empty if the record's own topic is unknown. */
+/** `subject` chooses among the contexts that have an ID. */
 export interface SchemaLookup {
   readonly name: SchemaName
   readonly subject: string
@@ -68,11 +68,8 @@ export class SchemaDecoder {
   #outage: string | undefined
 
   /** `openSchema` rejects if the user may not see the schema. It is undefined if the console has no registry. */
-  constructor(openSchema: OpenSchema | undefined, topic: string | undefined) {
-    this.#subjects =
-      topic === undefined
-        ? { key: '', value: '' }
-        : { key: `${topic}-key`, value: `${topic}-value` }
+  constructor(openSchema: OpenSchema | undefined, topic: string) {
+    this.#subjects = { key: `${topic}-key`, value: `${topic}-value` }
     this.#openSchema = openSchema
   }
 
