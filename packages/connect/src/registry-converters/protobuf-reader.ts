@@ -19,7 +19,7 @@ import {
   type Value,
 } from '../api/index.ts'
 import { toDate } from '../converters/value-text.ts'
-import { DAY_MS, scaleOf } from '../converters/values.ts'
+import { DAY_MS, isValidScale } from '../converters/values.ts'
 import {
   DECIMAL_MESSAGE,
   isJsonType,
@@ -116,7 +116,7 @@ export class MessageReader {
     )
       return this.read(message, value, schema, name)
     if (message.fullName === DECIMAL_MESSAGE) {
-      const decimal = readDecimal(value, schema, name)
+      const decimal = readDecimal(value, name)
       return schema.type === 'string' ? decimal.toString() : decimal
     }
     if (schema.type === 'string') {
@@ -137,16 +137,10 @@ export class MessageReader {
   }
 }
 
-function readDecimal(value: MessageValue, schema: Schema, name: string): Decimal {
-  const given = String(Number(value.get(3) ?? 0))
-  let scale: number
-  try {
-    scale = scaleOf({ ...schema, parameters: { scale: given } })
-  } catch (error) {
-    throw new DataError(`Field ${name} has a decimal whose scale of ${given} is out of range.`, {
-      cause: error,
-    })
-  }
+function readDecimal(value: MessageValue, name: string): Decimal {
+  const scale = Number(value.get(3) ?? 0)
+  if (!isValidScale(scale))
+    throw new DataError(`Field ${name} has a decimal whose scale of ${scale} is out of range.`)
   return Decimal.fromBytes((value.get(1) as Buffer | undefined) ?? Buffer.alloc(0), scale)
 }
 
