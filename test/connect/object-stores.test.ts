@@ -115,6 +115,9 @@ describe.for<[string, () => Promise<Bucket>, StoreLimits]>([
       .poll(async () => (await store.objects.list({ prefix: store.prefix })).objects, {
         interval: 200,
       })
-      .toMatchObject([{ key: 'cluster/samsa-cluster.json' }])
+      .toMatchObject([
+        { key: 'cluster/samsa-brokers/1.json' },
+        { key: 'cluster/samsa-cluster.json' },
+      ])
   })
 })
