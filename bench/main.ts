@@ -1,4 +1,5 @@
 import { compareBalancer } from './balancer/command.ts'
+import { batchCost } from './batch-cost/command.ts'
 import { compareBridge } from './bridge/command.ts'
 import { compareCluster } from './cluster/command.ts'
 import { cold } from './cold/command.ts'
@@ -37,6 +38,7 @@ import { measureTiered } from './tiered/command.ts'
 const USAGE = `usage: pnpm bench COMMAND [--help]
   micro                microbenchmarks of the hot paths
   saturate             maximum throughput of a broker, with pre-encoded requests
+  batch-cost           CPU time per small batch, for several builds of Samsa
   commands             run time of CLI commands, including process start
   records              throughput of samsa produce and samsa consume
   threads              several nodes in one process: startup, memory, CPU, isolation
@@ -94,6 +96,7 @@ function withProgramOptions(command: Command): Command {
 const commands: ReadonlyMap<string, Command> = new Map([
   ['micro', micro],
   ['saturate', saturate],
+  ['batch-cost', batchCost],
   ['commands', timeCommands],
   ['records', records],
   ['threads', threads],

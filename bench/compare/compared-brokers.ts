@@ -36,6 +36,8 @@ export interface SamsaSetup {
   readonly isStallWatched?: boolean | undefined
   /** Directory to which the node writes CPU profiles on shutdown. */
   readonly profileDirectory?: string | undefined
+  /** Further options for Node.js itself. */
+  readonly nodeFlags?: readonly string[]
 }
 
 export interface ComparedBrokers {
@@ -76,10 +78,11 @@ export async function startBrokers(isStallWatched: boolean): Promise<ComparedBro
 export async function startSamsa(
   command: readonly string[],
   dataDirectory: string,
-  { isStallWatched = false, profileDirectory, program }: SamsaSetup,
+  { isStallWatched = false, nodeFlags: ownFlags = [], profileDirectory, program }: SamsaSetup,
 ): Promise<ComparedBroker> {
   const readyFile = `${dataDirectory}.ready.json`
   const nodeFlags = [
+    ...ownFlags,
     ...(isStallWatched ? [`--import=${stallWatch}`] : []),
     ...(profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDirectory}`]),
   ]

@@ -85,12 +85,15 @@ export function samsaProgram(variant: Variant = choice.variant): Promise<SamsaPr
 }
 
 /** Installs another commit of Samsa, or a packed file, in the same variant as `samsaProgram`. */
-export async function installOtherProgram(commitOrFile: string): Promise<SamsaProgram> {
+export async function installOtherProgram(
+  commitOrFile: string,
+  option = '--against',
+): Promise<SamsaProgram> {
   if (choice.variant === 'from the sources')
-    throw new Error('--against compares installed packages: remove --sources')
+    throw new Error(`${option} compares installed packages: remove --sources`)
   const file = commitOrFile.endsWith('.tgz')
-    ? findPackedFile('--against', commitOrFile, undefined)
-    : await packCommit(commitOrFile)
+    ? findPackedFile(option, commitOrFile, undefined)
+    : await packCommit(option, commitOrFile)
   return install(file, choice.variant)
 }
 
@@ -150,14 +153,14 @@ function findPackedFile(option: string, file: string, commit: string | undefined
   return { path, commit: commit ?? `sha256:${checksum}` }
 }
 
-async function packCommit(revision: string): Promise<PackedFile> {
+async function packCommit(option: string, revision: string): Promise<PackedFile> {
   const parse = ['rev-parse', '--verify', '--quiet', '--short=8', '--end-of-options']
   const output = await runTool('git', ['-C', root, ...parse, `${revision}^{commit}`]).catch(
     () => '',
   )
   const commit = output.trim()
   if (commit === '')
-    throw new Error(`--against: ${revision} is neither a commit of this repository nor a .tgz file`)
+    throw new Error(`${option}: ${revision} is neither a commit of this repository nor a .tgz file`)
   const tree = join(createTemporaryDirectory(), 'tree')
   progress(`building Samsa ${commit}`)
   await buildRelease(commit, tree)

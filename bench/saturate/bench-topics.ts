@@ -13,11 +13,14 @@ import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsRequestResource,
   incrementalAlterConfigsRequestResourceConfig,
+  initProducerIdApi,
+  initProducerIdRequest,
   listOffsetsApi,
   listOffsetsRequest,
   listOffsetsRequestTopic,
   listOffsetsRequestTopicPartition,
 } from '@samsa/protocol'
+import { eventually } from '@samsa/test/eventually'
 import { securityOf, type LoadTarget } from './target.ts'
 
 const REQUEST_MS_MAX = 30_000
@@ -124,6 +127,17 @@ export class BenchTopics {
     if (results.length < partitions) return undefined
     if (results.some(({ errorCode }) => errorCode !== 0)) return undefined
     return results.map(({ offset }) => offset)
+  }
+
+  /** Returns a new producer ID, whose epoch is 0. Retries while the broker waits for its first block of IDs. */
+  initProducerId(): Promise<number> {
+    const version = this.#connection.versionOf(initProducerIdApi, 5)
+    const request = initProducerIdRequest({ transactionalId: null })
+    const ask = async (): Promise<number | undefined> => {
+      const response = await this.#connection.send(initProducerIdApi, version, request)
+      return response.errorCode === 0 ? response.producerId : undefined
+    }
+    return eventually('the broker assigns a producer ID', ask, REQUEST_MS_MAX)
   }
 
   async drop(name: string): Promise<void> {

@@ -14,8 +14,8 @@ import type { LoadTarget } from './target.ts'
 /** The newest non-flexible Fetch version, in which every field has a fixed position. */
 const VERSION = 11
 /** Default fetch sizes of the Java consumer. */
-const PARTITION_BYTES_MAX = 1_048_576
-const RESPONSE_BYTES_MAX = 52_428_800
+export const PARTITION_BYTES_MAX = 1_048_576
+export const RESPONSE_BYTES_MAX = 52_428_800
 
 export interface FetchTarget {
   readonly topic: string

@@ -8,6 +8,7 @@ import {
   loopTimeBetween,
   loopTimeOf,
   mainThreadCpuSecondsOf,
+  mainThreadUserSecondsOf,
   ownCpuSeconds,
   residentMegabytesOf,
 } from './process-stats.ts'
@@ -21,6 +22,8 @@ export interface LoadTiming {
   readonly seconds: number
   /** Seconds of load before the measurement, counted from when every connection has had a response. */
   readonly warmUpSeconds: number
+  /** Called under load, just before and just after the measured time. */
+  readonly toggleProfiler?: (() => Promise<void>) | undefined
 }
 
 export interface Measurement extends LoadTiming {
@@ -55,6 +58,7 @@ export interface ResourceUsage {
   readonly serverCpuSecondsPerGigabyte: number | null
   /** The main thread's part of the CPU time. Meaningless for Apache Kafka, whose main thread only waits. */
   readonly mainThreadCpuSecondsPerGigabyte: number | null
+  readonly mainThreadUserSecondsPerGigabyte: number | null
   readonly serverCores: number | null
   readonly clientCores: number
   readonly serverResidentMegabytes: number | null
@@ -63,7 +67,7 @@ export interface ResourceUsage {
 }
 
 /** One connection's load generator. */
-interface Load {
+export interface Load {
   /** Number of successful responses so far. */
   readonly accepted: number
   start(inFlight: number): void
@@ -90,6 +94,7 @@ export async function measureLoads(
     // Followers can take a second to start fetching a new topic, and acks=all requests wait until they do.
     while (loads.some(({ accepted }) => accepted === 0)) await during(POLL_MS)
     await during(measurement.warmUpSeconds * 1000)
+    await Promise.race([measurement.toggleProfiler?.(), failed])
     const before = takeSnapshot(pids)
     tally.begin()
     const ended = during(measurement.seconds * 1000).then(() => {
@@ -97,6 +102,7 @@ export async function measureLoads(
       return takeSnapshot(pids)
     })
     const [after, ...waits] = await Promise.all([ended, ...probes.map((one) => one.during(ended))])
+    await Promise.race([measurement.toggleProfiler?.(), failed])
     await Promise.race([Promise.all(loads.map((load) => load.stop())), failed])
     return {
       ...resultOf(measurement, tally, before, after),
@@ -119,6 +125,7 @@ export interface Snapshot {
   readonly atMs: number
   readonly serverCpuSeconds: number
   readonly mainThreadCpuSeconds: number
+  readonly mainThreadUserSeconds: number
   readonly clientCpuSeconds: number
   readonly residentMegabytes: number
   readonly loopTime: LoopTime | null
@@ -132,6 +139,7 @@ export function takeSnapshot(pids: readonly number[]): Snapshot {
     atMs: performance.now(),
     serverCpuSeconds: total(cpuSecondsOf),
     mainThreadCpuSeconds: total(mainThreadCpuSecondsOf),
+    mainThreadUserSeconds: total(mainThreadUserSecondsOf),
     clientCpuSeconds: ownCpuSeconds() + exitedChildrenCpuSeconds(),
     residentMegabytes: total(residentMegabytesOf),
     loopTime: pids.length === 1 ? loopTimeOf(pids[0]!) : null,
@@ -164,6 +172,7 @@ export function computeUsage(
   const seconds = (after.atMs - before.atMs) / 1000
   const serverCpu = after.serverCpuSeconds - before.serverCpuSeconds
   const mainThreadCpu = after.mainThreadCpuSeconds - before.mainThreadCpuSeconds
+  const mainThreadUser = after.mainThreadUserSeconds - before.mainThreadUserSeconds
   const known = (value: number): number | null => (Number.isNaN(value) ? null : value)
   return {
     seconds,
@@ -172,6 +181,7 @@ export function computeUsage(
     diskBusyShare: known((after.disk.busyMs - before.disk.busyMs) / 1000 / seconds),
     serverCpuSecondsPerGigabyte: known(serverCpu / (payloadBytes / 1e9)),
     mainThreadCpuSecondsPerGigabyte: known(mainThreadCpu / (payloadBytes / 1e9)),
+    mainThreadUserSecondsPerGigabyte: known(mainThreadUser / (payloadBytes / 1e9)),
     serverCores: known(serverCpu / seconds),
     clientCores: (after.clientCpuSeconds - before.clientCpuSeconds) / seconds,
     serverResidentMegabytes: known(after.residentMegabytes),

@@ -22,7 +22,7 @@ export function createRandomInts(seed: number): (below: number) => number {
 }
 
 /** Generates a JSON-like line of exactly `bytes` characters that compresses like real JSON. */
-function generateLine(bytes: number, next: (below: number) => number): string {
+export function generateLine(bytes: number, next: (below: number) => number): string {
   const word = (): string => WORDS[next(WORDS.length)]!
   let line = `{"id":"${next(2 ** 31).toString(16)}${next(2 ** 31).toString(16)}"`
   while (line.length < bytes) {

@@ -21,6 +21,11 @@ export function mainThreadCpuSecondsOf(pid: number): number {
   return parseCpuSeconds(readFileSync(`/proc/${pid}/task/${pid}/stat`, 'utf8'))
 }
 
+/** The part of `mainThreadCpuSecondsOf` outside the kernel. Linux estimates it from a few hundred samples a second. */
+export function mainThreadUserSecondsOf(pid: number): number {
+  return parseSeconds(readFileSync(`/proc/${pid}/task/${pid}/stat`, 'utf8'), USER_TIME_FIELD)
+}
+
 /** CPU seconds of a JVM's running JIT compiler threads; 0 for any other process. */
 export function jitSecondsOf(pid: number): number {
   let seconds = 0
@@ -41,8 +46,12 @@ export function exitedChildrenCpuSeconds(): number {
 }
 
 function parseCpuSeconds(stat: string, userField = USER_TIME_FIELD): number {
+  return parseSeconds(stat, userField) + parseSeconds(stat, userField + 1)
+}
+
+function parseSeconds(stat: string, field: number): number {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-  return (Number(fields[userField]) + Number(fields[userField + 1])) / ticksPerSecond
+  return Number(fields[field]) / ticksPerSecond
 }
 
 /** Whether the process is running. A zombie process counts as not running. */

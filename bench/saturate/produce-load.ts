@@ -19,6 +19,12 @@ const RESPONSE_BYTES_MAX = 1024 * 1024
 const FILL_IN_FLIGHT = 4
 const FILL_MS_MAX = 600_000
 
+/** Requests that differ from each other. */
+export interface ProduceFrames {
+  readonly version: number
+  next(): Buffer
+}
+
 /** Encodes one Produce request from pairs of partition and batch. */
 export function produceFrame(
   topic: string,
@@ -62,13 +68,13 @@ export async function sendRepeatedly(
 }
 
 /**
- * A load generator that keeps a fixed number of identical Produce requests in flight on one connection until it is
+ * A load generator that keeps a fixed number of Produce requests in flight on one connection until it is
  * stopped. It fails if any partition in a response has an error.
  */
 export class ProduceLoad {
   /** Number of successful responses, including the warm-up. */
   accepted: number
-  readonly #frame: Buffer
+  readonly #frames: ProduceFrames
   readonly #payloadBytes: number
   readonly #tally: LoadStats
   readonly #socket: Socket
@@ -82,13 +88,15 @@ export class ProduceLoad {
 
   constructor(
     address: LoadTarget,
-    frame: Buffer,
+    frames: Buffer | ProduceFrames,
     payloadBytes: number,
     tally: LoadStats,
     onFailure: (error: Error) => void,
   ) {
     this.accepted = 0
-    this.#frame = frame
+    this.#frames = Buffer.isBuffer(frames)
+      ? { version: PRODUCE_VERSION, next: () => frames }
+      : frames
     this.#payloadBytes = payloadBytes
     this.#tally = tally
     this.#sentAtMs = []
@@ -116,7 +124,7 @@ export class ProduceLoad {
   }
 
   /** Sends a single request. Use it instead of `start()` when the caller controls the request rate. */
-  sendOne(frame: Buffer = this.#frame): void {
+  sendOne(frame?: Buffer): void {
     this.#sendsLeft = 1
     this.#send(frame)
   }
@@ -136,10 +144,10 @@ export class ProduceLoad {
     this.#socket.destroy()
   }
 
-  #send(frame = this.#frame): void {
+  #send(frame?: Buffer): void {
     if (this.#sendsLeft-- <= 0) return
     this.#sentAtMs.push(performance.now())
-    this.#socket.write(frame)
+    this.#socket.write(frame ?? this.#frames.next())
   }
 
   #onData(bytes: Buffer): void {
@@ -159,12 +167,12 @@ export class ProduceLoad {
   #onResponse(body: Buffer): void {
     const reader = new Reader(body)
     reader.unknownTags()
-    const { responses } = produceApi.response.decode(reader, PRODUCE_VERSION)
-    for (const { name, partitionResponses } of responses) {
+    const { responses } = produceApi.response.decode(reader, this.#frames.version)
+    for (const { name, partitionResponses, topicId } of responses) {
       for (const { index, errorCode } of partitionResponses) {
         if (errorCode !== 0) {
           return this.#onFailure(
-            new Error(`Produce to ${name}-${index} failed with error code ${errorCode}`),
+            new Error(`Produce to ${name || topicId}-${index} failed with error code ${errorCode}`),
           )
         }
       }

@@ -140,13 +140,13 @@ function planMeasurement(
   shape: WorkloadShape,
   { address, inFlight, pid, skipsStallProbe = false }: LoadOptions,
   batch: Uint8Array,
-  { seconds, warmUpSeconds }: LoadTiming,
+  timing: LoadTiming,
 ): Measurement {
   const brokers = {
     addresses: skipsStallProbe ? [] : [address],
     pids: pid === undefined ? [] : [pid],
   }
-  return { ...brokers, shape, batchBytes: batch.length, inFlight, seconds, warmUpSeconds }
+  return { ...timing, ...brokers, shape, batchBytes: batch.length, inFlight }
 }
 
 function produceLoads(

@@ -31,6 +31,19 @@ export const SHAPES: readonly WorkloadShape[] = [
   { ...shape('end-to-end 200B p100', 'end-to-end', 200, 100, CODEC_NONE, 5), connections: 50 },
 ]
 
+/** A workload of clients with their default settings: idempotent producers with `acks=all`, and keyed records. */
+export interface ClientShape extends WorkloadShape {
+  /** The number of groups that read every record at the log end. */
+  readonly consumerGroups: number
+}
+
+/** The load of a real cluster, in batches of 1 KiB. Each of the eight producers has a connection to every leader. */
+export const REAL_SHAPE: ClientShape = {
+  ...shape('real load', 'produce', 184, 100, CODEC_NONE, 5),
+  connections: 8,
+  consumerGroups: 2,
+}
+
 function shape(
   name: string,
   kind: WorkloadShape['kind'],

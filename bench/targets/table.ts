@@ -72,7 +72,7 @@ function formatNumber(value: number, digits: number): string {
   return Number.isFinite(value) ? value.toFixed(digits) : '–'
 }
 
-function formatRatio({ range, ratio }: RatioEstimate): string {
+export function formatRatio({ range, ratio }: RatioEstimate): string {
   const ends = range === null ? '' : ` [${range.map((end) => end.toFixed(2)).join('–')}]`
   return `${formatNumber(ratio, 2)}×${ends}`
 }

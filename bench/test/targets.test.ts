@@ -25,6 +25,7 @@ function scriptedSide(name: string, rates: number[], calls: string[] = []): Load
       recordsPerSecond: rate,
       serverCpuSecondsPerGigabyte: 1000 / rate,
       mainThreadCpuSecondsPerGigabyte: 500 / rate,
+      mainThreadUserSecondsPerGigabyte: null,
       serverCores: 1,
       clientCores: 0.25,
       latencyP50Ms: 1,
