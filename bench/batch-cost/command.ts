@@ -15,6 +15,7 @@ import { progress } from '../progress.ts'
 import type { LoadTiming, ShapeResult } from '../saturate/measure-loads.ts'
 import { REAL_SHAPE } from '../saturate/shapes.ts'
 import { formatRatio } from '../targets/table.ts'
+import { startFlatSide } from './flat-side.ts'
 import { type CostLoad, type CostSide, findProgram, startSamsaSide } from './sides.ts'
 
 const PROFILE_SWITCH = new URL('profile-switch.ts', import.meta.url).href
@@ -35,6 +36,7 @@ A side is one of:
   unbundled          the working tree's TypeScript files, so that a profile names them
   PATH               a packed .tgz file, a launcher (.mjs), or a project in which Samsa is installed
   COMMIT             a commit of this repository, which is built first
+  flat               a server that only validates and appends; for the loads plain and idempotent
 Options:
   --load NAME        plain: acks=1 without idempotence, one record per batch
                      idempotent: acks=all, five keyed records per batch
@@ -63,15 +65,17 @@ export async function batchCost(args: readonly string[]): Promise<void> {
   const seconds = parseNumberOption('--seconds', values.seconds, 0.1)
   const warmSeconds = load.nodes * parseNumberOption('--warm-seconds', values['warm-seconds'], 0)
   const names = positionals.length === 0 ? ['sources'] : positionals
-  const programs: SamsaProgram[] = []
-  for (const name of names) programs.push(await findProgram(name))
+  if (names.includes('flat') && load.shape === REAL_SHAPE)
+    throw new Error('the flat server serves no consumers: use --load plain or --load idempotent')
+  const programs: (SamsaProgram | 'flat')[] = []
+  for (const name of names) programs.push(name === 'flat' ? name : await findProgram(name))
   moveTemporaryDirectory(values.data)
   checkRoomForRound(seconds)
   const nodeFlags = values.profile === undefined ? [] : [`--import=${PROFILE_SWITCH}`]
   const setup = { ...load, nodeFlags, overrides: values.override }
   await withCleanUp<CostSide>(async (sides) => {
     for (const program of programs) {
-      sides.push(await startSamsaSide(program, setup))
+      sides.push(await (program === 'flat' ? startFlatSide(setup) : startSamsaSide(program, setup)))
       // V8 discards some optimized code when it first sees a topic deleted and another created.
       for (let half = 0; half < 2; half++) await sides.at(-1)!.run(timingOf(warmSeconds / 2))
     }
