@@ -14,28 +14,37 @@ export class SerialQueue {
   }
 }
 
-/** Lets a limited number of tasks run at once. The others wait in the order of their arrival. */
-export class TaskSlots {
+/** Limits how many tasks run at once. The limit is reread whenever a task arrives or ends, so it can change. */
+export class ConcurrencyLimiter {
+  readonly #countMax: () => number
   readonly #waiting: (() => void)[] = []
-  #free: number
+  #running = 0
 
-  constructor(count: number) {
-    this.#free = count
+  constructor(countMax: () => number) {
+    this.#countMax = countMax
   }
 
   get waitingCount(): number {
     return this.#waiting.length
   }
 
-  async run<Value>(task: () => Promise<Value>): Promise<Value> {
-    if (this.#free > 0) this.#free--
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
+  /** Runs `work` once the concurrency limit allows, in FIFO order. */
+  async run<Value>(work: () => Promise<Value>): Promise<Value> {
+    const admitted = new Promise<void>((resolve) => this.#waiting.push(resolve))
+    this.#admit()
+    await admitted
     try {
-      return await task()
+      return await work()
     } finally {
-      const next = this.#waiting.shift()
-      if (next === undefined) this.#free++
-      else next()
+      this.#running -= 1
+      this.#admit()
+    }
+  }
+
+  #admit(): void {
+    while (this.#waiting.length > 0 && this.#running < this.#countMax()) {
+      this.#running += 1
+      this.#waiting.shift()!()
     }
   }
 }

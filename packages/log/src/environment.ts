@@ -2,6 +2,7 @@ import {
   BurstLimit,
   type Clock,
   type Compute,
+  ConcurrencyLimiter,
   type Disk,
   InlineIoBudget,
   type Logger,
@@ -25,7 +26,6 @@ import { FullDiskLog } from './files/full-disk-log.ts'
 import { WriteBack } from './files/write-back.ts'
 import { IndexPageCache } from './cache/page-cache.ts'
 import { JobRunner } from './job/job-runner.ts'
-import { ConcurrencyLimiter } from './job/concurrency-limiter.ts'
 import { LogMetrics } from './metrics.ts'
 import { defaultLogLimits, type LogDependencies, type LogLimits } from './options.ts'
 import { ProducerMemory } from './cache/producer-memory.ts'

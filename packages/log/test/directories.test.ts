@@ -1,13 +1,19 @@
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { createMetrics, type LogFields, offset, Wheel, ZERO_UUID } from '@samsa/base'
+import {
+  ConcurrencyLimiter,
+  createMetrics,
+  type LogFields,
+  offset,
+  Wheel,
+  ZERO_UUID,
+} from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { turn } from '@samsa/testkit/by-hand'
 import { expect, test, vi } from 'vitest'
 import { DirectoryState } from '../src/files/directory-state.ts'
 import type { Log } from '../src/partition/log.ts'
 import type { LogEnvironment } from '../src/environment.ts'
-import { ConcurrencyLimiter } from '../src/job/concurrency-limiter.ts'
 import { LoadProgress } from '../src/manager/load-progress.ts'
 import { Volumes } from '../src/manager/volumes.ts'
 import { LogMetrics } from '../src/metrics.ts'

@@ -1,4 +1,4 @@
-import { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
+import { ConcurrencyLimiter } from '@samsa/base'
 
 /**
  * Limits how many partitions of each log directory delete files at once. On a busy disk an unlink blocks a thread of

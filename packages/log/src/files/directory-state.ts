@@ -1,5 +1,10 @@
-import { type BrokerError, type Disk, SerialQueue, type Uuid } from '@samsa/base'
-import { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
+import {
+  type BrokerError,
+  ConcurrencyLimiter,
+  type Disk,
+  SerialQueue,
+  type Uuid,
+} from '@samsa/base'
 
 /** More logs would evict each other's files from the open file cache before they have used them. */
 const OPENING_LOGS_MAX = 32

@@ -1,4 +1,4 @@
-import { type DirectoryLock, type Uuid, ZERO_UUID } from '@samsa/base'
+import { ConcurrencyLimiter, type DirectoryLock, type Uuid, ZERO_UUID } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import {
   LogDirectoryMissingError,
@@ -6,7 +6,6 @@ import {
   LogDirectoryUnformattedError,
 } from '../errors.ts'
 import { failDirectory, isDiskFault } from '../files/disk-faults.ts'
-import { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
 import { type CleanShutdownMarker, takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import {
   type MetaProperties,

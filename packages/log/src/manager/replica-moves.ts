@@ -1,7 +1,6 @@
-import { SerialQueue } from '@samsa/base'
+import { ConcurrencyLimiter, SerialQueue } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import { ByteThrottle } from '../job/byte-throttle.ts'
-import { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
 import { type MoveEnd, ReplicaMove } from '../move/replica-move.ts'
 import type { DirectoryState } from '../files/directory-state.ts'
 import type { Log } from '../partition/log.ts'

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { Worker } from 'node:worker_threads'
-import { type Clock, TaskSlots, type Timer } from '@samsa/base'
+import { type Clock, ConcurrencyLimiter, type Timer } from '@samsa/base'
 
 /** An idle thread ends after this time, and gives back its memory. */
 const IDLE_MS_MAX = 30_000
@@ -29,7 +29,7 @@ export type ThreadTask<Value> = (worker: Worker, stop: AbortController) => Promi
  */
 export class TaskThreads {
   readonly #options: TaskThreadsOptions
-  readonly #slots: TaskSlots
+  readonly #slots: ConcurrencyLimiter
   readonly #workers = new Set<Worker>()
   /** The idle threads in the order of their last use, each with the timer that ends it. */
   readonly #idle = new Map<Worker, Timer>()
@@ -37,7 +37,7 @@ export class TaskThreads {
 
   constructor(options: TaskThreadsOptions) {
     this.#options = options
-    this.#slots = new TaskSlots(options.threadsMax)
+    this.#slots = new ConcurrencyLimiter(() => options.threadsMax)
   }
 
   /** `signal` cancels the task only while it waits for a thread. */

@@ -1,6 +1,6 @@
 /** Turns the batches of Fetch responses into the records that match a selection. */
 import { randomUUID } from 'node:crypto'
-import { BrokerError, TaskSlots } from '@samsa/base'
+import { BrokerError, ConcurrencyLimiter } from '@samsa/base'
 import type { ReadResult } from '@samsa/client'
 import {
   type BatchView,
@@ -62,8 +62,8 @@ export interface FetchedSpan<Of extends Span> {
   readonly result: Extract<ReadResult, { error?: undefined }>
 }
 
-function createSearchSlots(): { readonly slots: TaskSlots; close(): void } {
-  return { slots: new TaskSlots(THREADS_PER_USER_MAX), close: () => {} }
+function createSearchSlots(): { readonly slots: ConcurrencyLimiter; close(): void } {
+  return { slots: new ConcurrencyLimiter(() => THREADS_PER_USER_MAX), close: () => {} }
 }
 
 export class BatchScan {

@@ -1,4 +1,4 @@
-import { TaskSlots, toBuffer } from '@samsa/base'
+import { ConcurrencyLimiter, toBuffer } from '@samsa/base'
 import type { Operation, OperationContext } from '../frame/operation.ts'
 import { ProblemError } from '../frame/problem.ts'
 import { type Fields, int64, object, oneOf, optional, text } from '../frame/shape.ts'
@@ -36,7 +36,7 @@ export const knownRecordFields: Fields<KnownRecord> = {
 
 function createUserLimits() {
   const large: { readonly atMs: number; readonly sizeBytes: number }[] = []
-  return { slots: new TaskSlots(RUNNING_PER_USER_MAX), large, close: () => {} }
+  return { slots: new ConcurrencyLimiter(() => RUNNING_PER_USER_MAX), large, close: () => {} }
 }
 
 /** Reads the record at exactly this offset, even an aborted one or a marker, and holds it while `use` runs. */
