@@ -2,12 +2,10 @@ import { type Clock, inSlices, mapInSteps, type MemoryBudget } from '@samsa/base
 import { createSecretHider } from '@samsa/base/config-secrets'
 import type { HttpResponse, ProcessStats } from '@samsa/monitor'
 import { ClientLoads, type Server } from '@samsa/network'
-import { type ClientLoad, type DiagnosticFile, weighLoad } from '@samsa/protocol'
+import { type ClientLoad, type DiagnosticFile, isNodeClientId, weighLoad } from '@samsa/protocol'
 import type { RecentLog } from './recent-log.ts'
 
 const CLIENTS_MAX = 20
-/** The client IDs of other nodes, Samsa's and Apache Kafka's. Followers would otherwise always be the busiest clients. */
-const NODE_CLIENT_ID = /^(broker-\d+-[\w-]+|raft-client-\d+)$/
 
 export interface DiagnosticSources {
   readonly budget: MemoryBudget
@@ -45,11 +43,14 @@ export class NodeDiagnostics {
 
   listBusiestClients(): readonly ClientLoad[] {
     const connections = this.#sources.servers.flatMap((server) => [...server.connections])
-    return this.clients
-      .list(connections, this.#sources.clock.monotonicMs())
-      .filter(({ clientId }) => !NODE_CLIENT_ID.test(clientId))
-      .sort((one, other) => weighLoad(other) - weighLoad(one))
-      .slice(0, CLIENTS_MAX)
+    return (
+      this.clients
+        .list(connections, this.#sources.clock.monotonicMs())
+        // Followers would otherwise always be the busiest clients.
+        .filter(({ clientId }) => !isNodeClientId(clientId))
+        .sort((one, other) => weighLoad(other) - weighLoad(one))
+        .slice(0, CLIENTS_MAX)
+    )
   }
 
   /**

@@ -8,6 +8,7 @@
  * displaces no regular connection.
  */
 import { type Clock, type Logger, LogThrottle, type MemoryAccount } from '@samsa/base'
+import { isNodeClientId } from '@samsa/protocol'
 import type { ConnectionQuotas } from './connection-quotas.ts'
 import type { Connection } from './connection.ts'
 
@@ -21,9 +22,8 @@ const WAITING_REQUEST_BYTES_MAX = 16_384
 const SEARCH_INTERVAL_MS = 1000
 const LOG_INTERVAL_MS = 10_000
 
-/** The client IDs with which Samsa's and Apache Kafka's nodes connect to each other. */
-const NODE_CLIENT_ID =
-  /^(broker-\d+-|((raft|AddPartitionsManager|Persister)-client-)?\d+$|__remote_log_metadata_client_)/
+/** Apache Kafka's brokers connect to controllers with only their node ID as the client ID. */
+const NODE_ID = /^\d+$/
 const CLIENT_ID_POSITION = 10
 
 const advice = {
@@ -145,7 +145,8 @@ export class ConnectionSlots {
   /** Whether a request may start on a connection in a reserved slot. If not, the connection may have been closed. */
   mayServe(slot: ConnectionSlot, frame: Uint8Array): boolean {
     if (slot.state === 'unidentified') {
-      slot.state = NODE_CLIENT_ID.test(readClientId(frame)) ? 'node' : 'waiting'
+      const clientId = readClientId(frame)
+      slot.state = isNodeClientId(clientId) || NODE_ID.test(clientId) ? 'node' : 'waiting'
       const mayWait =
         this.#limitReachedOn(slot.listener) === 'configured' &&
         frame.length <= WAITING_REQUEST_BYTES_MAX

@@ -1,6 +1,7 @@
 import type { Clock } from '@samsa/base'
 import { allOf } from '@samsa/client'
-import { isNodeClientId, OWN_CLIENT_ID } from '../testing/faults/client-ids.ts'
+import { isNodeClientId } from '@samsa/protocol'
+import { OWN_CLIENT_ID } from '../testing/faults/client-ids.ts'
 import type { HookedCluster, HookedRequest, Reply } from '../testing/hooked-cluster.ts'
 import { Instances } from './application/instances.ts'
 import type { Launcher } from './application/launcher.ts'

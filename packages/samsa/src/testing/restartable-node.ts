@@ -7,9 +7,8 @@ import {
   type RunningNode,
   startNode,
 } from '@samsa/broker'
-import { fetchApi, type FetchRequest } from '@samsa/protocol'
+import { fetchApi, type FetchRequest, isNodeClientId } from '@samsa/protocol'
 import { loadEmbeddedConfig, toOverrides } from '../config.ts'
-import { isNodeClientId } from './faults/client-ids.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import { createRandom, type TestSettings } from './settings.ts'
 import type { NodeStorage } from './storage.ts'

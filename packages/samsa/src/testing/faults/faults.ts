@@ -7,10 +7,10 @@ import {
   type Timer,
 } from '@samsa/base'
 import { brokerHandlers, type InterceptedRequest, type Interceptor } from '@samsa/broker'
-import { ErrorCode, produceApi, type ProduceRequest } from '@samsa/protocol'
+import { ErrorCode, isNodeClientId, produceApi, type ProduceRequest } from '@samsa/protocol'
 import type * as api from '../../../types/testing.d.ts'
 import { checkInteger, rejectUnknownOptions } from '../../options.ts'
-import { isNodeClientId, OWN_CLIENT_ID } from './client-ids.ts'
+import { OWN_CLIENT_ID } from './client-ids.ts'
 import { buildErrorResponse } from './error-response.ts'
 import { TopicNames } from './topics.ts'
 
@@ -189,6 +189,7 @@ export class Faults {
     for (const rule of this.#rules) {
       const { topic, clientId: wanted, node = nodeId, times = Infinity } = rule.options
       if (rule.api !== requestApi.name || node !== nodeId) continue
+      // The cluster depends on its nodes' requests, so a fault affects them only if it names their client ID.
       if (wanted === undefined ? isNodeClientId(clientId) : wanted !== clientId) continue
       if (topic !== undefined && !this.#topics.in(body).includes(topic)) continue
       rule.hits++
