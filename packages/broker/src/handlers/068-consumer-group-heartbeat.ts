@@ -7,7 +7,7 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import { admitInSlices } from '../handler-support/admit-in-slices.ts'
-import { groupClientOf } from '../handler-support/group-client.ts'
+import { groupClientOf, mayDescribeTopics } from '../handler-support/group-client.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
 import type { NodeHandler } from './services.ts'
 
@@ -34,11 +34,8 @@ export const consumerGroupHeartbeatHandler: NodeHandler<
       return fail(ErrorCode.GROUP_AUTHORIZATION_FAILED)
     }
     const topics = request.subscribedTopicNames ?? []
-    for (const topic of topics) {
-      if (!context.may('describe', topicResource(topic)))
-        return fail(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-      yield
-    }
+    if (!(yield* mayDescribeTopics(context, topics)))
+      return fail(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     return groups.consumerGroupHeartbeat(request, groupClientOf(context), (topic) =>
       context.may('describe', topicResource(topic), 'ifAllowed'),
     )

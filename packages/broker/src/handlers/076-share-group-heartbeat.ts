@@ -7,9 +7,9 @@ import {
   shareGroupHeartbeatResponse,
 } from '@samsa/protocol'
 import { admitInSlices } from '../handler-support/admit-in-slices.ts'
-import { groupClientOf } from '../handler-support/group-client.ts'
+import { groupClientOf, mayDescribeTopics } from '../handler-support/group-client.ts'
 import { isShareEnabled, SHARE_DISABLED } from '../handler-support/share-enabled.ts'
-import { groupResource, topicResource } from '../security/authorizer.ts'
+import { groupResource } from '../security/authorizer.ts'
 import type { NodeHandler } from './services.ts'
 
 /** The length of a UUID with hyphens, which is Apache Kafka's limit. */
@@ -42,11 +42,8 @@ export const shareGroupHeartbeatHandler: NodeHandler<
       )
     }
     const topics = request.subscribedTopicNames ?? []
-    for (const topic of topics) {
-      if (!context.may('describe', topicResource(topic)))
-        return fail(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-      yield
-    }
+    if (!(yield* mayDescribeTopics(context, topics)))
+      return fail(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     return context.services.groups.shareGroupHeartbeat(request, groupClientOf(context))
   }),
 }

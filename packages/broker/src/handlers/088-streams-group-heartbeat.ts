@@ -15,8 +15,8 @@ import {
 } from '@samsa/protocol'
 import { admitInSlices } from '../handler-support/admit-in-slices.ts'
 import { isReservedTopic } from '../handler-support/auto-create-topics.ts'
-import { groupClientOf } from '../handler-support/group-client.ts'
-import { groupResource, topicResource } from '../security/authorizer.ts'
+import { groupClientOf, mayDescribeTopics } from '../handler-support/group-client.ts'
+import { groupResource } from '../security/authorizer.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 
 /** Keeps an error message within the length of a protocol string. */
@@ -46,11 +46,8 @@ export const streamsGroupHeartbeatHandler: NodeHandler<
     const topics = [...new Set(listTopologyTopics(request.topology?.subtopologies ?? []))]
     const problem = topicsProblem(topics)
     if (problem !== undefined) return fail(ErrorCode.STREAMS_INVALID_TOPOLOGY, problem)
-    for (const topic of topics) {
-      if (!context.may('describe', topicResource(topic)))
-        return fail(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-      yield
-    }
+    if (!(yield* mayDescribeTopics(context, topics)))
+      return fail(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     const admission = yield* groups.streamsGroupHeartbeat(request, groupClientOf(context))
     return mapAdmission(admission, (result) => createMissingTopics(result, context))
   }),
