@@ -1,3 +1,4 @@
+import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
 import type { MemoryBudget } from '@samsa/base'
 import { loadMemoryTrim } from './accelerators.ts'
@@ -6,6 +7,8 @@ const MIB = 2 ** 20
 const TICK_MS = 500
 /** A process that uses more than this part of a core needs its memory, and is not slowed down to save some. */
 const BUSY_CORES = 0.5
+/** A process that uses less than this is checked only after a garbage collection, and to release memory. */
+const IDLE_CORES = 0.02
 const QUIET_YOUNG_BYTES = 32 * MIB
 const YOUNG_SHARE_MAX = 1 / 16
 /** Memory is short above this part of the node's limit, or once this much is waiting for slow clients. */
@@ -13,13 +16,13 @@ const SHORT_SHARE = 0.5
 const SHORT_RESPONSE_BYTES = 32 * MIB
 /** V8 otherwise lets the heap grow to four times its live size before it collects garbage. */
 const SHORT_HEAP_GROWTH_PERCENT = 30
-const RELEASE_TICKS = 30
+const RELEASE_INTERVAL_MS = 15_000
 /** A node that has grown by less than this is not worth loading the native library for. */
 const TRIM_GROWTH_BYTES = 48 * MIB
 /** Less memory in buffers than this is not worth a garbage collection. */
 const BUFFER_BYTES_MIN = 32 * MIB
-/** Collections may take about 1% of a core, at this many bytes of heap per tick. */
-const COLLECTED_BYTES_PER_TICK = 2 * MIB
+/** Collections may take about 1% of a core, at this many bytes of heap per millisecond. */
+const COLLECTED_BYTES_PER_MS = 4096
 /** V8 starts an incremental collection once buffers have grown by 64 MiB. */
 const COLLECTION_TRIGGER_BYTES = 65 * MIB
 
@@ -32,12 +35,15 @@ const COLLECTION_TRIGGER_BYTES = 65 * MIB
  */
 export class ProcessMemory {
   readonly #budget: MemoryBudget
-  readonly #timer = setInterval(() => this.#tick(), TICK_MS).unref()
+  /** New load soon causes a collection, which ends the long wait of an idle process. */
+  readonly #collections = new PerformanceObserver(() => this.#tick())
+  #timer = setTimeout(() => this.#tick(), TICK_MS).unref()
   #cpu = process.cpuUsage()
+  #tickedMs = performance.now()
   #mayGrow = true
   #isShort = false
-  #quietTicks = 0
-  #ticksSinceCollection = 0
+  #quietMs = 0
+  #sinceCollectionMs = 0
   readonly #startBytes = readResidentBytes()
   #trim: (() => void) | undefined
 
@@ -46,13 +52,31 @@ export class ProcessMemory {
   }
 
   close(): void {
-    clearInterval(this.#timer)
+    this.#stopWaiting()
+  }
+
+  #stopWaiting(): void {
+    clearTimeout(this.#timer)
+    this.#collections.disconnect()
   }
 
   #tick(): void {
     const { user, system } = process.cpuUsage(this.#cpu)
+    const elapsedMs = performance.now() - this.#tickedMs
+    const cores = (user + system) / 1000 / Math.max(elapsedMs, TICK_MS)
     this.#cpu = process.cpuUsage()
-    const isBusy = (user + system) / 1000 > TICK_MS * BUSY_CORES
+    this.#tickedMs += elapsedMs
+    this.#adjust(cores > BUSY_CORES, elapsedMs)
+    this.#stopWaiting()
+    const isIdle = cores < IDLE_CORES
+    if (isIdle) this.#collections.observe({ type: 'gc' })
+    this.#timer = setTimeout(
+      () => this.#tick(),
+      isIdle ? RELEASE_INTERVAL_MS - this.#quietMs : TICK_MS,
+    ).unref()
+  }
+
+  #adjust(isBusy: boolean, elapsedMs: number): void {
     const { accounts, bytesMax } = this.#budget
     const residentBytes = readResidentBytes()
     const isShort =
@@ -65,16 +89,17 @@ export class ProcessMemory {
       Math.min(bytesMax * YOUNG_SHARE_MAX, isBusy && !isShort ? Infinity : QUIET_YOUNG_BYTES),
     )
     const { external_memory: bufferBytes, used_heap_size: heapBytes } = getHeapStatistics()
-    this.#ticksSinceCollection++
-    if (isBusy || ++this.#quietTicks < RELEASE_TICKS) return
-    this.#quietTicks = 0
+    this.#sinceCollectionMs += elapsedMs
+    if (!isBusy) this.#quietMs += elapsedMs
+    if (this.#quietMs < RELEASE_INTERVAL_MS) return
+    this.#quietMs = 0
     if (residentBytes > this.#startBytes + TRIM_GROWTH_BYTES) this.#trimMemory()
     if (
       bufferBytes < BUFFER_BYTES_MIN ||
-      this.#ticksSinceCollection * COLLECTED_BYTES_PER_TICK < heapBytes
+      this.#sinceCollectionMs * COLLECTED_BYTES_PER_MS < heapBytes
     )
       return
-    this.#ticksSinceCollection = 0
+    this.#sinceCollectionMs = 0
     startCollection()
   }
 
