@@ -8,6 +8,7 @@ import {
   type Writer,
 } from '@samsa/protocol'
 import type { CoordinatorRecord } from '../runtime/operation.ts'
+import type { Topology } from './streams/topology.ts'
 
 /** Record value versions that Apache Kafka 4.3 writes. */
 const GROUP_VALUE_VERSION = 3
@@ -15,8 +16,9 @@ const OFFSET_VALUE_VERSION = 4
 /** The only value version with an expiry timestamp. Used for OffsetCommit v2-4 requests that set a retention time. */
 const EXPIRING_OFFSET_VALUE_VERSION = 1
 
+/** A new record that is costly to decode also holds its contents for the replay. A loaded record has only its bytes. */
 export interface GroupRecord extends CoordinatorRecord {
-  /** What a new offset record holds, so that its replay need not decode it. */
+  readonly topology?: Topology
   readonly commit?:
     | {
         readonly group: string

@@ -130,7 +130,7 @@ export class ConsumerRecords extends ModernRecords<Assignment> {
 export function replayConsumerRecord(
   group: ConsumerGroup,
   key: ConsumerGroupKey,
-  value: Uint8Array | null,
+  { value }: CoordinatorRecord,
 ): void {
   if (value === null) return replayTombstone(group, key)
   switch (key.type) {

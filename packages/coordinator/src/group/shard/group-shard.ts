@@ -136,14 +136,15 @@ export class GroupShard implements ShardState, GroupStore {
     return this.consumerGroup(groupId) ?? this.streamsGroup(groupId)
   }
 
-  replay({ key, value, commit }: GroupRecord, position: CoordinatorRecordPosition): void {
+  replay(record: GroupRecord, position: CoordinatorRecordPosition): void {
+    const { key, value, commit } = record
     if (commit !== undefined) return this.#replayOffset(commit, value, position, commit.stored)
     const offsetKey = this.#offsetDecoder.decodeKey(key)
     if (offsetKey !== undefined) return this.#replayOffset(offsetKey, value, position)
     const decoded = groupRecords.decodeKey(key)
     if (decoded === null) return
     // A record that no group type knows is ignored and stays in the log.
-    for (const type of Object.values(groupTypes)) if (type.replay(this, decoded, value)) return
+    for (const type of Object.values(groupTypes)) if (type.replay(this, decoded, record)) return
   }
 
   replayMarker(producerId: number, isCommitted: boolean): void {

@@ -102,7 +102,7 @@ export class ShareRecords extends ModernRecords<Assignment> {
 export function replayShareRecord(
   group: ShareGroup,
   key: ShareGroupKey,
-  value: Uint8Array | null,
+  { value }: CoordinatorRecord,
 ): void {
   if (value === null) return replayTombstone(group, key)
   switch (key.type) {

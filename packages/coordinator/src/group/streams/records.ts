@@ -11,6 +11,7 @@ import {
   streamsGroupTargetAssignmentMetadataValue,
 } from '@samsa/protocol'
 import type { CoordinatorRecord } from '../../runtime/operation.ts'
+import type { GroupRecord } from '../group-records.ts'
 import { LEAVE_EPOCH } from '../modern/member.ts'
 import { decodeGroupValue, ModernRecords } from '../modern/records.ts'
 import {
@@ -40,10 +41,6 @@ const TARGET_KEY = 21
 const CURRENT_KEY = 22
 const TOPOLOGY_KEY = 23
 
-/** The key under which a new record's value holds its topology, so that a replay need not decode and resolve it again. */
-const DECODED: unique symbol = Symbol('decoded topology')
-type RecordValue = Uint8Array & { readonly [DECODED]?: Topology }
-
 /** The member states in the order of their stored codes, which start at 1. */
 const storedStates: readonly StreamsMemberState[] = ['Stable', 'UnrevokedTasks', 'UnreleasedTasks']
 
@@ -66,10 +63,8 @@ export class StreamsRecords extends ModernRecords<Tasks> {
     return this.encode(ASSIGNMENT_EPOCH_KEY, {}, streamsGroupTargetAssignmentMetadataValue(value))
   }
 
-  topology(topology: Topology): CoordinatorRecord {
-    const record = this.encode(TOPOLOGY_KEY, {}, topology.value)
-    Object.defineProperty(record.value, DECODED, { value: topology })
-    return record
+  topology(topology: Topology): GroupRecord {
+    return { ...this.encode(TOPOLOGY_KEY, {}, topology.value), topology }
   }
 
   member(memberId: string, metadata: StreamsMemberMetadata): CoordinatorRecord {
@@ -132,7 +127,7 @@ function withoutEpochs(tasks: EncodedTasks): StreamsGroupCurrentMemberAssignment
 export function replayStreamsRecord(
   group: StreamsGroup,
   key: StreamsGroupKey,
-  value: RecordValue | null,
+  { value, topology }: GroupRecord,
 ): void {
   if (value === null) return replayTombstone(group, key)
   switch (key.type) {
@@ -143,7 +138,7 @@ export function replayStreamsRecord(
       return group.changeEpochs({ assignmentEpoch, assignedMs: assignmentTimestamp })
     }
     case TOPOLOGY_KEY:
-      return group.setTopology(value[DECODED] ?? new Topology(decodeGroupValue(key.type, value)))
+      return group.setTopology(topology ?? new Topology(decodeGroupValue(key.type, value)))
     case MEMBER_KEY:
       return group.setMetadata(
         key.message.memberId,

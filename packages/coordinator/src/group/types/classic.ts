@@ -8,7 +8,7 @@ import type { CommitAttempt } from '../offsets/commit-attempt.ts'
 import type { GroupStore, GroupType } from './group-type.ts'
 
 export const classicType: GroupType<StoredGroup> = {
-  replay(store, key, value) {
+  replay(store, key, { value }) {
     if (key.type !== GROUP_KEY) return false
     const groupId = key.message.group
     if (value === null) store.deleteIfType(groupId, 'classic')

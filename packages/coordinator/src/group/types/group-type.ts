@@ -3,7 +3,7 @@ import type { CoordinatorRecord } from '../../runtime/operation.ts'
 import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
 import type { TimelineMap } from '../../runtime/timeline-map.ts'
 import type { ConsumerGroup } from '../consumer/consumer-group.ts'
-import type { StoredGroup } from '../group-records.ts'
+import type { GroupRecord, StoredGroup } from '../group-records.ts'
 import type { CommitAttempt } from '../offsets/commit-attempt.ts'
 import type { LiveGroups } from '../shard/live-groups.ts'
 import type { ShareGroup } from '../share/share-group.ts'
@@ -29,7 +29,7 @@ export type GroupSummary = Pick<ListGroupsResponseGroup, 'groupState' | 'protoco
 /** The operations that every group has, for one type of group. */
 export interface GroupType<Stored extends Group> {
   /** Applies a record. Returns false if the key belongs to another group type. */
-  replay(store: GroupStore, key: GroupCoordinatorKey, value: Uint8Array | null): boolean
+  replay(store: GroupStore, key: GroupCoordinatorKey, record: GroupRecord): boolean
   /** Describes a group for ListGroups, as of the committed epoch. */
   summarize(store: GroupStore, groupId: string, group: Stored, committedEpoch: number): GroupSummary
   /** Returns NONE if the sender may commit offsets for the group. */

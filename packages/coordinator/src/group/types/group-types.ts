@@ -16,6 +16,7 @@ import {
   SHARE_GROUP_KEY,
   ShareRecords,
 } from '../share/records.ts'
+import type { GroupRecord } from '../group-records.ts'
 import { ShareGroup } from '../share/share-group.ts'
 import {
   isStreamsGroupKey,
@@ -76,7 +77,7 @@ interface ModernTypeSpec<Stored extends Group, Key extends GroupCoordinatorKey> 
   readonly isOwnKey: (key: GroupCoordinatorKey) => key is Key
   /** The key type whose tombstone removes the group. */
   readonly groupEpochKey: number
-  readonly replayRecord: (group: Stored, key: Key, value: Uint8Array | null) => void
+  readonly replayRecord: (group: Stored, key: Key, record: GroupRecord) => void
   readonly validateCommit: (group: Stored, commit: CommitAttempt) => number
 }
 
@@ -85,17 +86,18 @@ function defineModernType<
   Key extends Extract<GroupCoordinatorKey, { message: { groupId: string } }>,
 >(spec: ModernTypeSpec<Stored, Key>): GroupType<Stored> {
   return {
-    replay(store, key, value) {
+    replay(store, key, record) {
       if (!spec.isOwnKey(key)) return false
       const { groupId } = key.message
       const known = store.groups.get(groupId)
-      if (value === null && key.type === spec.groupEpochKey) store.deleteIfType(groupId, spec.type)
-      else if (known instanceof spec.groupClass) spec.replayRecord(known, key, value)
-      else if (value !== null) {
+      if (record.value === null && key.type === spec.groupEpochKey)
+        store.deleteIfType(groupId, spec.type)
+      else if (known instanceof spec.groupClass) spec.replayRecord(known, key, record)
+      else if (record.value !== null) {
         // After compaction, any of a group's records can be its first, and its offsets can precede them all.
         const group = new spec.groupClass(store.registry, groupId)
         store.groups.set(groupId, group)
-        spec.replayRecord(group, key, value)
+        spec.replayRecord(group, key, record)
       }
       return true
     },
