@@ -46,6 +46,16 @@ test('config check reports effective values and their sources without starting a
   )
 })
 
+test.each(['broker.session.timeout.ms=9000', 'broker.heartbeat.interval.ms=2000'])(
+  'config check says that %s turns off fast failover',
+  async (line) => {
+    writeFileSync(file, [...lone, line].join('\n'))
+    const { code, stderr } = await run(['config', 'check', file])
+    expect(stderr).toContain(`${line.split('=')[0]} turns off fast failover`)
+    expect(code).toBe(0)
+  },
+)
+
 test('an invalid file is reported with all its errors and without secrets', async () => {
   const { code, report } = await checked([...lone, 'log.segment.bytes=x', 'ssl.key.password=abc'])
   expect(code).toBe(1)

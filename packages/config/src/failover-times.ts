@@ -3,6 +3,9 @@ import type { NodeConfig } from './node-config.ts'
 const SESSION_KEY = 'broker.session.timeout.ms'
 const HEARTBEAT_KEY = 'broker.heartbeat.interval.ms'
 
+/** Setting one of these keys, even to its default, turns off fast failover. */
+export const FAILOVER_KEYS: readonly string[] = [SESSION_KEY, HEARTBEAT_KEY]
+
 /** The times that decide how soon a broker that hangs loses its partitions. */
 export interface FailoverTimes {
   /** False if the node's config sets the session timeout or the heartbeat interval, which then apply as in Kafka. */
@@ -23,7 +26,7 @@ const fastTimes: FailoverTimes = {
 }
 
 export function failoverTimesOf(config: Pick<NodeConfig, 'isSet' | 'number'>): FailoverTimes {
-  if (!config.isSet(SESSION_KEY) && !config.isSet(HEARTBEAT_KEY)) return fastTimes
+  if (!FAILOVER_KEYS.some((key) => config.isSet(key))) return fastTimes
   const heartbeatMs = config.number(HEARTBEAT_KEY)
   const stallMsMax = config.number(SESSION_KEY)
   return { isFast: false, heartbeatMs, heartbeatAttemptMsMax: heartbeatMs, stallMsMax }

@@ -1,3 +1,4 @@
+import { FAILOVER_KEYS } from '../failover-times.ts'
 import { findBrokerKey, staticKeys } from '../keys/key-tables.ts'
 import type { ConfigError } from './config-error.ts'
 import { type ConfigSources, gatherValues } from './given-values.ts'
@@ -65,8 +66,18 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
       ...ofSources.filter((it) => it.isTrailingComment === true && loaded.ok),
       ...ofSources.filter((it) => it.isDeprecation === true),
       ...selectorWarnings(given),
+      ...[...given]
+        .filter(([key]) => FAILOVER_KEYS.includes(key))
+        .map(([key, { source }]) => failoverWarning(key, source)),
       ...(loaded.ok ? weakProtocolWarnings(loaded.value, given) : []),
     ],
     unusedKeys,
   }
+}
+
+function failoverWarning(key: string, source: string): ConfigWarning {
+  const message =
+    `Setting ${key} turns off fast failover, so a hung broker keeps its partitions for the whole session timeout. ` +
+    'Remove it unless you want that. See "samsa docs clusters#degraded-brokers".'
+  return { key, source, message }
 }
