@@ -54,7 +54,7 @@ test('the search box and samsa docs both find the right page first', async () =>
   await page.getByRole('button', { name: 'Search' }).click()
   const manual = loadManual()
   for (const [query, name] of Object.entries(pagesByQuery)) {
-    expect(searchManual(manual, query)[0]!.name.split('#')[0], query).toBe(name)
+    expect(searchManual(manual, query).hits[0]!.name.split('#')[0], query).toBe(name)
     await page.locator('#localsearch-input').fill(query)
     await page.locator(`.results li:first-child a[href^="/${name}.html"]`).waitFor()
   }

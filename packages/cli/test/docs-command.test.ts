@@ -15,7 +15,9 @@ test('prints a page by its name or its path', async () => {
 })
 
 test('the command under a search result prints that section', async () => {
-  const name = /^ {2}samsa docs (\S+)$/m.exec(await docs('replacing', 'failed', 'drives'))![1]!
+  const found = await docs('replacing', 'failed', 'drives', 'qqqq')
+  expect(found).toMatch(/^Not in the manual: "qqqq"\n/)
+  const name = /^ {2}samsa docs (\S+)$/m.exec(found)![1]!
   const section = await docs(name)
   expect(section.match(/^## .*/gm)).toEqual(['## Replace a failed disk'])
 })

@@ -19,6 +19,13 @@ export interface Hit {
   readonly excerpt: string
 }
 
+export interface SearchResult {
+  /** The best sections first. */
+  readonly hits: readonly Hit[]
+  /** The words of the query that no searched section contains in any form. */
+  readonly unknownWords: readonly string[]
+}
+
 export function listSearchEntries(page: Page): (SearchEntry & { readonly prose: string })[] {
   return splitSections(page.text).map(({ level, heading, anchor, body }) => ({
     id: `${page.name}#${anchor}`,
@@ -42,14 +49,14 @@ function findNames({ part, isReference }: Page, markdown: string): string[] {
   return firstCells.flatMap(toTerms).filter(isCompound)
 }
 
-/** Returns the best sections first. With `isExact`, only those that contain the query as it is written. */
-export function searchManual({ pages }: Manual, query: string, isExact = false): Hit[] {
+/** With `isExact`, searches only the sections that contain the query as it is written. */
+export function searchManual({ pages }: Manual, query: string, isExact = false): SearchResult {
   const entries = pages
     .flatMap(listSearchEntries)
     .filter(({ title, prose }) => !isExact || `${title} ${prose}`.includes(query))
   const index = new MiniSearch(ranking)
   index.addAll(entries)
-  return index
+  const hits = index
     .search(query)
     .slice(0, HITS_MAX)
     .map((result) => {
@@ -60,15 +67,14 @@ export function searchManual({ pages }: Manual, query: string, isExact = false):
         excerpt: findExcerpt(prose, result.terms),
       }
     })
-}
-
-/** Returns the words of a query that no page contains in any form. */
-export function findUnknownWords({ pages }: Manual, query: string): string[] {
-  const known = new Set(pages.flatMap(({ text, summary }) => toTerms(`${summary} ${text}`)))
-  return query.split(/\s+/).filter((word) => {
-    const terms = toTerms(word)
-    return terms.length > 0 && !terms.some((term) => known.has(term))
-  })
+  const unknownWords = query
+    .split(/\s+/)
+    .filter(
+      (word) =>
+        toTerms(word).length > 0 &&
+        index.search(word, { prefix: false, fuzzy: false }).length === 0,
+    )
+  return { hits, unknownWords }
 }
 
 function findExcerpt(text: string, terms: readonly string[]): string {

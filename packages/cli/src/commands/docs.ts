@@ -2,7 +2,6 @@ import {
   explainError,
   findPage,
   findSection,
-  findUnknownWords,
   formatForTerminal,
   type Hit,
   type Manual,
@@ -97,16 +96,17 @@ function formatError(manual: Manual, query: string, style: TerminalStyle): strin
   const error = explainError(query)
   if (error === undefined) return undefined
   const guides = manual.pages.filter(({ isReference }) => !isReference)
-  const hits = searchManual({ ...manual, pages: guides }, error.code, true)
+  const { hits } = searchManual({ ...manual, pages: guides }, error.code, true)
   const more = hits.length === 0 ? '' : `\nIn the manual:\n\n${formatHits(hits, style)}`
   return formatForTerminal(error.text, 'errors', style) + more
 }
 
 function formatSearch(manual: Manual, query: string, style: TerminalStyle): string {
-  const hits = searchManual(manual, query)
-  const unknown = findUnknownWords(manual, query)
+  const { hits, unknownWords } = searchManual(manual, query)
   const notice =
-    unknown.length === 0 ? '' : `Not in the manual: ${JSON.stringify(unknown.join(' '))}\n\n`
+    unknownWords.length === 0
+      ? ''
+      : `Not in the manual: ${JSON.stringify(unknownWords.join(' '))}\n\n`
   if (hits.length > 0) return notice + formatHits(hits, style)
   throw new CommandError(
     `the manual has nothing on ${JSON.stringify(query)}. Try other words, or list the pages with "samsa docs".`,
