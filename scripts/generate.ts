@@ -13,6 +13,7 @@ import { wasmFile } from './generator/wasm.ts'
  */
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..')
 const committed = join(root, 'packages/protocol/src/generated')
+const snappyBlock = join(root, 'packages/protocol/src/compression/snappy-block.wat')
 const lz4Block = join(root, 'packages/protocol/src/compression/lz4-block.wat')
 const crc32c = join(root, 'packages/protocol/src/checksum/crc32c.wat')
 const [argument] = process.argv.slice(2)
@@ -31,6 +32,7 @@ async function generate(target: string): Promise<number> {
   rmSync(target, { recursive: true, force: true })
   const files = new Map([
     ...generatedFiles(),
+    await wasmFile(snappyBlock, 'snappyBlockModule'),
     await wasmFile(lz4Block, 'lz4BlockModule'),
     await wasmFile(crc32c, 'crc32cModule'),
   ])

@@ -10,7 +10,7 @@ export function newBatchTools(): BatchTools {
   const lz4WasmBytes = readFileSync(load.resolve('lz4-wasm/lz4_wasm_bg.wasm'))
   return {
     checksum: createChecksum(),
-    compression: createCompression({ lz4WasmBytes, reuseContexts: true }),
+    compression: createCompression({ lz4WasmBytes, reuseContexts: true, wasmSnappy: true }),
   }
 }
 

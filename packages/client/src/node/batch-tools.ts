@@ -16,6 +16,8 @@ export interface NodeAccelerators {
   readonly nativeCrc32c?: NativeCrc32c | undefined
   /** Whether CRC-32C may use WebAssembly. The default is true. */
   readonly wasmCrc32c?: boolean
+  /** Whether snappy may be decompressed in WebAssembly. The default is false. */
+  readonly wasmSnappy?: boolean
   /**
    * The WebAssembly module from the optional dependency `lz4-wasm`. Without it, lz4 frames are written with
    * uncompressed blocks.
@@ -26,14 +28,16 @@ export interface NodeAccelerators {
 }
 
 /** Node.js major versions on which the codecs' use of undocumented zlib handles has been tested. */
-const TESTED_NODE_MAJORS: readonly string[] = ['24']
+const TESTED_NODE_MAJORS: readonly string[] = ['22', '24', '26']
 
 /** Loads the accelerators that are installed. Synchronous; call once per thread before serving requests. */
 export function loadNodeAccelerators(): NodeAccelerators {
   const load = createRequire(import.meta.url)
   const [major] = process.versions.node.split('.')
+  const hasAddressSpace = !isAddressSpaceLimited()
   return {
-    wasmCrc32c: !isAddressSpaceLimited(),
+    wasmCrc32c: hasAddressSpace,
+    wasmSnappy: hasAddressSpace,
     // The published package has no dependencies, and ships the module next to its scripts instead.
     lz4WasmBytes:
       ifInstalled(() => readFileSync(new URL('lz4_wasm_bg.wasm', import.meta.url))) ??
@@ -53,10 +57,10 @@ export function isAddressSpaceLimited(): boolean {
 
 /** Creates the checksum and compression functions for one thread. */
 export function createBatchTools(accelerators: NodeAccelerators): BatchTools {
-  const { nativeCrc32c, wasmCrc32c, lz4WasmBytes, reuseContexts } = accelerators
+  const { nativeCrc32c, wasmCrc32c, wasmSnappy, lz4WasmBytes, reuseContexts } = accelerators
   return {
     checksum: createChecksum({ native: nativeCrc32c, wasm: wasmCrc32c }),
-    compression: createCompression({ lz4WasmBytes, reuseContexts }),
+    compression: createCompression({ lz4WasmBytes, reuseContexts, wasmSnappy }),
   }
 }
 

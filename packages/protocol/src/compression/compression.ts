@@ -8,6 +8,7 @@ import { Lz4Source } from './lz4-frame.ts'
 import { instantiateLz4 } from './lz4-wasm.ts'
 import { type DecodingRules, FORMAT_RULES } from './rules.ts'
 import { ScratchBufferPool } from './scratch.ts'
+import { WasmSnappyDecoder } from './snappy-wasm.ts'
 import { SnappyCompressor, SnappySource } from './snappy.ts'
 import { type ChunkSource, collect } from './source.ts'
 import { compressZstd, ZstdSource } from './zstd.ts'
@@ -56,6 +57,8 @@ export interface CompressionOptions {
    * versions; a self-test still runs before first use.
    */
   readonly reuseContexts?: boolean | undefined
+  /** Whether snappy may be decompressed in WebAssembly, which reserves gigabytes of address space. Default false. */
+  readonly wasmSnappy?: boolean | undefined
 }
 
 /** Creates the compression codecs. Each thread must create its own instance. */
@@ -74,10 +77,13 @@ class Codecs implements Compression {
    */
   #lz4: Lz4BlockCompressor | undefined = undefined
   readonly #lz4Decoders = new Lz4BlockDecoders()
+  #wasmSnappy: WasmSnappyDecoder | undefined = undefined
+  #shouldLoadWasmSnappy: boolean
 
   constructor(options: CompressionOptions) {
     this.#pool = new DecoderPool(options.reuseContexts ?? false)
     this.#lz4WasmBytes = options.lz4WasmBytes
+    this.#shouldLoadWasmSnappy = options.wasmSnappy ?? false
   }
 
   compress(codec: number, bytes: Uint8Array, level?: number): Uint8Array {
@@ -122,7 +128,7 @@ class Codecs implements Compression {
       case CODEC_GZIP:
         return new GzipSource(bytes, outputBytesMax, rules, this.#pool)
       case CODEC_SNAPPY:
-        return new SnappySource(bytes, outputBytesMax, this.#scratch)
+        return new SnappySource(bytes, outputBytesMax, this.#scratch, this.#loadWasmSnappy())
       case CODEC_LZ4:
         return new Lz4Source(bytes, outputBytesMax, rules, this.#lz4Decoders)
       case CODEC_ZSTD:
@@ -130,6 +136,18 @@ class Codecs implements Compression {
       default:
         throw new UnknownCodecError(codec)
     }
+  }
+
+  #loadWasmSnappy(): WasmSnappyDecoder | undefined {
+    if (this.#shouldLoadWasmSnappy) {
+      this.#shouldLoadWasmSnappy = false
+      try {
+        this.#wasmSnappy = new WasmSnappyDecoder()
+      } catch {
+        // The decoder in JavaScript reads the same blocks, only more slowly.
+      }
+    }
+    return this.#wasmSnappy
   }
 
   describe(): CompressionDescription {

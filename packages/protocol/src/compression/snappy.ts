@@ -8,6 +8,7 @@ import {
   SnappyBlockCompressor,
   snappyLength,
 } from './snappy-block.ts'
+import type { WasmSnappyDecoder } from './snappy-wasm.ts'
 
 /** Header of snappy-java's stream: magic, version 1, oldest compatible version 1. */
 const HEADER: readonly number[] = [
@@ -55,14 +56,21 @@ const READ_BYTES = 2048
 export class SnappySource extends ChunkSource {
   readonly #input: Uint8Array
   readonly #scratch: ScratchBufferPool
+  readonly #wasm: WasmSnappyDecoder | undefined
   #position = 0
   #buffer: Uint8Array = NO_BYTES
   #state: 'start' | 'blocks' | 'end' = 'start'
 
-  constructor(input: Uint8Array, outputBytesMax: number, scratch: ScratchBufferPool) {
+  constructor(
+    input: Uint8Array,
+    outputBytesMax: number,
+    scratch: ScratchBufferPool,
+    wasm: WasmSnappyDecoder | undefined,
+  ) {
     super(CODEC_SNAPPY, outputBytesMax)
     this.#input = input
     this.#scratch = scratch
+    this.#wasm = wasm
   }
 
   advance(): boolean {
@@ -113,10 +121,12 @@ export class SnappySource extends ChunkSource {
     this.reserve(at + length)
     if (this.#buffer.length < at + length) {
       const larger = this.#scratch.take(at + length)
-      larger.set(this.#buffer.subarray(0, at))
+      if (at > 0) larger.set(this.#buffer.subarray(0, at))
       this.#buffer = larger
     }
-    decompressSnappyBlock(this.#input, start, end, this.#buffer, at, length)
+    if (this.#wasm?.tryDecompress(this.#input, start, end, this.#buffer, at, length) !== true) {
+      decompressSnappyBlock(this.#input, start, end, this.#buffer, at, length)
+    }
     return at + length
   }
 

@@ -22,7 +22,11 @@ import { lz4WasmBytes } from '../support/tools.ts'
 import { countRuns } from '../support/count-runs.ts'
 
 const codecs = [CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD]
-const fast = createCompression({ lz4WasmBytes: lz4WasmBytes(), reuseContexts: true })
+const fast = createCompression({
+  lz4WasmBytes: lz4WasmBytes(),
+  reuseContexts: true,
+  wasmSnappy: true,
+})
 const plain = createCompression()
 const OUTPUT_BYTES_MAX = 100_000
 

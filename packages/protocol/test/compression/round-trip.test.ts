@@ -22,7 +22,7 @@ const codecs = [CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD]
 const ways: readonly (readonly [string, Compression])[] = [
   [
     'with all accelerators',
-    createCompression({ lz4WasmBytes: lz4WasmBytes(), reuseContexts: true }),
+    createCompression({ lz4WasmBytes: lz4WasmBytes(), reuseContexts: true, wasmSnappy: true }),
   ],
   ['without accelerators', createCompression()],
 ]

@@ -15,7 +15,11 @@ export function lz4WasmBytes(): Uint8Array {
 export function newTools(): BatchTools {
   return {
     checksum: createChecksum(),
-    compression: createCompression({ lz4WasmBytes: lz4WasmBytes(), reuseContexts: true }),
+    compression: createCompression({
+      lz4WasmBytes: lz4WasmBytes(),
+      reuseContexts: true,
+      wasmSnappy: true,
+    }),
   }
 }
 
