@@ -89,6 +89,7 @@ export async function buildScript(
         ...(script === 'client' || script === 'node' ? [] : [omitAdminPlugin]),
         siblingScriptsPlugin,
         slimMysqlPlugin,
+        unnamedWrappersPlugin,
         manualPlugin(root),
         ...(options.plugins ?? []),
       ],
@@ -166,6 +167,26 @@ function manualPlugin(root: string): Plugin {
       }))
     },
   }
+}
+
+/**
+ * esbuild wraps each lazily loaded module in an object whose only key is the module's path. V8 creates a hidden class
+ * for each of these thousands of keys, which slows down the start. This plugin gives all of them the same key. It pads
+ * the key with spaces, so that the source map stays valid.
+ */
+const unnamedWrappersPlugin: Plugin = {
+  name: 'unnamed module wrappers',
+  setup(build) {
+    build.onEnd(({ outputFiles = [] }) => {
+      for (const file of outputFiles.filter(({ path }) => path.endsWith('.cjs'))) {
+        const text = file.text.replaceAll(
+          /(=\s*__esm\(\s*\{\s*)"([^"]+")/g,
+          (_, call: string, path: string) => `${call}_${path.replaceAll(/./g, ' ')}`,
+        )
+        file.contents = Buffer.from(text)
+      }
+    })
+  },
 }
 
 /** What replaces two large dependencies of mysql2. */

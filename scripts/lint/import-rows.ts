@@ -105,7 +105,9 @@ export const importRows: readonly ImportRow[] = [
     mayTypes: only('protocol'),
     within: /^packages\/raft\/src\/core\//,
   },
-  { files: /^packages\/raft\/src\//, may: only('base protocol log') },
+  { files: /^packages\/raft\/src\/inspect\.ts$/, may: only('base protocol log') },
+  // `@samsa/log/inspect` builds every protocol schema, which would slow down the start of a node.
+  { files: /^packages\/raft\/src\//, may: only('base protocol', '@samsa/log') },
 
   { files: /^packages\/security\/src\//, may: only('base', 'node:crypto jose(/.+)?') },
 

@@ -78,6 +78,7 @@ beforeEach(() => {
     'packages/console/src/ui/main.tsx': "import './main.css'\n",
     'packages/console/src/ui/main.css': 'body { margin: 0 }\n',
     'packages/console/src/ui/icon.svg': '<svg/>',
+    'packages/manual/src/node/load-manual.ts': 'export const loadManual = () => ({})\n',
     'packages/registry/package.json': '{"type": "module"}',
     'packages/registry/src/node/schema-worker.ts': '',
     'packages/samsa/package.json': '{"type": "module"}',
@@ -254,6 +255,27 @@ test('the code cache of a killed run is kept, and is used only for the same bund
   writeFileSync(path('packages/cli/src/greeting.ts'), "export const greeting: string = 'two'\n")
   touch('packages/cli/src/greeting.ts')
   expect(start('dev')).toEqual({ output: ['two', 'dev'], isBundled: true })
+})
+
+test("printing a command's help does not create that command's code cache", () => {
+  start('dev', '--help')
+  start('dev', '-h')
+  expect(globSync(path('node_modules/.cache/samsa-code/*/dev'))).toEqual([])
+})
+
+test('a lazily loaded module has no key of its own, and its errors map to the source', () => {
+  const say = 'console.log(JSON.stringify(greeting))'
+  writeFileSync(
+    path('packages/cli/src/main.ts'),
+    `void import('./greeting.ts').then(({ greeting }) => ${say})\n`,
+  )
+  writeFileSync(
+    path('packages/cli/src/greeting.ts'),
+    '\nexport const greeting = new Error().stack\n',
+  )
+  const args = ['--enable-source-maps', path('packages/cli/bin/start.mjs'), 'dev']
+  expect(spawnSync('node', args).stdout.toString()).toContain('src/greeting.ts:2:25')
+  expect(readFileSync(path('packages/cli/dist/samsa.cjs'), 'utf8')).not.toMatch(/__esm\(\s*\{\s*"/)
 })
 
 test('a compressed bundle runs with its compressed code cache, as in the container image', () => {

@@ -50,6 +50,17 @@ function dropSeparator() {
 }
 
 /**
+ * Node.js ships its own modules precompiled, but V8 rejects that code once a flag has changed. So this loads the large
+ * modules that Samsa needs anyway, and must run before the first flag is set.
+ */
+function loadBuiltinModules(isNode) {
+  const names = ['crypto', 'dns/promises', 'net', 'perf_hooks', 'tty', 'worker_threads']
+  // Node.js loads `cluster` when a server begins to listen.
+  if (isNode) names.push('cluster')
+  for (const name of names) process.getBuiltinModule(name)
+}
+
+/**
  * By default V8 collects the young generation on several threads and waits for all of them. On a busy machine one
  * of them gets no CPU, which stalls the event loop for 5 to 40 ms. A single-threaded collection does not wait.
  */
@@ -128,19 +139,21 @@ export function prepare(needs = forSources) {
   exitIfNodeTooOld(needs)
   dropSeparator()
   insertToolName()
-  disableParallelScavenge()
-  keepClassFieldsFast()
   const [command, word] = process.argv.slice(2)
   const isRegistry = command === 'registry' || (command === 'container' && word === 'registry')
+  const isBroker = ['broker', 'container', 'kafka-server-start', 'kafka-server-start.sh'].includes(
+    command,
+  )
+  const isServer = (isBroker && !isRegistry) || (command === 'operator' && word === 'start-node')
+  loadBuiltinModules(isServer || command === 'dev')
+  disableParallelScavenge()
+  keepClassFieldsFast()
   if (command === 'exporter' || isRegistry) keepHeapSmall()
   if (command === 'bridge') collectGarbageEarly()
   if (command === 'dev' || command === 'mirror') collectYoungGenerationEarly()
   if (command === 'dev') disablePretenuring()
   if (command === 'connect') collectOldGenerationRarely()
-  const isBroker = ['broker', 'container', 'kafka-server-start', 'kafka-server-start.sh'].includes(
-    command,
-  )
-  if ((isBroker && !isRegistry) || (command === 'operator' && word === 'start-node')) {
+  if (isServer) {
     collectYoungGenerationEarly()
     disablePretenuring()
     sizeThreadPool()

@@ -76,7 +76,9 @@ function saveLater(save) {
   process.once('exit', onExit)
 }
 
+/** A run that only prints help gets its own cache, which lacks the code that the command needs for its work. */
 function commandOfProcess() {
+  if (process.argv.includes('--help') || process.argv.includes('-h')) return 'help'
   return /^([a-z-]+)(\.sh)?$/.exec(process.argv[2] ?? '')?.[1] ?? 'samsa'
 }
 

@@ -55,7 +55,7 @@ export {
   readMetaProperties,
   writeMetaProperties,
 } from './meta/meta-properties.ts'
-// The `inspect` module exports this too, but it loads every protocol schema. A starting broker avoids that cost by
-// importing from here.
+// The `inspect` module loads every protocol schema. A starting broker avoids that cost by importing these from here.
 export { partitionsIn } from './inspect/partitions-in.ts'
+export { type SegmentPart, segmentParts } from './inspect/segment-parts.ts'
 export { isRepairMarker } from './producer/control-marker.ts'

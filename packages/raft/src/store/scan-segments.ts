@@ -1,5 +1,5 @@
 import type { Disk } from '@samsa/base'
-import { type SegmentPart, segmentParts } from '@samsa/log/inspect'
+import { type SegmentPart, segmentParts } from '@samsa/log'
 import type { Checksum } from '@samsa/protocol'
 import type { OffsetAndEpoch } from '../core/index.ts'
 

@@ -1,5 +1,5 @@
 import { type Disk, leaderEpoch, offset } from '@samsa/base'
-import { segmentParts } from '@samsa/log/inspect'
+import { segmentParts } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import type { OffsetAndEpoch, VoterSet } from '../core/index.ts'
 import { decodeBatch } from '../record/batch-codec.ts'
