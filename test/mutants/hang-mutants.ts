@@ -50,9 +50,9 @@ export const hangMutants: readonly Mutant[] = [
   },
   {
     name: 'replaced-leader-acknowledges',
-    file: 'packages/replica/src/produce/partition-produce.ts',
-    find: ' || partition.mayBeReplaced',
-    replace: '',
+    file: 'packages/replica/src/partition/local-partition.ts',
+    find: 'return degraded.size > 0 &&',
+    replace: 'return degraded.size < 0 &&',
   },
   {
     name: 'commits-wait-for-a-degraded-follower',

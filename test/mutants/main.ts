@@ -226,7 +226,7 @@ const models: readonly (readonly [folder: RegExp, name: string, file: string])[]
     'packages/replica/test/partition/committed.property.test.ts',
   ],
   [
-    /follower|stamp-batches/,
+    /follower|plan-append/,
     'follower histories',
     'packages/replica/test/follower/histories.test.ts',
   ],

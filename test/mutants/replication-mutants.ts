@@ -29,15 +29,15 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'acknowledged-when-written',
-    file: `${replica}/produce/partition-produce.ts`,
-    find: 'if (partition.highWatermark <= lastOffset) {',
-    replace: 'if (partition.highWatermark < 0) {',
+    file: `${replica}/produce/produce-operation.ts`,
+    find: 'this.#uncommitted.push(row)',
+    replace: 'continue',
   },
   {
     name: 'deposed-leader-acknowledges',
-    file: `${replica}/waiting/commit-waiters.ts`,
-    find: 'for (const waiter of waiters) waiter.onFailed(errorCode)',
-    replace: 'void errorCode\n    for (const waiter of waiters) waiter.onCommitted()',
+    file: `${replica}/produce/produce-operation.ts`,
+    find: 'table.errorCodes[row] = waiters.errorCode',
+    replace: 'continue',
   },
   {
     name: 'consumers-read-what-is-not-committed',
@@ -59,9 +59,9 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'replicated-batches-get-the-current-epoch',
-    file: 'packages/log/src/append/stamp-batches.ts',
-    find: "if (entry.origin === 'replication') continue",
-    replace: '',
+    file: 'packages/log/src/append/plan-append.ts',
+    find: "if (origin === 'replication') this.#endOffset = header.baseOffset\n      else {",
+    replace: '{',
   },
   {
     name: 'follower-stays-with-its-old-leader',
@@ -114,10 +114,9 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'follower-forgets-producers',
-    file: 'packages/log/src/append/plan-append.ts',
-    find: '      position = batch.endPosition\n',
-    replace:
-      '      position = batch.endPosition\n      if (isReplicated) this.producerUpdates = NOTHING\n',
+    file: 'packages/log/src/append/commit-append.ts',
+    find: 'else if (header.hasProducerId)',
+    replace: "else if (header.hasProducerId && table.origin !== 'replication')",
   },
   {
     name: 'offsets-count-before-their-commit',

@@ -1,8 +1,8 @@
+export { type AppendOrigin, type AppendOwner, AppendTable } from './append-table.ts'
 export type {
   ActiveProducer,
   AppendDone,
   AppendEntry,
-  AppendOrigin,
   AppendOutcome,
   LogDirectory,
   LogListener,

@@ -12,6 +12,7 @@ import type {
   VolumeStatus,
 } from '@samsa/base'
 import type { EpochEndOffset } from '@samsa/protocol'
+import type { AppendOrigin, AppendTable } from './append-table.ts'
 import type { CorruptBatch } from './segment/corrupt-batches.ts'
 import type { Loss } from './loss/loss.ts'
 import type { LostRecords } from './loss/lost-records.ts'
@@ -22,18 +23,6 @@ import type { CleanShutdownMarker } from './meta/clean-shutdown.ts'
 import type { MetaProperties } from './meta/meta-properties.ts'
 import type { LiveLogLimits, LogDependencies, LogIntervals } from './options.ts'
 import type { LogTier } from './tier-types.ts'
-
-/**
- * The source of the batches, which determines what is validated and what is assigned.
- *
- * | origin | offsets and leader epoch | sequence checks | control batches |
- * | --- | --- | --- | --- |
- * | `client` | assigned by the log | yes | already rejected by validation |
- * | `coordinator` | assigned by the log | epoch only | allowed |
- * | `raft` | the base offset must equal the log end offset | none | allowed |
- * | `replication` | kept unchanged | none, but producer state is updated | allowed |
- */
-export type AppendOrigin = 'client' | 'coordinator' | 'replication' | 'raft'
 
 /** The data of one append: one or more consecutive batches, already validated. */
 export interface AppendEntry {
@@ -50,15 +39,6 @@ export interface AppendEntry {
    * producer epoch that its marker must have. Defaults to 0.
    */
   readonly transactionVersion?: number
-  /** For a client's batch: the highest base sequence that is accepted if the log has no state for its producer. */
-  readonly firstSequenceMax?: number | undefined
-  /**
-   * Returns the current limit to use instead of `firstSequenceMax`. The log calls it just before it checks the append,
-   * because the failure of an earlier append can lower the limit while this one is queued.
-   */
-  limitFirstSequence?(): number | undefined
-  /** For a restored batch: the append fails with OFFSET_OUT_OF_RANGE unless the log ends at this offset. */
-  readonly expectedOffset?: number | undefined
 }
 
 /** The result of an append. The base and last offsets are −1 if `errorCode` is not NONE. */
@@ -158,6 +138,8 @@ export interface ActiveProducer {
  */
 export interface LogListener {
   onEndOffset?(log: PartitionLog): void
+  /** Appends have left the queue. The arguments count what was written, except for replicated batches. */
+  onDequeued?(sizeBytes: number, recordCount: number): void
   /** The log start offset has risen, or no longer holds back the last stable offset. */
   onStartOffset?(log: PartitionLog): void
   /** The log directory has failed. From now on, every call returns KAFKA_STORAGE_ERROR. */
@@ -223,6 +205,8 @@ export interface PartitionLog {
    * drains.
    */
   append(entry: AppendEntry, done: AppendDone): boolean
+  /** Like `append`, for one partition of a request. */
+  enqueue(table: AppendTable, row: number): boolean
 
   /** Reads local batches. An offset below `localLogStartOffset` gives OFFSET_OUT_OF_RANGE. */
   read(startOffset: Offset, options: ReadOptions, done: ReadDone): void
@@ -284,7 +268,7 @@ export interface PartitionLog {
   /** Returns one producer's state, which excludes queued appends. The object changes with later appends. */
   activeProducer(producerId: ProducerId): ActiveProducer | undefined
   /** Returns false if a client must retry a batch later, because the node lacks the memory for its producer's state. */
-  admitProducer(batch: Uint8Array, client: ClientIdentity): boolean
+  admitProducer(table: AppendTable, row: number, client: ClientIdentity): boolean
   readonly producerCount: number
   /** The timestamp of the latest batch of the oldest open transaction; −1 if no transaction is open. */
   readonly oldestTransactionTimestamp: number

@@ -3,6 +3,7 @@ import { DiskError, leaderEpoch, offset } from '@samsa/base'
 import type { AppendOutcome, PartitionLog } from '@samsa/log'
 import { BatchView, ErrorCode } from '@samsa/protocol'
 import { ManualClock } from '@samsa/testkit/by-hand'
+import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { CLOSED, LogFile } from '../src/files/file-table.ts'
 import { AppendGathering } from '../src/job/append-gathering.ts'
@@ -60,6 +61,69 @@ test('entries that arrive during a write are written together in the next one', 
   const outcomes = [...(await first), ...(await others)]
   expect(outcomes.map((outcome) => outcome.baseOffset)).toEqual([1, 2, 3, 4])
   expect(fixture.disk.writes).toBe(2)
+})
+
+test('appends that are queued together get the same results and files as one at a time', async () => {
+  const step = fc.record({
+    producerId: fc.constantFrom(-1, 7, 7, 8),
+    producerEpoch: fc.constantFrom(0, 0, 0, 0, 0, 0, 0, 1),
+    sequenceStep: fc.constantFrom(1, 1, 1, 1, 1, 0, -1, 2),
+    isTransactional: fc.nat(20).map((value) => value === 10),
+    timestamp: fc.nat(1200),
+    valueBytes: fc.constantFrom(10, 300, 6000),
+  })
+  const config = {
+    segmentBytes: 20_000,
+    segmentIndexBytes: 60,
+    indexIntervalBytes: 200,
+    segmentMs: 1000,
+  }
+  const run = async (groups: Uint8Array[][]): Promise<unknown> => {
+    await using fixture = new LogFixture({ config })
+    const log = await fixture.open()
+    const outcomes = []
+    for (const group of groups) outcomes.push(...(await appendAll(log, structuredClone(group))))
+    await log.close()
+    const names = readdirSync(fixture.path('')).filter((name) => /^\d/.test(name))
+    return [outcomes, names.map((name) => [name, readFileSync(fixture.path(name), 'base64')])]
+  }
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 30 }), async (steps) => {
+      const sequences = new Map<string, number>()
+      const batches = steps.map((one) => {
+        const key = `${one.producerId} ${one.producerEpoch}`
+        const baseSequence = Math.max(0, (sequences.get(key) ?? -1) + one.sequenceStep)
+        if (one.sequenceStep === 1) sequences.set(key, baseSequence)
+        return batchOf({ ...one, baseSequence })
+      })
+      expect(await run([batches])).toEqual(await run(batches.map((batch) => [batch])))
+    }),
+    { numRuns: 15 },
+  )
+})
+
+test('index entries follow every index interval, and name the first batch with the largest timestamp', async () => {
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
+  const batches = [50, 90, 70, 90, 60].map((timestamp) => batchOf({ valueBytes: 2000, timestamp }))
+  await appendAll(log, batches)
+  await log.close()
+  const int32sOf = (suffix: string): number[] => {
+    const bytes = readFileSync(fixture.path(LOG.replace('log', suffix)))
+    return Array.from({ length: bytes.length / 4 }, (_, at) => bytes.readInt32BE(4 * at))
+  }
+  const sizeBytes = batches[0]!.length
+  expect(int32sOf('index')).toEqual([2, 2 * sizeBytes, 4, 4 * sizeBytes])
+  expect(int32sOf('timeindex')).toEqual([0, 90, 1])
+})
+
+test('a leader epoch that starts within a replicated append is recorded at its first batch', async () => {
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
+  const batches = [3, 5, 5].map((epoch, baseOffset) => batchOf({ baseOffset, leaderEpoch: epoch }))
+  await append(log, Buffer.concat(batches), { origin: 'replication' })
+  await log.close()
+  expect(readFileSync(fixture.path('leader-epoch-checkpoint'), 'utf8')).toBe('0\n2\n3 0\n5 1\n')
 })
 
 test('the log end offset advances only once the write has completed', async () => {

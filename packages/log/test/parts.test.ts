@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { InlineIoBudget, leaderEpoch, offset } from '@samsa/base'
+import { InlineIoBudget, offset } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { TAIL_BLOCK_BYTES } from '../src/cache/tail-block.ts'
 import { TailCache } from '../src/cache/tail-cache.ts'
@@ -8,6 +8,7 @@ import { TailChunks } from '../src/cache/tail-chunks.ts'
 import { FileTable, LogFile } from '../src/files/file-table.ts'
 import { type Job, JobRunner } from '../src/job/job-runner.ts'
 import { CheckpointWriter } from '../src/manager/checkpoint-writer.ts'
+import { AppendTable } from '../src/append-table.ts'
 import { AppendQueue } from '../src/append/append-queue.ts'
 import { piecesAfter } from '../src/append/group-write.ts'
 import { ReadHints } from '../src/core/read-hints.ts'
@@ -159,19 +160,22 @@ test('a long job yields to the event loop between its steps', async () => {
 test('the append queue returns entries in order and releases their bytes', () => {
   const queue = new AppendQueue()
   const taken: number[] = []
+  const table = new AppendTable('raft', 8000, { onSettled: () => {} })
+  const take = (): void => {
+    taken.push(queue.rows[queue.head]!)
+    queue.shift()
+  }
   let pushed = 0
   for (let round = 0; round < 4000; round += 1) {
     for (let more = round % 3; more >= 0; more -= 1) {
-      const entry = { origin: 'raft', leaderEpoch: leaderEpoch(pushed), bytes: new Uint8Array(1) }
-      queue.push(entry as Parameters<AppendQueue['push']>[0], () => {})
-      pushed += 1
+      table.setBytes(pushed, new Uint8Array(1))
+      queue.push(table, pushed++)
     }
-    taken.push(queue.shift().leaderEpoch)
+    take()
   }
-  while (queue.length > 0) taken.push(queue.shift().leaderEpoch)
+  while (queue.length > 0) take()
   expect(taken).toEqual(Array.from({ length: pushed }, (_, index) => index))
-  expect(queue.entries.every((entry) => entry?.bytes.length === 0)).toBe(true)
-  expect(() => queue.shift()).toThrow(/queue is empty/)
+  expect([queue.sizeBytes, queue.tables.includes(table)]).toEqual([0, false])
 })
 
 test('the rest of a short write starts at the first unwritten byte', () => {

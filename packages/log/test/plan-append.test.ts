@@ -1,7 +1,7 @@
 import { ErrorCode, patchOffsets } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { batchOf, sequenced } from './support/batches.ts'
-import { learn, planOf, planState, producer7 } from './support/plan-state.ts'
+import { learn, planOf, planState } from './support/plan-state.ts'
 
 const SEQUENCE_MAX = 0x7fffffff
 
@@ -11,16 +11,12 @@ test('entries get consecutive offsets from the log end offset', () => {
     [40, 42],
     [43, 43],
   ])
-  expect(plan.endOffset).toBe(44)
   expect(plan.takenCount).toBe(2)
 })
 
-test('planning modifies neither the batches nor the state', () => {
+test('planning does not change the producer state', () => {
   const state = planState({ logEndOffset: 40 })
-  const batch = sequenced(0, 3)
-  const before = Buffer.from(batch)
-  planOf(state, [batch, batch, sequenced(3)])
-  expect(Buffer.compare(batch, before)).toBe(0)
+  expect(planOf(state, [sequenced(0, 3), sequenced(3)]).takenCount).toBe(2)
   expect(state.producers.size).toBe(0)
 })
 
@@ -35,7 +31,6 @@ test('replicated batches keep their offsets, including gaps, and must not go bac
     [ErrorCode.NONE, 44],
     [ErrorCode.OFFSET_OUT_OF_RANGE, -1],
   ])
-  expect(plan.endOffset).toBe(46)
 })
 
 test('Raft batches are accepted only at their preassigned offset', () => {
@@ -92,11 +87,13 @@ test("duplicates of a producer's last five batches are detected", () => {
   expect(forgotten.errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
 })
 
-test('a duplicate within one group gets the offsets of the original', () => {
-  const plan = planOf(planState({ logEndOffset: 9 }), [sequenced(0, 2), sequenced(0, 2)])
-  expect(plan.outcomes[1]).toMatchObject({ baseOffset: 9, lastOffset: 10, isDuplicate: true })
-  expect(plan.pieces.length).toBe(1)
-  expect(plan.endOffset).toBe(11)
+test.each([
+  ['a duplicate', sequenced(0, 2)],
+  ['a gap in the sequence', sequenced(3)],
+  ['another epoch', sequenced(2, 1, { producerEpoch: 1 })],
+  ['the start of a transaction', sequenced(2, 1, { isTransactional: true })],
+])("%s waits until the producer's earlier batch is written", (_what, batch) => {
+  expect(planOf(planState(), [sequenced(0, 2), batchOf(), batch, batchOf()]).takenCount).toBe(2)
 })
 
 test('sequences wrap from the largest int32 to zero', () => {
@@ -115,11 +112,10 @@ test('a newer producer epoch starts at sequence zero and discards the older batc
   const bumped = (sequence: number): Uint8Array => sequenced(sequence, 2, { producerEpoch: 1 })
   const late = planOf(state, [bumped(2)]).outcomes[0]!
   expect(late.errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
-  const plan = planOf(state, [bumped(0), bumped(2), sequenced(2, 2)])
+  const plan = planOf(state, [bumped(0), bumped(2)])
   expect(plan.outcomes.map((outcome) => outcome.errorCode)).toEqual([
     ErrorCode.NONE,
     ErrorCode.NONE,
-    ErrorCode.INVALID_PRODUCER_EPOCH,
   ])
 })
 
@@ -141,13 +137,11 @@ test('a non-transactional write during an open transaction returns INVALID_TXN_S
   expect(inside.outcomes[0]!.errorCode).toBe(ErrorCode.NONE)
 })
 
-test('replicated batches update the producer state without validation', () => {
+test('replicated batches are not checked against the producer state', () => {
   const state = planState()
   learn(state, sequenced(0))
   const plan = planOf(state, [sequenced(90, 1, { baseOffset: 5 })], 'replication')
   expect(plan.outcomes[0]!.errorCode).toBe(ErrorCode.NONE)
-  state.producerState.apply(plan.producerUpdates[0]!)
-  expect(state.producers.get(producer7)!.lastSequence).toBe(90)
 })
 
 test('a rejected entry does not affect the entries after it', () => {
@@ -178,40 +172,12 @@ test.each([
   ['offsets pass the relative range', { logEndOffset: 2 ** 31 }],
 ])('the log rolls first when %s', (_why, options) => {
   const plan = planOf(planState(options), [batchOf()])
-  expect([plan.rollsFirst, plan.takenCount]).toEqual([true, 0])
+  expect(plan.takenCount).toBe(0)
 })
 
 test('a group ends before an entry that needs a roll', () => {
   const batch = batchOf()
   const state = planState({ segmentSizeBytes: 100, segmentBytes: 100 + batch.length * 2 })
   const plan = planOf(state, [batch, batch, batch])
-  expect([plan.rollsFirst, plan.takenCount]).toEqual([false, 2])
-})
-
-test('an index entry is added for the first batch after more than one index interval', () => {
-  const batch = batchOf({ valueBytes: 2000 })
-  const plan = planOf(planState(), [batch, batch, batch, batch, batch, batch, batch])
-  const size = batch.length
-  expect(plan.indexEntries.map((entry) => [entry.lastOffset, entry.position])).toEqual([
-    [2, size * 2],
-    [4, size * 4],
-    [6, size * 6],
-  ])
-})
-
-test('a time index entry has the last offset of the first batch with the largest timestamp', () => {
-  const batch = (timestamp: number): Uint8Array =>
-    batchOf({ valueBytes: 2000, count: 2, timestamp })
-  const plan = planOf(planState(), [batch(50), batch(90), batch(70), batch(90)])
-  expect(plan.indexEntries.at(-1)).toMatchObject({ maxTimestamp: 91, maxTimestampOffset: 3 })
-})
-
-test('a new leader epoch is recorded at the offset of its first batch', () => {
-  const state = planState({ logEndOffset: 10, latestLeaderEpoch: 3 })
-  const batches = [
-    batchOf({ baseOffset: 10, leaderEpoch: 3 }),
-    batchOf({ baseOffset: 11, leaderEpoch: 5 }),
-  ]
-  const plan = planOf(state, [Buffer.concat(batches)], 'replication')
-  expect(plan.epochStarts).toEqual([{ epoch: 5, startOffset: 11 }])
+  expect(plan.takenCount).toBe(2)
 })

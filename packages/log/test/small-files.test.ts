@@ -22,7 +22,7 @@ import {
   parseMetaProperties,
 } from '../src/meta/meta-properties.ts'
 import { formatPartitionMetadata, parsePartitionMetadata } from '../src/meta/partition-metadata.ts'
-import { ProducerBatch, ProducerEntry } from '../src/producer/producer-entry.ts'
+import { ProducerEntry } from '../src/producer/producer-entry.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../src/producer/snapshot-format.ts'
 import { tools, TOPIC_ID, LogFixture } from './support/log-fixture.ts'
 
@@ -170,7 +170,7 @@ describe('producer snapshots', () => {
     const made = new ProducerEntry(id as ProducerId)
     made.producerEpoch = 3
     made.lastTimestamp = 1_750_000_000_000
-    made.addBatch(new ProducerBatch(9, offset(20), 4, 1_750_000_000_000))
+    made.addBatch(9, offset(20), 4, 1_750_000_000_000)
     return made
   }
 

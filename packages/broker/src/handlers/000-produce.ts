@@ -13,8 +13,6 @@ import {
   type ProduceRequest,
   type ProduceRequestTopic,
   type ProduceResponse,
-  type ProduceResponseTopic,
-  type ProduceResponseTopicPartition,
   restoredBatchTag,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
@@ -103,28 +101,18 @@ function serve(
     if (request.acks === ACKS_NONE) return respondWith(CLOSE_CONNECTION)
     return respondWith(errorResponse(request, requestError))
   }
-  const topics = topicsOf(request, context)
-  const responses = new Array<ProduceResponseTopic>(topics.length)
-  const response: ProduceResponse = {
-    responses,
-    throttleTimeMs: 0,
-    nodeEndpoints: [],
-    unknownTaggedFields: null,
-  }
-  const { acks, timeoutMs, transactionalId } = request
+  const topicData = topicsOf(request, context)
+  const { acks, transactionalId } = request
   const { replicas, verifier } = context.services
   const operation = new ProduceOperation(
     requester,
     replicas.appends,
-    acks,
-    timeoutMs,
-    response,
+    topicData === request.topicData ? request : { ...request, topicData },
     transactionalId === null ? undefined : { transactionalId, verifier },
+    context.batchChecks,
   )
-  for (let index = 0; index < topics.length; index++) {
-    responses[index] = produceTopic(operation, context, topics[index]!, isKnownAcks(acks))
-  }
-  return operation.admission()
+  for (const topic of topicData) addTopic(operation, context, topic, isKnownAcks(acks))
+  return operation.start()
 }
 
 function topicsOf(request: ProduceRequest, context: NodeContext): ProduceRequestTopic[] {
@@ -139,12 +127,12 @@ function topicsOf(request: ProduceRequest, context: NodeContext): ProduceRequest
     : topicData
 }
 
-function produceTopic(
+function addTopic(
   operation: ProduceOperation,
   context: NodeContext,
   topic: ProduceRequestTopic,
   hasKnownAcks: boolean,
-): ProduceResponseTopic {
+): void {
   const { replicas } = context.services
   const { name, topicId, partitionData } = topic
   const usesIds = context.version >= TOPIC_ID_VERSION
@@ -153,9 +141,7 @@ function produceTopic(
     hosted === undefined
       ? checkUnhostedTopic(context, topic, usesIds)
       : checkHostedTopic(context, hosted, hasKnownAcks)
-  const partitionResponses = new Array<ProduceResponseTopicPartition>(partitionData.length)
-  for (let index = 0; index < partitionData.length; index++) {
-    const data = partitionData[index]!
+  for (const data of partitionData) {
     const partition = hosted?.partitions[data.index]
     let errorCode = topicErrorCode
     if (partition === undefined && !hidesPartitions(topicErrorCode)) {
@@ -166,19 +152,9 @@ function produceTopic(
     const restored = fields === null ? undefined : restoredBatchTag.decode(fields)
     if (restored !== undefined && errorCode === ErrorCode.NONE)
       errorCode = checkRestoredTopic(context, hosted!)
-    const response = partitionResponse(data.index, errorCode)
-    partitionResponses[index] = response
-    if (errorCode === ErrorCode.NONE)
-      operation.append(partition!, response, data, context.batchChecks, restored)
-    else if (data.records?.pieces[0] !== undefined)
-      operation.retries.onRejected(
-        usesIds ? topicId : name,
-        data.index,
-        data.records.pieces[0],
-        errorCode,
-      )
+    if (errorCode === ErrorCode.NONE) operation.add(data, partition!, restored)
+    else operation.reject(data, usesIds ? topicId : name, errorCode)
   }
-  return { name, topicId, partitionResponses, unknownTaggedFields: null }
 }
 
 /** Whether the error applies to the whole topic, so the response must not reveal which partitions exist. */
@@ -224,36 +200,22 @@ function checkRestoredTopic(context: NodeContext, hosted: HostedTopic): number {
 const isKnownAcks = (acks: number): boolean =>
   acks === ACKS_ALL || acks === ACKS_LEADER || acks === ACKS_NONE
 
-function partitionResponse(index: number, errorCode: number): ProduceResponseTopicPartition {
-  return {
-    index,
-    errorCode,
-    baseOffset: NO_OFFSET,
-    logAppendTimeMs: -1,
-    logStartOffset: NO_OFFSET,
-    recordErrors: NO_RECORD_ERRORS,
-    errorMessage: null,
-    currentLeader: NO_LEADER,
-    unknownTaggedFields: null,
-  }
-}
-
 function errorResponse(
   request: ProduceRequest,
-  requestError: ProduceRequestError,
+  { errorCode, message }: ProduceRequestError,
 ): ProduceResponse {
   const responses = lastOfEach(request.topicData).map(({ name, topicId, partitionData }) => ({
     name,
     topicId,
-    partitionResponses: partitionData.map(({ index }) => ({
-      ...partitionResponse(index, requestError.errorCode),
-      errorMessage: requestError.message,
-    })),
+    partitionResponses: partitionData.map(({ index }) =>
+      produceResponseTopicPartition({
+        index,
+        errorCode,
+        baseOffset: NO_OFFSET,
+        errorMessage: message,
+      }),
+    ),
     unknownTaggedFields: null,
   }))
   return produceResponse({ responses })
 }
-
-/** Empty field values that all Produce responses share. They are never modified. */
-const { currentLeader: NO_LEADER } = produceResponseTopicPartition()
-const NO_RECORD_ERRORS: ProduceResponseTopicPartition['recordErrors'] = []

@@ -16,8 +16,6 @@ import {
   produceRequestTopic,
   produceRequestTopicPartition,
   type ProduceResponse,
-  produceResponse,
-  produceResponseTopic,
   type ProduceResponseTopicPartition,
   produceResponseTopicPartition,
   recordsOf,
@@ -226,36 +224,22 @@ export class DeadLetterWriter implements DeadLetterQueues, MetadataPublisher {
   }
 
   /** Validates and appends a batch like a client's, so that the topic's configs apply wherever its leader is. */
-  #produceLocally({ topicData }: ProduceRequest): MaybeCompletion<ProduceResponse> {
+  #produceLocally(request: ProduceRequest): MaybeCompletion<ProduceResponse> {
     const { replicas } = this.#services
-    const { name, partitionData } = topicData[0]!
+    const { name, partitionData } = request.topicData[0]!
     const data = partitionData[0]!
-    const result = produceResponseTopicPartition({ index: data.index })
-    const response = produceResponse({
-      responses: [produceResponseTopic({ name, partitionResponses: [result] })],
-    })
-    const partition = findLeaderOrError(replicas, name, data.index, -1)
-    if (typeof partition === 'number') {
-      result.errorCode = partition
-      return response
-    }
     const requester = {
       version: LOCAL_PRODUCE_VERSION,
       clientId: null,
       host: '',
-      currentLeaderOf: () => result.currentLeader,
+      currentLeaderOf: () => produceResponseTopicPartition().currentLeader,
     }
-    const operation = new ProduceOperation(
-      requester,
-      replicas.appends,
-      ACKS_ALL,
-      WAIT_MS_MAX,
-      response,
-      undefined,
-    )
-    operation.append(partition, result, data, undefined)
-    const pending = operation.admission().response
-    return pending instanceof Completion ? pending.map(() => response) : response
+    const operation = new ProduceOperation(requester, replicas.appends, request)
+    const partition = findLeaderOrError(replicas, name, data.index, -1)
+    if (typeof partition === 'number') operation.reject(data, name, partition)
+    else operation.add(data, partition)
+    // Only a request with acks=0 has no response.
+    return operation.start().response as MaybeCompletion<ProduceResponse>
   }
 }
 

@@ -129,7 +129,7 @@ test('a batch that is queued behind a write to a full disk waits for the retry',
   })
   await node.createTopic('t')
   using write = vi.spyOn(disk, 'writev').mockImplementationOnce(() => {})
-  using append = vi.spyOn(node.partition('t').log, 'append')
+  using append = vi.spyOn(node.partition('t').log, 'enqueue')
   using client = node.client()
   const first = produceAll(client, [['t', 0, batchOf(0)]])
   await vi.waitUntil(() => write.mock.calls.length === 1)

@@ -1,86 +1,63 @@
-import { assert, leaderEpoch, type LeaderEpoch } from '@samsa/base'
-import type { AppendDone, AppendEntry, AppendOrigin } from '../types.ts'
+import { AppendTable } from '../append-table.ts'
+import type { AppendDone, AppendEntry, AppendOutcome } from '../types.ts'
 
-/** Capacity that an empty queue retains. A larger array is released. */
+/** Capacity that an empty queue retains. Larger arrays are released. */
 const KEPT_MAX = 1024
 
-/** An append that is queued or being written. */
-export class QueuedAppend implements AppendEntry {
-  readonly origin: AppendOrigin
-  readonly leaderEpoch: LeaderEpoch
-  readonly bytes: Uint8Array
-  readonly transactionVersion: number
-  firstSequenceMax: number | undefined
-  readonly expectedOffset: number | undefined
-  readonly done: AppendDone
-  readonly #entry: AppendEntry
-
-  constructor(entry: AppendEntry, done: AppendDone) {
-    this.origin = entry.origin
-    this.leaderEpoch = entry.leaderEpoch
-    this.bytes = entry.bytes
-    this.transactionVersion = entry.transactionVersion ?? 0
-    this.firstSequenceMax = entry.firstSequenceMax
-    this.expectedOffset = entry.expectedOffset
-    this.done = done
-    this.#entry = entry
-  }
-
-  updateFirstSequenceMax(): void {
-    const entry = this.#entry
-    if (entry.limitFirstSequence !== undefined) this.firstSequenceMax = entry.limitFirstSequence()
-  }
-}
-
 /**
- * FIFO queue of appends, held in `entries[head … tail)`. The slots are reused, because the queue is usually empty
- * and allocating a new array would cost more than the append.
+ * A log's queued appends: row `rows[i]` of `tables[i]`, for `head ≤ i < tail`. The slots are reused, because the
+ * queue is usually empty and allocating new arrays would cost more than the append.
  */
 export class AppendQueue {
-  entries: QueuedAppend[] = []
+  tables: (AppendTable | undefined)[] = []
+  rows: number[] = []
   head = 0
   tail = 0
+  sizeBytes = 0
 
   get length(): number {
     return this.tail - this.head
   }
 
-  /** The oldest queued append. The queue must not be empty. */
-  get first(): QueuedAppend {
-    assert(this.head < this.tail, 'the append queue is empty')
-    return this.entries[this.head]!
-  }
-
-  push(entry: AppendEntry, done: AppendDone): void {
-    this.entries[this.tail] = new QueuedAppend(entry, done)
+  push(table: AppendTable, row: number): void {
+    this.tables[this.tail] = table
+    this.rows[this.tail] = row
     this.tail += 1
+    this.sizeBytes += table.sizeOf(row)
   }
 
-  /** Removes and returns the oldest queued append. The queue must not be empty. */
-  shift(): QueuedAppend {
-    const entry = this.first
-    this.entries[this.head] = SETTLED
+  /** Removes the oldest append. The queue must not be empty. */
+  shift(): void {
+    this.sizeBytes -= this.tables[this.head]!.sizeOf(this.rows[this.head]!)
+    this.tables[this.head] = undefined
     this.head += 1
-    if (this.head === this.tail) this.#rewind()
-    else if (this.head >= KEPT_MAX && this.head * 2 >= this.tail) this.#compact()
-    return entry
-  }
-
-  #rewind(): void {
-    if (this.tail > KEPT_MAX) this.entries = []
-    this.head = 0
-    this.tail = 0
-  }
-
-  #compact(): void {
-    this.entries = this.entries.slice(this.head, this.tail)
+    if (this.head >= KEPT_MAX && this.head * 2 >= this.tail) {
+      this.tables = this.tables.slice(this.head, this.tail)
+      this.rows = this.rows.slice(this.head, this.tail)
+    } else if (this.head < this.tail) return
     this.tail -= this.head
     this.head = 0
   }
 }
 
-/** Placeholder for a dequeued append, so that its bytes can be garbage collected. */
-const SETTLED = new QueuedAppend(
-  { origin: 'client', leaderEpoch: leaderEpoch(-1), bytes: new Uint8Array(0) },
-  () => {},
-)
+/** Returns a table with the entry as its only row. */
+export function tableOf(entry: AppendEntry, done: AppendDone): AppendTable {
+  const table: AppendTable = new AppendTable(entry.origin, 1, {
+    onSettled: () => done(outcomeOf(table, 0)),
+  })
+  table.transactionVersion = entry.transactionVersion ?? 0
+  table.setBytes(0, entry.bytes)
+  table.leaderEpochs[0] = entry.leaderEpoch
+  return table
+}
+
+export function outcomeOf(table: AppendTable, row: number): AppendOutcome {
+  return {
+    errorCode: table.errorCodes[row]!,
+    baseOffset: table.baseOffsets[row]!,
+    lastOffset: table.lastOffsets[row]!,
+    logAppendTimeMs: table.logAppendTimesMs[row]!,
+    logStartOffset: table.logStartOffsets[row]!,
+    isDuplicate: table.isDuplicate(row),
+  }
+}

@@ -1,19 +1,22 @@
 import { assert, type DiskError, type Offset, type SyncClass, type TurnJob } from '@samsa/base'
-import { BatchView, CLUSTER_METADATA, ErrorCode, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import {
+  BATCH_LENGTH_OFFSET,
+  CLUSTER_METADATA,
+  ErrorCode,
+  LOG_OVERHEAD,
+  RECORD_BATCH_OVERHEAD,
+} from '@samsa/protocol'
 import { LogDiskFullError, LogTooManyFilesError } from '../errors.ts'
 import { isFullDisk } from '../files/disk-faults.ts'
 import { CLOSED } from '../files/file-table.ts'
-import type { AppendDone, AppendEntry, AppendOutcome } from '../types.ts'
+import type { AppendTable } from '../append-table.ts'
 import { ActiveSegmentWatch } from './active-segment-watch.ts'
-import { AppendQueue, type QueuedAppend } from './append-queue.ts'
-import type { AppendPlan } from '../core/append-state.ts'
+import { AppendQueue } from './append-queue.ts'
 import { commitAppend } from './commit-append.ts'
 import { GroupWrite } from './group-write.ts'
 import type { LogCore } from '../core/log-core.ts'
-import { rejected } from './outcomes.ts'
-import { planAppend } from './plan-append.ts'
+import { type AppendPlan, planAppend } from './plan-append.ts'
 import { isAppendable, makeAppendable } from '../segment/segment-readiness.ts'
-import { stampBatches } from './stamp-batches.ts'
 
 /** The log operations that a partition's append queue depends on. */
 export interface AppendHost {
@@ -23,6 +26,8 @@ export interface AppendHost {
   flush(syncClass: SyncClass): Promise<unknown>
   checkpointFlushedUpTo(endOffset: Offset): Promise<void>
   onAppended(): void
+  /** See `LogListener`. */
+  onDequeued(sizeBytes: number, recordCount: number): void
 }
 
 /**
@@ -41,9 +46,7 @@ export class Appender implements TurnJob {
   readonly #host: AppendHost
   readonly #core: LogCore
   readonly #write: GroupWrite
-  readonly #batch: BatchView
   readonly #queue = new AppendQueue()
-  #queueBytes = 0
   readonly #exclusive: (() => Promise<void>)[] = []
   #isBusy = false
   /** Whether the append queue is being processed right now. Reentrant calls then only add to the queue. */
@@ -59,25 +62,23 @@ export class Appender implements TurnJob {
     this.#host = host
     this.#core = host.core
     this.#write = new GroupWrite(host.core, (error) => this.#onWritten(error))
-    this.#batch = new BatchView(EMPTY)
   }
 
   get queueBytes(): number {
-    return this.#queueBytes
+    return this.#queue.sizeBytes
   }
 
-  append(entry: AppendEntry, done: AppendDone): boolean {
-    assert(isWhole(entry.bytes, this.#batch), 'appended bytes must be whole, validated batches')
+  enqueue(table: AppendTable, row: number): boolean {
+    assert(isWhole(table, row), 'appended bytes must be whole, validated batches')
     const { environment } = this.#core
-    this.#queue.push(entry, done)
-    this.#queueBytes += entry.bytes.length
+    this.#queue.push(table, row)
     if (this.#isBusy) this.#beginWait()
     else if (!this.#isGathering) {
       this.#isGathering = true
       environment.gathering.add(this)
     }
-    environment.gathering.count(entry.bytes.length)
-    return this.#queueBytes <= environment.limits.partitionAppendQueueBytesMax
+    environment.gathering.count(table.sizeOf(row))
+    return this.#queue.sizeBytes <= environment.limits.partitionAppendQueueBytesMax
   }
 
   runTurn(): void {
@@ -152,22 +153,12 @@ export class Appender implements TurnJob {
     if (core.isOffline) return this.#rejectAll()
     if (!isAppendable(core.segment)) return this.#wait(this.#open())
     if (this.watch.isOverdue) return this.#wait(this.watch.check())
-    const plan = this.#planGroup()
-    if (plan.rollsFirst) return this.#wait(this.#roll())
+    const plan = planAppend(core, queue, core.environment.clock.wallMs())
+    if (plan.takenCount === 0) return this.#wait(this.#roll())
+    if (plan.acceptedCount === 0) return this.#settle(plan.takenCount)
     this.#plan = plan
-    if (plan.pieces.length === 0) return this.#settle(plan.outcomes)
-    stampBatches(plan, queue.entries, queue.head, this.#batch)
     this.#isBusy = true
-    this.#write.start(plan)
-  }
-
-  /** Gathers the current values that the planner needs, so that it calls no code outside the log. */
-  #planGroup(): AppendPlan {
-    const core = this.#core
-    const { entries, head, tail } = this.#queue
-    const end = Math.min(tail, head + core.bounds.groupPiecesMax)
-    for (let index = head; index < end; index += 1) entries[index]!.updateFirstSequenceMax()
-    return planAppend(core, entries, head, end, core.environment.clock.wallMs(), this.#batch)
+    this.#write.start(queue, plan)
   }
 
   async #open(): Promise<void> {
@@ -225,10 +216,12 @@ export class Appender implements TurnJob {
     assert(plan !== undefined, 'a log write completed, but no append was in progress')
     if (error !== null) return this.#wait(this.#undo(plan, error))
     this.watch.noteWrite()
-    commitAppend(this.#core, plan)
+    const startOffset = this.#core.logEndOffset
+    commitAppend(this.#core, this.#queue, plan)
+    this.#write.cacheTail(this.#queue, plan, startOffset)
     if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(plan))
     this.#host.onAppended()
-    this.#settle(plan.outcomes)
+    this.#settle(plan.takenCount)
     this.#resume()
   }
 
@@ -245,10 +238,10 @@ export class Appender implements TurnJob {
       // The failed flush has already reported its error. If the disk is merely full, the appended batches stay in
       // the log and are readable.
       if (!this.#core.isOffline) this.#host.onAppended()
-      return this.#settle(this.#failed(plan))
+      return this.#reject(plan.takenCount)
     }
     this.#host.onAppended()
-    this.#settle(plan.outcomes)
+    this.#settle(plan.takenCount)
   }
 
   /**
@@ -259,7 +252,7 @@ export class Appender implements TurnJob {
     const { environment, segment, identity } = this.#core
     // A log that was closed without a flush must not reopen its files. Recovery removes the partial batch.
     if (this.#core.isClosed && segment.log.descriptor === CLOSED)
-      return this.#settle(this.#failed(plan))
+      return this.#reject(plan.takenCount)
     if (isFullDisk(cause))
       environment.fullDisks.recordRejection(identity.name, identity.directory.path)
     else environment.logger.log('warn', 'append failed', { partition: identity.name, error: cause })
@@ -272,60 +265,70 @@ export class Appender implements TurnJob {
       this.#core.fail('truncation after a failed append', error)
     }
     if (!isFullDisk(cause)) this.#core.fail('append', cause)
-    this.#settle(this.#failed(plan))
-  }
-
-  #failed(plan: AppendPlan): AppendOutcome[] {
-    const outcome = rejected(ErrorCode.KAFKA_STORAGE_ERROR, this.#core.logStartOffset)
-    return plan.outcomes.map(() => outcome)
-  }
-
-  /** Completes the appends at the front of the queue with these outcomes, in order. */
-  #settle(outcomes: readonly AppendOutcome[]): void {
-    this.#plan = undefined
-    // Drop the reference to the last batch, or an idle partition would keep that batch's whole request buffer in
-    // memory.
-    this.#batch.reset(EMPTY, 0)
-    for (const outcome of outcomes) {
-      const entry = this.#queue.shift()
-      this.#queueBytes -= entry.bytes.length
-      this.#complete(entry, outcome)
-    }
-    this.#core.environment.diskWaits.end(this)
-  }
-
-  /** Calls an append's callback. An exception in it must not affect the log or other callers. */
-  #complete(entry: QueuedAppend, outcome: AppendOutcome): void {
-    try {
-      entry.done(outcome)
-    } catch (error) {
-      const { environment, identity } = this.#core
-      const { name } = identity
-      environment.logger.log('error', 'append callback failed', { partition: name, error })
-    }
+    this.#reject(plan.takenCount)
   }
 
   #rejectAll(): void {
-    const outcome = rejected(ErrorCode.KAFKA_STORAGE_ERROR, this.#core.logStartOffset)
-    const count = this.#queue.length
-    this.#settle(Array.from({ length: count }, () => outcome))
+    this.#reject(this.#queue.length)
+  }
+
+  #reject(count: number): void {
+    const { tables, rows, head } = this.#queue
+    for (let index = head; index < head + count; index++)
+      tables[index]!.setError(rows[index]!, ErrorCode.KAFKA_STORAGE_ERROR)
+    this.#settle(count)
+  }
+
+  /** Makes the results of the appends at the front of the queue final, in order. */
+  #settle(count: number): void {
+    const queue = this.#queue
+    const { environment, logStartOffset } = this.#core
+    this.#plan = undefined
+    this.#write.release()
+    let sizeBytes = 0
+    let recordCount = 0
+    for (let left = count; left > 0; left--) {
+      const table = queue.tables[queue.head]!
+      const row = queue.rows[queue.head]!
+      queue.shift()
+      if (table.origin !== 'replication' && table.isAccepted(row)) {
+        sizeBytes += table.sizeOf(row)
+        recordCount += table.lastOffsets[row]! - table.baseOffsets[row]! + 1
+      }
+      try {
+        if (table.errorCodes[row] !== ErrorCode.NONE) table.owner.onRejected?.(row)
+        table.settle(row, logStartOffset)
+      } catch (error) {
+        this.#onCallbackFailed(error)
+      }
+    }
+    environment.diskWaits.end(this)
+    try {
+      this.#host.onDequeued(sizeBytes, recordCount)
+    } catch (error) {
+      this.#onCallbackFailed(error)
+    }
+  }
+
+  /** An exception in a callback must not affect the log or other callers. */
+  #onCallbackFailed(error: unknown): void {
+    const { environment, identity } = this.#core
+    environment.logger.log('error', 'append callback failed', { partition: identity.name, error })
   }
 }
 
 /**
- * Whether the bytes consist of whole batches. This is checked when an append is queued, so that the error goes to
- * the caller that passed the bytes.
+ * Whether a row consists of whole batches. This is checked when it is queued, so that the error goes to the caller that
+ * passed the bytes.
  */
-function isWhole(bytes: Uint8Array, batch: BatchView): boolean {
-  batch.bytes = bytes
-  let position = 0
-  while (bytes.length - position >= RECORD_BATCH_OVERHEAD) {
-    batch.position = position
-    const { sizeBytes } = batch
-    if (sizeBytes < RECORD_BATCH_OVERHEAD) return false
-    position += sizeBytes
+function isWhole(table: AppendTable, row: number): boolean {
+  const { view } = table.buffers[row]!
+  const end = table.ends[row]!
+  for (let at = table.starts[row]!; end - at >= RECORD_BATCH_OVERHEAD;) {
+    const sizeBytes = LOG_OVERHEAD + view.getInt32(at + BATCH_LENGTH_OFFSET)
+    if (sizeBytes < RECORD_BATCH_OVERHEAD) break
+    at += sizeBytes
+    if (at === end) return true
   }
-  return position === bytes.length && position > 0
+  return false
 }
-
-const EMPTY: Uint8Array = new Uint8Array(0)

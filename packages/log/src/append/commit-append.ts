@@ -1,52 +1,48 @@
-import type { AppendPlan } from '../core/append-state.ts'
+import type { Offset } from '@samsa/base'
+import { BatchHeader, BatchView } from '@samsa/protocol'
 import type { LogCore } from '../core/log-core.ts'
+import type { AppendQueue } from './append-queue.ts'
+import type { AppendPlan } from './plan-append.ts'
+
+const header = new BatchHeader()
 
 /**
- * Updates the log's state after a group of appends was written. This is the only place where an append changes that
- * state.
+ * Replays the batches of a completed write into the log's state, with the same functions as recovery. This is the only
+ * place where an append changes that state.
  */
-export function commitAppend(core: LogCore, plan: AppendPlan): void {
-  const { segment, environment } = core
-  const { metrics } = environment
-  const startOffset = core.logEndOffset
-  segment.sizeBytes += plan.sizeBytes
+export function commitAppend(core: LogCore, queue: AppendQueue, plan: AppendPlan): void {
+  const { bounds, environment, epochs, producerState, segment } = core
+  const { tables, rows, head } = queue
+  const nowSeconds = environment.producerMemory.nowSeconds()
+  let { latestEpoch } = epochs
+  let batchCount = 0
+  for (let index = head; index < head + plan.takenCount; index++) {
+    const table = tables[index]!
+    const row = rows[index]!
+    if (!table.isAccepted(row)) continue
+    const buffer = table.buffers[row]!
+    for (let at = table.starts[row]!; at < table.ends[row]!; at += header.sizeBytes) {
+      header.read(buffer, at)
+      segment.indexBatch(header, segment.sizeBytes, bounds.indexIntervalBytes)
+      segment.sizeBytes += header.sizeBytes
+      if (header.leaderEpoch > latestEpoch) {
+        latestEpoch = header.leaderEpoch
+        epochs.assign(latestEpoch, header.baseOffset)
+      }
+      if (header.isControl) {
+        const aborted = producerState.replay(new BatchView(buffer.bytes, at))
+        if (aborted !== undefined) segment.transactionIndex.append(aborted)
+      } else if (header.hasProducerId) producerState.addData(header, nowSeconds)
+      batchCount++
+    }
+  }
   core.sizeBytes += plan.sizeBytes
-  segment.firstTimestamp = plan.firstTimestamp
-  segment.maxTimestamp = plan.maxTimestamp
-  segment.maxTimestampOffset = plan.maxTimestampOffset
-  segment.bytesSinceIndexEntry = plan.bytesSinceIndexEntry
-  for (const entry of plan.indexEntries) {
-    segment.offsetIndex.append(entry.lastOffset, entry.position)
-    segment.timeIndex.append(entry.maxTimestamp, entry.maxTimestampOffset)
-  }
-  for (const update of plan.producerUpdates) core.producerState.apply(update)
-  for (const step of plan.transactionSteps) {
-    const aborted = core.producerState.transactions.take(step)
-    if (aborted !== undefined) segment.transactionIndex.append(aborted)
-  }
-  for (const start of plan.epochStarts) core.epochs.assign(start.epoch, start.startOffset)
-  core.producerState.endOffset = plan.endOffset
-  core.logEndOffset = plan.endOffset
+  core.logEndOffset = (header.lastOffset + 1) as Offset
+  producerState.endOffset = core.logEndOffset
   if (environment.appendLoad.isHeavy) environment.writeBack.appended(segment)
   else segment.writtenBackTo = segment.sizeBytes
+  const { metrics } = environment
   metrics.appendGroups.add(1)
-  metrics.appendedBatches.add(plan.batchCount)
+  metrics.appendedBatches.add(batchCount)
   metrics.appendedBytes.add(plan.sizeBytes)
-  cacheTail(core, plan, startOffset)
-}
-
-function cacheTail(core: LogCore, plan: AppendPlan, startOffset: number): void {
-  const { environment, tailChunks } = core
-  if (core.lastTailReadMs === Number.NEGATIVE_INFINITY) return
-  const idleMs = environment.clock.monotonicMs() - core.lastTailReadMs
-  if (idleMs > environment.limits.tailCacheIdleMsMax) {
-    if (tailChunks.length > 0) tailChunks.clear()
-    return
-  }
-  let baseOffset = startOffset
-  for (let index = 0; index < plan.pieces.length; index += 1) {
-    const { lastOffset } = plan.outcomes[plan.pieceEntries[index]!]!
-    environment.tailCache.add(tailChunks, plan.pieces[index]!, baseOffset, lastOffset + 1)
-    baseOffset = lastOffset + 1
-  }
 }

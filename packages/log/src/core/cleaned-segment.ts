@@ -65,19 +65,12 @@ export class CleanedSegment {
 
   #index(batch: BatchView, indexIntervalBytes: number): void {
     const { segment } = this
-    const { lastOffset, maxTimestamp, sizeBytes } = batch
+    const { lastOffset, sizeBytes } = batch
     assert(
       segment.offsetIndex.canHold(lastOffset),
       'the segments that compaction merges must have offsets that fit in one offset index',
     )
-    if (segment.sizeBytes === 0) segment.firstTimestamp = Math.max(-1, maxTimestamp)
-    segment.noteTimestamp(maxTimestamp, lastOffset)
-    if (segment.bytesSinceIndexEntry > indexIntervalBytes) {
-      segment.offsetIndex.append(lastOffset, segment.sizeBytes)
-      segment.timeIndex.append(segment.maxTimestamp, segment.maxTimestampOffset)
-      segment.bytesSinceIndexEntry = 0
-    }
-    segment.bytesSinceIndexEntry += sizeBytes
+    segment.indexBatch(batch, segment.sizeBytes, indexIntervalBytes)
     segment.sizeBytes += sizeBytes
   }
 

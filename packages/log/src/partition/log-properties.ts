@@ -1,6 +1,7 @@
 import type { ClientIdentity, LeaderEpoch, Offset, ProducerId, Uuid } from '@samsa/base'
 import type { EpochEndOffset } from '@samsa/protocol'
 import type { CorruptBatch } from '../segment/corrupt-batches.ts'
+import type { AppendTable } from '../append-table.ts'
 import type { LogConfig } from '../config.ts'
 import type { Loss } from '../loss/loss.ts'
 import type { ActiveProducer } from '../types.ts'
@@ -117,8 +118,9 @@ export class LogProperties {
     return this.core.producers.get(producerId)
   }
 
-  admitProducer(batch: Uint8Array, client: ClientIdentity): boolean {
-    return this.core.producerState.admit(batch, client, this.topic)
+  admitProducer(table: AppendTable, row: number, client: ClientIdentity): boolean {
+    const { producerState } = this.core
+    return producerState.admitsAll || producerState.admit(table.bytesOf(row), client, this.topic)
   }
 
   get producerCount(): number {

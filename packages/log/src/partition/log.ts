@@ -31,6 +31,8 @@ import type {
 } from '../types.ts'
 import { abortedTransactions } from '../core/aborted-transactions.ts'
 import { adoptFiles } from '../core/adopt-files.ts'
+import type { AppendTable } from '../append-table.ts'
+import { tableOf } from '../append/append-queue.ts'
 import { Appender, type AppendHost } from '../append/appender.ts'
 import { closeLog } from '../core/close-log.ts'
 import { withAbortedTransactions } from '../read/committed-read.ts'
@@ -124,7 +126,11 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   }
 
   append(entry: AppendEntry, done: AppendDone): boolean {
-    return this.#appender.append(entry, done)
+    return this.#appender.enqueue(tableOf(entry, done), 0)
+  }
+
+  enqueue(table: AppendTable, row: number): boolean {
+    return this.#appender.enqueue(table, row)
   }
 
   read(startOffset: Offset, options: ReadOptions, done: ReadDone): void {
@@ -349,6 +355,10 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   onAppended(): void {
     if (this.core.config.flushMs < FLUSH_NEVER_MS) this.#flusher.scheduleFlush()
     this.#listener?.onEndOffset?.(this)
+  }
+
+  onDequeued(sizeBytes: number, recordCount: number): void {
+    this.#listener?.onDequeued?.(sizeBytes, recordCount)
   }
 
   onDirectoryFailed(error: BrokerError): void {

@@ -1,45 +1,31 @@
 import { NO_OFFSET, type Offset, type ProducerId } from '@samsa/base'
-import { NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP } from '@samsa/protocol'
+import { type HeaderFields, NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP } from '@samsa/protocol'
 
 /** Batches kept per producer for duplicate detection (KIP-98; at most 5 requests in flight). */
 export const PRODUCER_BATCHES_MAX = 5
 
 export const SEQUENCE_MAX = 0x7fffffff
 
-/** Heap sizes of an entry, with its slot in the partition's map, and of each of its batches. */
-const ENTRY_BYTES = 160
-const BATCH_BYTES = 80
-export const NEW_ENTRY_BYTES: number = ENTRY_BYTES + BATCH_BYTES
+/** Heap sizes of an entry, with its slot in the partition's map: with at most one batch, and with more. */
+export const NEW_ENTRY_BYTES = 240
+const FULL_ENTRY_BYTES = 400
+
+/** An entry stores these numbers for each batch, so that adding a batch allocates nothing. */
+const LAST_SEQUENCE = 0
+const LAST_OFFSET = 1
+const OFFSET_DELTA = 2
+const TIMESTAMP = 3
+const BATCH_LENGTH = 4
 
 /** Metadata of one batch that an idempotent producer appended to the log. */
-export class ProducerBatch {
+export interface ProducerBatch {
+  readonly firstSequence: number
   readonly lastSequence: number
+  readonly firstOffset: Offset
   readonly lastOffset: Offset
-  /** The batch's last offset minus its first offset. */
   readonly offsetDelta: number
   /** The batch's max timestamp. */
   readonly timestamp: number
-  /** The producer's batch before this one. An array would nearly double the size of a short-lived producer's entry. */
-  previous: ProducerBatch | undefined = undefined
-
-  constructor(lastSequence: number, lastOffset: Offset, offsetDelta: number, timestamp: number) {
-    this.lastSequence = lastSequence
-    this.lastOffset = lastOffset
-    this.offsetDelta = offsetDelta
-    this.timestamp = timestamp
-  }
-
-  get firstOffset(): Offset {
-    return (this.lastOffset - this.offsetDelta) as Offset
-  }
-
-  get firstSequence(): number {
-    return decrementSequence(this.lastSequence, this.offsetDelta)
-  }
-
-  hasSequences(first: number, last: number): boolean {
-    return this.lastSequence === last && this.firstSequence === first
-  }
 }
 
 /** Sequence numbers wrap from 2^31−1 to 0. */
@@ -51,7 +37,7 @@ export function isNextSequence(last: number, next: number): boolean {
   return next === last + 1 || (next === 0 && last === SEQUENCE_MAX)
 }
 
-/** The log's state for one producer. It changes only when a `ProducerUpdate` is applied. */
+/** The log's state for one producer. It reflects only batches that are written. */
 export class ProducerEntry {
   readonly producerId: ProducerId
   producerEpoch: number = NO_PRODUCER_EPOCH
@@ -60,8 +46,8 @@ export class ProducerEntry {
   lastTimestamp: number = NO_TIMESTAMP
   /** First offset of the open transaction; −1 if there is none. */
   currentTransactionFirstOffset: Offset = NO_OFFSET
-  /** The newest of at most `PRODUCER_BATCHES_MAX` batches of the current producer epoch. */
-  lastBatch: ProducerBatch | undefined = undefined
+  /** The last `PRODUCER_BATCHES_MAX` batches of the current producer epoch, newest first. */
+  batches: number[] = []
   /** The monotonic time at which this node last saw the producer. Unlike `lastTimestamp`, no client chooses it. */
   seenSeconds = 0
 
@@ -69,16 +55,20 @@ export class ProducerEntry {
     this.producerId = producerId
   }
 
+  get lastBatch(): ProducerBatch | undefined {
+    return this.batches.length === 0 ? undefined : batchAt(this.batches, 0)
+  }
+
   get lastSequence(): number {
-    return this.lastBatch?.lastSequence ?? NO_SEQUENCE
+    return this.batches[LAST_SEQUENCE] ?? NO_SEQUENCE
   }
 
   get lastOffset(): Offset {
-    return this.lastBatch?.lastOffset ?? NO_OFFSET
+    return (this.batches[LAST_OFFSET] ?? NO_OFFSET) as Offset
   }
 
   get lastOffsetDelta(): number {
-    return this.lastBatch?.offsetDelta ?? 0
+    return this.batches[OFFSET_DELTA] ?? 0
   }
 
   get hasOpenTransaction(): boolean {
@@ -86,36 +76,65 @@ export class ProducerEntry {
   }
 
   get sizeBytes(): number {
-    let bytes = ENTRY_BYTES
-    for (let batch = this.lastBatch; batch !== undefined; batch = batch.previous)
-      bytes += BATCH_BYTES
-    return bytes
+    return this.batches.length > BATCH_LENGTH ? FULL_ENTRY_BYTES : NEW_ENTRY_BYTES
   }
 
   /** Sets the producer epoch. If it changes, the batches of the previous epoch are discarded. */
   moveToEpoch(producerEpoch: number): void {
     if (this.producerEpoch === producerEpoch) return
     this.producerEpoch = producerEpoch
-    this.lastBatch = undefined
+    this.batches = []
   }
 
-  addBatch(batch: ProducerBatch): void {
-    batch.previous = this.lastBatch
-    this.lastBatch = batch
-    let oldest: ProducerBatch | undefined = batch
-    for (let count = 1; count < PRODUCER_BATCHES_MAX; count++) oldest = oldest?.previous
-    if (oldest !== undefined) oldest.previous = undefined
+  addBatch(lastSequence: number, lastOffset: Offset, offsetDelta: number, timestamp: number): void {
+    const { batches } = this
+    if (batches.length < PRODUCER_BATCHES_MAX * BATCH_LENGTH) {
+      // Unlike `push`, `concat` allocates no spare room, and most short-lived producers write one batch.
+      this.batches = [lastSequence, lastOffset, offsetDelta, timestamp].concat(batches)
+      return
+    }
+    for (let at = batches.length - 1; at >= BATCH_LENGTH; at--)
+      batches[at] = batches[at - BATCH_LENGTH]!
+    batches[LAST_SEQUENCE] = lastSequence
+    batches[LAST_OFFSET] = lastOffset
+    batches[OFFSET_DELTA] = offsetDelta
+    batches[TIMESTAMP] = timestamp
   }
 
-  findBatch(firstSequence: number, lastSequence: number): ProducerBatch | undefined {
-    let batch = this.lastBatch
-    while (batch !== undefined && !batch.hasSequences(firstSequence, lastSequence))
-      batch = batch.previous
-    return batch
+  /** Forgets the batches that end at or after the offset. */
+  truncateTo(endOffset: Offset): void {
+    while (this.lastOffset >= endOffset) this.batches = this.batches.slice(BATCH_LENGTH)
+  }
+
+  /** Returns the earlier batch that has the same producer epoch and sequences. */
+  findDuplicate(batch: HeaderFields): ProducerBatch | undefined {
+    const { baseSequence, lastSequence } = batch
+    if (batch.producerEpoch !== this.producerEpoch || baseSequence === NO_SEQUENCE) return undefined
+    const { batches } = this
+    for (let at = 0; at < batches.length; at += BATCH_LENGTH) {
+      if (batches[at + LAST_SEQUENCE] !== lastSequence) continue
+      const earlier = batchAt(batches, at)
+      if (earlier.firstSequence === baseSequence) return earlier
+    }
+    return undefined
   }
 
   isExpired(nowMs: number, expirationMs: number): boolean {
     return !this.hasOpenTransaction && nowMs - this.lastTimestamp >= expirationMs
+  }
+}
+
+function batchAt(batches: readonly number[], at: number): ProducerBatch {
+  const lastSequence = batches[at + LAST_SEQUENCE]!
+  const lastOffset = batches[at + LAST_OFFSET] as Offset
+  const offsetDelta = batches[at + OFFSET_DELTA]!
+  return {
+    firstSequence: decrementSequence(lastSequence, offsetDelta),
+    lastSequence,
+    firstOffset: (lastOffset - offsetDelta) as Offset,
+    lastOffset,
+    offsetDelta,
+    timestamp: batches[at + TIMESTAMP]!,
   }
 }
 

@@ -1,12 +1,11 @@
 import { type ClientIdentity, NO_OFFSET, type Offset, offset, type ProducerId } from '@samsa/base'
-import { BatchView, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { type HeaderFields, BatchView, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { ActiveProducer } from '../types.ts'
 import { endTransactionMarkerOf } from './control-marker.ts'
 import { NEW_ENTRY_BYTES, ProducerEntry } from './producer-entry.ts'
 import { type ProducerHolder, type ProducerMemory, RecentIds } from '../cache/producer-memory.ts'
-import { ProducerUpdate } from './producer-update.ts'
-import { Transactions, type TransactionStep } from './transactions.ts'
+import { Transactions } from './transactions.ts'
 
 /** The default `request.timeout.ms`, after which a producer has no more batches in flight behind a refused one. */
 const IN_FLIGHT_MS_MAX = 30_000
@@ -53,27 +52,19 @@ export class ProducerState implements ProducerHolder {
     return producerId === undefined ? -1 : (this.producers.get(producerId)?.lastTimestamp ?? -1)
   }
 
-  /**
-   * Applies a write's changes to one producer's state. The caller must separately record the transactions that the
-   * write starts or ends, in log order.
-   */
-  apply(update: ProducerUpdate): void {
-    let entry = this.producers.get(update.producerId)
-    const bytesBefore = entry?.sizeBytes ?? 0
-    if (entry === undefined) {
-      entry = new ProducerEntry(update.producerId)
-      this.#producers.set(update.producerId, entry)
-    }
-    update.applyTo(entry)
-    this.#onChanged(entry, bytesBefore)
+  /** Whether `admit` would accept any batch. */
+  get admitsAll(): boolean {
+    return (
+      this.#memory?.isNearLimit !== true &&
+      this.#refused === undefined &&
+      this.#evicted === undefined
+    )
   }
 
   /** See `PartitionLog.admitProducer`. */
   admit(bytes: Uint8Array, client: ClientIdentity, topic: string): boolean {
     const memory = this.#memory
     if (memory === undefined || bytes.length < RECORD_BATCH_OVERHEAD) return true
-    if (!memory.isNearLimit && this.#refused === undefined && this.#evicted === undefined)
-      return true
     const { baseSequence, hasProducerId, isTransactional, producerId } = new BatchView(bytes)
     if (!hasProducerId) return true
     const entry = this.#producers.get(producerId)
@@ -121,10 +112,10 @@ export class ProducerState implements ProducerHolder {
     this.#memory = undefined
   }
 
-  #onChanged(entry: ProducerEntry, bytesBefore: number): void {
+  #onChanged(entry: ProducerEntry, bytesBefore: number, nowSeconds?: number): void {
     const memory = this.#memory
     if (memory === undefined) return
-    entry.seenSeconds = memory.nowSeconds()
+    entry.seenSeconds = nowSeconds ?? memory.nowSeconds()
     const growthBytes = entry.sizeBytes - bytesBefore
     if (growthBytes === 0) return
     this.#resize(growthBytes)
@@ -160,28 +151,58 @@ export class ProducerState implements ProducerHolder {
       const known = this.producers.get(later.producerId)
       const isOpen = (known?.currentTransactionFirstOffset ?? NO_OFFSET) !== NO_OFFSET
       if (isOpen || later.currentTransactionFirstOffset === NO_OFFSET) continue
-      const lastBatch = known?.producerEpoch === later.producerEpoch ? known.lastBatch : undefined
-      added.push(Object.assign(new ProducerEntry(later.producerId), later, { lastBatch }))
+      const batches = known?.producerEpoch === later.producerEpoch ? known.batches : []
+      added.push(Object.assign(new ProducerEntry(later.producerId), later, { batches }))
     }
     this.load(added)
   }
 
-  /**
-   * Updates the state from a batch that is already in the log, during loading or recovery. Returns the transaction
-   * that the batch aborts, if any.
-   */
+  /** Updates the state from a batch that is in the log. Returns the transaction that the batch aborts, if any. */
   replay(batch: BatchView): AbortedTransaction | undefined {
     this.endOffset = batch.nextOffset
     if (!batch.hasProducerId) return undefined
-    const update = new ProducerUpdate(batch.producerId, this.producers.get(batch.producerId))
-    let step: TransactionStep | undefined
-    if (batch.isControl) {
-      const marker = endTransactionMarkerOf(batch)
-      if (marker === undefined) return undefined
-      step = update.addMarker(batch, marker, batch.baseOffset)
-    } else step = update.addData(batch, batch.baseOffset)
-    this.apply(update)
-    return step === undefined ? undefined : this.transactions.take(step)
+    if (batch.isControl) return this.#addMarker(batch)
+    this.addData(batch)
+    return undefined
+  }
+
+  /** Like `replay`, for a data batch with a producer ID. The caller advances `endOffset`. */
+  addData(batch: HeaderFields, nowSeconds?: number): void {
+    const known = this.#producers.get(batch.producerId)
+    const bytesBefore = known?.sizeBytes ?? 0
+    const entry = known ?? this.#create(batch.producerId)
+    entry.moveToEpoch(batch.producerEpoch)
+    entry.addBatch(batch.lastSequence, batch.lastOffset, batch.lastOffsetDelta, batch.maxTimestamp)
+    entry.lastTimestamp = batch.maxTimestamp
+    if (batch.isTransactional && !entry.hasOpenTransaction) {
+      entry.currentTransactionFirstOffset = batch.baseOffset
+      this.transactions.begin(batch.producerId, batch.baseOffset)
+    }
+    this.#onChanged(entry, bytesBefore, nowSeconds)
+  }
+
+  #addMarker(batch: BatchView): AbortedTransaction | undefined {
+    const marker = endTransactionMarkerOf(batch)
+    if (marker === undefined) return undefined
+    const known = this.#producers.get(batch.producerId)
+    const bytesBefore = known?.sizeBytes ?? 0
+    const entry = known ?? this.#create(batch.producerId)
+    const firstOffset = entry.currentTransactionFirstOffset
+    const aborted = entry.hasOpenTransaction
+      ? this.transactions.end(batch.producerId, firstOffset, batch.baseOffset, !marker.isCommit)
+      : undefined
+    entry.moveToEpoch(batch.producerEpoch)
+    entry.coordinatorEpoch = marker.coordinatorEpoch
+    entry.lastTimestamp = marker.timestamp
+    entry.currentTransactionFirstOffset = NO_OFFSET
+    this.#onChanged(entry, bytesBefore)
+    return aborted
+  }
+
+  #create(producerId: ProducerId): ProducerEntry {
+    const entry = new ProducerEntry(producerId)
+    this.#producers.set(producerId, entry)
+    return entry
   }
 
   removeExpired(nowMs: number, expirationMs: number): void {

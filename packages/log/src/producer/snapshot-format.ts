@@ -10,7 +10,7 @@ import {
   writeInt64,
 } from '../bytes.ts'
 import { LogFileFormatError } from '../errors.ts'
-import { ProducerBatch, ProducerEntry } from './producer-entry.ts'
+import { ProducerEntry } from './producer-entry.ts'
 
 /** Layout of `<offset>.snapshot`. See the tables in `docs/formats/producer-snapshot.md`. */
 const SNAPSHOT_VERSION = 1
@@ -103,7 +103,7 @@ function entryAt(bytes: Uint8Array, at: number, path: string): ProducerEntry {
   if (lastOffset >= 0) {
     const lastSequence = readInt32(bytes, at + LAST_SEQUENCE)
     const offsetDelta = readInt32(bytes, at + OFFSET_DELTA)
-    entry.addBatch(new ProducerBatch(lastSequence, offset(lastOffset), offsetDelta, timestamp))
+    entry.addBatch(lastSequence, offset(lastOffset), offsetDelta, timestamp)
   }
   return entry
 }

@@ -2,16 +2,6 @@ import { NO_OFFSET, type Offset, type ProducerId } from '@samsa/base'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 
-/** Describes how a batch starts or ends a producer's transaction. */
-export interface TransactionStep {
-  readonly producerId: ProducerId
-  /** First offset of the transaction. */
-  readonly firstOffset: Offset
-  /** Offset of the marker if the batch ends the transaction; −1 if it starts it. */
-  readonly lastOffset: Offset
-  readonly isAborted: boolean
-}
-
 interface OpenTransaction {
   readonly producerId: ProducerId
   readonly firstOffset: Offset
@@ -44,20 +34,10 @@ export class Transactions {
     return this.#open[0]?.producerId
   }
 
-  /**
-   * Applies the start or end of a transaction; these must come in log order. Returns the transaction index entry if
-   * a transaction is aborted.
-   */
-  take(step: TransactionStep): AbortedTransaction | undefined {
-    if (step.lastOffset !== NO_OFFSET) return this.#end(step)
-    this.#begin(step.producerId, step.firstOffset)
-    return undefined
-  }
-
   /** Restores the transactions that were open when a producer snapshot was taken. */
   load(producers: readonly ProducerEntry[]): void {
     for (const { producerId, currentTransactionFirstOffset: firstOffset } of producers) {
-      if (firstOffset !== NO_OFFSET) this.#begin(producerId, firstOffset)
+      if (firstOffset !== NO_OFFSET) this.begin(producerId, firstOffset)
     }
   }
 
@@ -83,17 +63,22 @@ export class Transactions {
 
   /**
    * Inserts an open transaction in order of first offset. It nearly always goes last, except when a snapshot is
-   * loaded or several appends are applied together.
+   * loaded.
    */
-  #begin(producerId: ProducerId, firstOffset: Offset): void {
+  begin(producerId: ProducerId, firstOffset: Offset): void {
     const open = this.#open
     let at = open.length
     while (at > 0 && open[at - 1]!.firstOffset > firstOffset) at -= 1
     open.splice(at, 0, { producerId, firstOffset })
   }
 
-  #end(step: TransactionStep): AbortedTransaction | undefined {
-    const { producerId, firstOffset, lastOffset, isAborted } = step
+  /** Ends a transaction at its marker's offset. Returns the transaction index entry if it is aborted. */
+  end(
+    producerId: ProducerId,
+    firstOffset: Offset,
+    lastOffset: Offset,
+    isAborted: boolean,
+  ): AbortedTransaction | undefined {
     const open = this.#open
     this.#remove(producerId)
     const ended = this.#ended

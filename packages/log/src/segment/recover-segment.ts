@@ -286,18 +286,9 @@ class SegmentScan {
   }
 
   #take(batch: BatchView): void {
-    const segment = this.#segment
-    const { lastOffset, maxTimestamp, sizeBytes } = batch
-    if (this.validBytes === 0) segment.firstTimestamp = Math.max(NO_FIRST_TIMESTAMP, maxTimestamp)
-    segment.noteTimestamp(maxTimestamp, lastOffset)
-    if (segment.bytesSinceIndexEntry > this.#config.indexIntervalBytes) {
-      segment.offsetIndex.append(lastOffset, this.validBytes)
-      segment.timeIndex.append(segment.maxTimestamp, segment.maxTimestampOffset)
-      segment.bytesSinceIndexEntry = 0
-    }
-    segment.bytesSinceIndexEntry += sizeBytes
+    this.#segment.indexBatch(batch, this.validBytes, this.#config.indexIntervalBytes)
     this.#visitor.onBatch(batch)
-    this.validBytes += sizeBytes
+    this.validBytes += batch.sizeBytes
     this.nextOffset = batch.nextOffset
   }
 }

@@ -1,4 +1,5 @@
 import { offset as asOffset, type Offset } from '@samsa/base'
+import type { HeaderFields } from '@samsa/protocol'
 import { CheckedRanges } from './checked-ranges.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -174,6 +175,19 @@ export class Segment {
     const descriptor = await this.#environment.files.open(this.log, 'write')
     await this.#environment.disk.truncate(descriptor, this.sizeBytes)
     this.isPreallocated = false
+  }
+
+  /** Adds the segment's next batch to its timestamps, and to its indexes if an entry is due. */
+  indexBatch(batch: HeaderFields, position: number, indexIntervalBytes: number): void {
+    const { lastOffset, maxTimestamp } = batch
+    if (position === 0) this.firstTimestamp = Math.max(NO_FIRST_TIMESTAMP, maxTimestamp)
+    this.noteTimestamp(maxTimestamp, lastOffset)
+    if (this.bytesSinceIndexEntry > indexIntervalBytes) {
+      this.offsetIndex.append(lastOffset, position)
+      this.timeIndex.append(this.maxTimestamp, this.maxTimestampOffset)
+      this.bytesSinceIndexEntry = 0
+    }
+    this.bytesSinceIndexEntry += batch.sizeBytes
   }
 
   /** Tracks the largest timestamp, from which the time index entries are built. */

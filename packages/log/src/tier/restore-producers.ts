@@ -25,7 +25,7 @@ export function rewindSnapshot(
 ): ProducerEntry[] {
   const producers = new Map(later.map((entry) => [entry.producerId, entry]))
   for (const entry of later) {
-    while (entry.lastOffset >= at) entry.lastBatch = entry.lastBatch?.previous
+    entry.truncateTo(at)
     if (entry.currentTransactionFirstOffset >= at) entry.currentTransactionFirstOffset = NO_OFFSET
   }
   for (let position = 0; position < transactionIndex.length; position += TRANSACTION_ENTRY_BYTES) {

@@ -1,9 +1,11 @@
-import { leaderEpoch, offset, type ProducerId, producerId } from '@samsa/base'
+import { leaderEpoch, offset } from '@samsa/base'
 import { BatchView } from '@samsa/protocol'
-import type { AppendPlan, AppendState } from '../../src/core/append-state.ts'
+import type { AppendState } from '../../src/core/append-state.ts'
+import type { AppendOrigin } from '../../src/append-table.ts'
+import { AppendQueue, outcomeOf, tableOf } from '../../src/append/append-queue.ts'
 import { planAppend } from '../../src/append/plan-append.ts'
 import { ProducerState } from '../../src/producer/producer-state.ts'
-import type { AppendEntry, AppendOrigin } from '../../src/types.ts'
+import type { AppendEntry, AppendOutcome } from '../../src/types.ts'
 
 export interface PlanStateOptions {
   readonly logEndOffset?: number
@@ -14,10 +16,8 @@ export interface PlanStateOptions {
   readonly firstTimestamp?: number
   readonly createdMs?: number
   readonly indexRoom?: number
-  readonly bytesSinceIndexEntry?: number
   readonly groupBytesMax?: number
   readonly groupPiecesMax?: number
-  readonly latestLeaderEpoch?: number
 }
 
 /** Builds the part of a log's state that is needed to validate an append and assign its offsets. */
@@ -28,18 +28,13 @@ export function planState(options: PlanStateOptions = {}): AppendState & {
   return {
     producerState,
     producers: producerState.producers,
-    logStartOffset: offset(0),
     logEndOffset: offset(options.logEndOffset ?? 0),
-    latestLeaderEpoch: leaderEpoch(options.latestLeaderEpoch ?? 0),
     segment: {
       baseOffset: offset(options.segmentBaseOffset ?? 0),
       sizeBytes: options.segmentSizeBytes ?? 0,
       firstTimestamp: options.firstTimestamp ?? -1,
       createdMs: options.createdMs ?? 0,
       rollJitterMs: 0,
-      bytesSinceIndexEntry: options.bytesSinceIndexEntry ?? options.segmentSizeBytes ?? 0,
-      maxTimestamp: -1,
-      maxTimestampOffset: offset(0),
       isSealed: false,
       offsetIndexRoom: options.indexRoom ?? 1000,
       timeIndexRoom: options.indexRoom ?? 1000,
@@ -66,19 +61,15 @@ export function planOf(
   state: AppendState,
   batches: readonly Uint8Array[],
   origin: AppendOrigin = 'client',
-): AppendPlan {
-  return planAppend(
-    state,
-    batches.map((bytes) => entryOf(bytes, origin)),
-    0,
-    batches.length,
-    1000,
-  )
+): { readonly takenCount: number; readonly outcomes: readonly AppendOutcome[] } {
+  const tables = batches.map((bytes) => tableOf(entryOf(bytes, origin), () => {}))
+  const queue = new AppendQueue()
+  for (const table of tables) queue.push(table, 0)
+  const { takenCount } = planAppend(state, queue, 1000)
+  return { takenCount, outcomes: tables.slice(0, takenCount).map((table) => outcomeOf(table, 0)) }
 }
 
 /** Updates the producer state as if the batch had been appended at its base offset. */
 export function learn(state: { producerState: ProducerState }, bytes: Uint8Array): void {
   state.producerState.replay(new BatchView(bytes))
 }
-
-export const producer7: ProducerId = producerId(7)

@@ -3,55 +3,62 @@
 ;;
 ;; A CRC is the remainder of the input, read as a polynomial, so adding a multiple of the CRC
 ;; polynomial to the input does not change it. m(x) = x^209 + x^144 + x^54 + x^39 + x^14 + 1 is such
-;; a multiple, and so is m(x)^16 = m(x^16), whose terms are whole bytes apart. Adding that one clears
-;; a byte by XORing it into the bytes 130, 310, 340, 390 and 418 positions later. All but the last
-;; few hundred bytes are cleared this way, 16 at a time, and lookup tables finish the rest.
+;; a multiple, and so is m(x)^8 = m(x^8), whose terms are whole bytes apart. Adding that one clears
+;; a byte by XORing it into the bytes 65, 155, 170, 195 and 209 positions later. All but the last
+;; two hundred bytes are cleared this way, 16 at a time, and lookup tables finish the rest.
 ;;
 ;; Memory:      0  16 tables of 256 words; table k has the CRC of a byte followed by k zero bytes
-;;          16384  the remainder, at most 448 bytes
-;;          16896  zeros, which the first input bytes read as their predecessors
-;;          17408  the input, followed by at least 15 spare bytes
+;;          16384  the remainder, at most 240 bytes
+;;          17408  the inputs
 (module
   (memory (export "memory") 1 1)
   (start $fillTables)
 
-  ;; Returns the CRC of the $length input bytes (at least 434), continuing from the CRC $seed.
-  ;; Overwrites the input.
-  (func (export "crc32c") (param $length i32) (param $seed i32) (result i32)
-    ;; $at is the input position minus 418, because load offsets cannot be negative.
+  ;; Returns the CRC of the $length bytes (at least 16) at $start, continuing from the CRC $seed.
+  ;; Overwrites them, the 224 bytes before them and the 15 bytes after them.
+  (func (export "crc32c") (param $start i32) (param $length i32) (param $seed i32) (result i32)
+    ;; $at is the input position minus 209, because load offsets cannot be negative.
     (local $at i32) (local $end i32) (local $to i32)
     ;; Starting from a CRC state is the same as XORing it into the first four bytes.
-    (i32.store (i32.const 17408)
-      (i32.xor (i32.load (i32.const 17408)) (i32.xor (local.get $seed) (i32.const -1))))
+    (i32.store (local.get $start)
+      (i32.xor (i32.load (local.get $start)) (i32.xor (local.get $seed) (i32.const -1))))
+    (if (i32.lt_u (local.get $length) (i32.const 320))
+      (then (return (i32.xor (call $lookUp (local.get $start) (local.get $length)) (i32.const -1)))))
+
+    ;; The first input bytes must read zeros as their predecessors.
+    (local.set $at (i32.sub (local.get $start) (i32.const 224)))
+    (loop $zero
+      (v128.store (local.get $at) (v128.const i64x2 0 0))
+      (br_if $zero (i32.lt_u (local.tee $at (i32.add (local.get $at) (i32.const 16))) (local.get $start))))
 
     ;; Each vector collects what the earlier ones pass on to it, so that it is stored only once.
-    (local.set $at (i32.const 16990))
+    (local.set $at (i32.sub (local.get $start) (i32.const 209)))
     (local.set $end
-      (i32.add (local.get $at) (i32.and (i32.sub (local.get $length) (i32.const 418)) (i32.const -16))))
+      (i32.add (local.get $at) (i32.and (i32.sub (local.get $length) (i32.const 209)) (i32.const -16))))
     (loop $clear
-      (v128.store offset=418 (local.get $at)
-        (v128.load offset=418 (local.get $at))
+      (v128.store offset=209 (local.get $at)
+        (v128.load offset=209 (local.get $at))
         (v128.xor (v128.load offset=0 (local.get $at)))
-        (v128.xor (v128.load offset=28 (local.get $at)))
-        (v128.xor (v128.load offset=78 (local.get $at)))
-        (v128.xor (v128.load offset=108 (local.get $at)))
-        (v128.xor (v128.load offset=288 (local.get $at))))
+        (v128.xor (v128.load offset=14 (local.get $at)))
+        (v128.xor (v128.load offset=39 (local.get $at)))
+        (v128.xor (v128.load offset=54 (local.get $at)))
+        (v128.xor (v128.load offset=144 (local.get $at))))
       (local.set $at (i32.add (local.get $at) (i32.const 16)))
       (br_if $clear (i32.lt_u (local.get $at) (local.get $end))))
 
     ;; The last bytes collect in the same way. They pass nothing on, so zeros replace them.
-    (local.set $end (i32.add (i32.const 16990) (local.get $length)))
+    (local.set $end (i32.add (i32.sub (local.get $start) (i32.const 209)) (local.get $length)))
     (local.set $length (i32.sub (local.get $end) (local.get $at)))
     (local.set $to (i32.const 16384))
     (loop $collect
       (v128.store (local.get $to)
-        (v128.load offset=418 (local.get $at))
+        (v128.load offset=209 (local.get $at))
         (v128.xor (v128.load offset=0 (local.get $at)))
-        (v128.xor (v128.load offset=28 (local.get $at)))
-        (v128.xor (v128.load offset=78 (local.get $at)))
-        (v128.xor (v128.load offset=108 (local.get $at)))
-        (v128.xor (v128.load offset=288 (local.get $at))))
-      (v128.store offset=418 (local.get $at) (v128.const i64x2 0 0))
+        (v128.xor (v128.load offset=14 (local.get $at)))
+        (v128.xor (v128.load offset=39 (local.get $at)))
+        (v128.xor (v128.load offset=54 (local.get $at)))
+        (v128.xor (v128.load offset=144 (local.get $at))))
+      (v128.store offset=209 (local.get $at) (v128.const i64x2 0 0))
       (local.set $to (i32.add (local.get $to) (i32.const 16)))
       (local.set $at (i32.add (local.get $at) (i32.const 16)))
       (br_if $collect (i32.lt_u (local.get $at) (local.get $end))))

@@ -1,11 +1,11 @@
 import { copyRange } from '@samsa/base'
 import { crc32cModule } from '../generated/crc32c-module.ts'
 
-/**
- * The shortest input for WebAssembly. The module needs 434 bytes, and JavaScript is about as fast up to this length
- * (docs/adr/0002-checksums.md).
- */
-export const WASM_CRC_BYTES_MIN = 512
+/** The shortest input for WebAssembly (docs/adr/0002-checksums.md). */
+export const WASM_CRC_BYTES_MIN = 32
+
+/** The module overwrites this many bytes after an input. */
+export const WASM_CRC_OVERRUN_BYTES = 15
 
 /** The longest input of one call. A piece of this size is still in the CPU's caches after it has been copied. */
 export const WASM_CRC_BYTES_MAX = 32_768
@@ -15,7 +15,7 @@ const INPUT_POSITION = 17_408
 
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer }
-  readonly crc32c: (length: number, seed: number) => number
+  readonly crc32c: (start: number, length: number, seed: number) => number
 }
 
 /** Whether this runtime has WebAssembly with SIMD. `node --jitless` has no WebAssembly. */
@@ -35,9 +35,16 @@ export class WasmCrc32c {
     this.#crc32c = crc32c
   }
 
-  /** Returns the signed CRC of `WASM_CRC_BYTES_MIN` to `WASM_CRC_BYTES_MAX` bytes, continuing from `seed`. */
-  update(bytes: Uint8Array, start: number, end: number, seed: number): number {
+  /** Copies at most `WASM_CRC_BYTES_MAX` bytes into the module. */
+  load(bytes: Uint8Array, start: number, end: number): void {
     copyRange(bytes, start, end, this.#memory, INPUT_POSITION)
-    return this.#crc32c(end - start, seed)
+  }
+
+  /**
+   * Returns the signed CRC of at least `WASM_CRC_BYTES_MIN` of the loaded bytes, continuing from `seed`. Destroys the
+   * loaded bytes up to `WASM_CRC_OVERRUN_BYTES` after this range.
+   */
+  sum(position: number, sizeBytes: number, seed: number): number {
+    return this.#crc32c(INPUT_POSITION + position, sizeBytes, seed)
   }
 }

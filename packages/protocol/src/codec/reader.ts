@@ -2,7 +2,7 @@ import { ZERO_UUID } from '@samsa/base'
 import type { Uuid } from '@samsa/base'
 import { DecodeError } from './errors.ts'
 import { ARRAY_LENGTH_MAX, elementsMaxOf, STRING_BYTES_MAX, TAGGED_FIELDS_MAX } from './limits.ts'
-import { EMPTY_BYTES, recordsOf } from './records.ts'
+import { EMPTY_BYTES, recordsOf, RecordsRange } from './records.ts'
 import { SHORT_TEXT_BYTES, shortText } from './short-text.ts'
 import { readUuid } from './uuid.ts'
 import type { Records } from './records.ts'
@@ -277,6 +277,7 @@ export class Reader {
     this.structs(1)
     const at = this.#take(length)
     this.loops?.skip(length)
+    if (this.#isRequest) return new RecordsRange(this.#bytes, at, length)
     return recordsOf(this.#bytes.subarray(at, at + length))
   }
 

@@ -13,6 +13,30 @@ export interface Records {
   readonly span?: FileSpan | undefined
 }
 
+/** The records of a decoded request. Produce uses their position, and so needs no view for each partition. */
+export class RecordsRange implements Records {
+  readonly source: Uint8Array
+  readonly start: number
+  readonly sizeBytes: number
+
+  constructor(source: Uint8Array, start: number, sizeBytes: number) {
+    this.source = source
+    this.start = start
+    this.sizeBytes = sizeBytes
+  }
+
+  /** The records must be in one piece. Null counts as empty. */
+  static of(records: Records | null): RecordsRange {
+    if (records instanceof RecordsRange) return records
+    const bytes = records?.pieces[0] ?? EMPTY_BYTES
+    return new RecordsRange(bytes, 0, bytes.length)
+  }
+
+  get pieces(): readonly Uint8Array[] {
+    return [this.source.subarray(this.start, this.start + this.sizeBytes)]
+  }
+}
+
 /** Default value of a `records` field. */
 export const EMPTY_RECORDS: Records = Object.freeze({ pieces: Object.freeze([]), sizeBytes: 0 })
 

@@ -74,6 +74,8 @@ export class BatchChecks {
   readonly #memory: ArrayBufferLike
   readonly #framePosition: number
   readonly #checks: Float64Array
+  /** A view that is known to share the frame's memory. Reading `buffer` is slow. */
+  #knownView: Uint8Array | undefined
 
   /** `checks` must hold exactly the values that the frame checker wrote for `frame`. */
   constructor(frame: Uint8Array, checks: Float64Array) {
@@ -83,8 +85,12 @@ export class BatchChecks {
   }
 
   /** Returns the result for a partition's records in a Produce request; undefined if they were not checked. */
-  findProduced(records: Uint8Array): CheckedBatch | undefined {
-    const at = this.#find(records, PRODUCED_ENTRY_LENGTH)
+  findProduced(
+    bytes: Uint8Array,
+    start: number = 0,
+    end: number = bytes.length,
+  ): CheckedBatch | undefined {
+    const at = this.#find(bytes, start, end, PRODUCED_ENTRY_LENGTH)
     if (at < 0) return undefined
     const checks = this.#checks
     // `| 0` keeps V8 from storing these integers as boxed floating-point numbers, here and wherever they are copied.
@@ -100,22 +106,23 @@ export class BatchChecks {
 
   /** Returns how many leading bytes of a partition's records in a Fetch response are whole batches with valid CRCs. */
   findVerifiedBytes(records: Uint8Array): number {
-    const at = this.#find(records, FETCHED_ENTRY_LENGTH)
+    const at = this.#find(records, 0, records.length, FETCHED_ENTRY_LENGTH)
     return at < 0 ? 0 : this.#checks[at + VERIFIED_BYTES]! | 0
   }
 
   /** Returns the index at which the entry for exactly these bytes starts, or −1. */
-  #find(records: Uint8Array, entryLength: number): number {
-    if (records.buffer !== this.#memory) return -1
+  #find(bytes: Uint8Array, start: number, end: number, entryLength: number): number {
+    if (bytes !== this.#knownView && bytes.buffer !== this.#memory) return -1
+    this.#knownView = bytes
     const checks = this.#checks
-    const position = records.byteOffset - this.#framePosition
+    const position = bytes.byteOffset + start - this.#framePosition
     let low = 0
     let high = Math.floor(checks.length / entryLength) - 1
     while (low <= high) {
       const middle = (low + high) >>> 1
       const at = middle * entryLength
       const found = checks[at + POSITION]!
-      if (found === position) return checks[at + SIZE_BYTES] === records.length ? at : -1
+      if (found === position) return checks[at + SIZE_BYTES] === end - start ? at : -1
       if (found < position) low = middle + 1
       else high = middle - 1
     }

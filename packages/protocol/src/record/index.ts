@@ -10,6 +10,7 @@ export {
   writeInt64,
 } from './bytes.ts'
 export { varintBytes } from './varint.ts'
+export { BatchBuffer, type HeaderFields, BatchHeader } from './batch-header.ts'
 export { BatchView } from './batch.ts'
 export { CorruptBatchError, InvalidBatchHeaderError, InvalidRecordError } from './errors.ts'
 export {

@@ -7,6 +7,8 @@ import {
   type BatchFields,
   type BatchTools,
   BatchValidator,
+  ATTRIBUTES_OFFSET,
+  BatchBuffer,
   BatchView,
   buildBatch,
   CODEC_GZIP,
@@ -180,6 +182,10 @@ describe('Produce requests', () => {
       fc.integer({ min: 3, max: 13 }),
       damages,
     )
+    const summaryOf = (
+      outcome: { kind: 'accepted'; bytes: Uint8Array } | { kind: 'rejected' },
+    ): unknown =>
+      outcome.kind === 'accepted' ? Buffer.from(outcome.bytes).toString('hex') : outcome
     const property = fc.property(requests, ([partitions, version, harms]) => {
       const batches = partitions.map(([bytes]) => bytes)
       const frame = share(harms.reduce((rest, harm) => harm(rest), encodeProduce(batches, version)))
@@ -190,18 +196,24 @@ describe('Produce requests', () => {
         const unchecked = Buffer.from(bytes)
         const expected = validator.validate(unchecked, topicRules, NOW_MS)
         const checked = checks.findProduced(bytes)
-        const outcome = checked && validator.validateChecked(bytes, checked, topicRules, NOW_MS)
-        if (outcome === undefined) expect(original.equals(bytes)).toBe(true)
-        const actual = outcome ?? validator.validate(bytes, topicRules, NOW_MS)
-        const [one, other] = [actual, expected].map((result) =>
-          result.kind === 'accepted'
-            ? { ...result, bytes: Buffer.from(result.bytes).toString('hex') }
-            : result,
-        )
-        expect(one).toEqual(other)
-        expect(unchecked.equals(bytes)).toBe(true)
-        seen[checked === undefined ? 'unchecked' : (outcome?.kind ?? 'fallback')]++
-        if (outcome !== undefined && !original.equals(bytes)) seen.patched++
+        // The batch is in the middle of the frame, so a read beyond its end would find other bytes.
+        const start = bytes.byteOffset - frame.byteOffset
+        const end = start + bytes.length
+        const copy = new BatchBuffer(Buffer.from(frame))
+        const crc = tools.checksum.crc32c(frame, start + ATTRIBUTES_OFFSET, end) | 0
+        const begun = validator.beginAt(copy, start, end, crc, topicRules, NOW_MS)
+        const inPlace = { kind: 'accepted', bytes: copy.bytes.subarray(start, end) } as const
+        if (begun?.kind !== 'deferred')
+          expect(summaryOf(begun ?? inPlace)).toEqual(summaryOf(expected))
+
+        const isAccepted =
+          checked !== undefined &&
+          validator.acceptChecked(new BatchBuffer(frame), start, checked, topicRules, NOW_MS)
+        if (isAccepted) expect(summaryOf({ kind: 'accepted', bytes })).toEqual(summaryOf(expected))
+        else expect(original.equals(bytes)).toBe(true)
+        const otherwise = expected.kind === 'rejected' ? 'rejected' : 'fallback'
+        seen[checked === undefined ? 'unchecked' : isAccepted ? 'accepted' : otherwise]++
+        if (!original.equals(bytes)) seen.patched++
       }
     })
     fc.assert(property, { numRuns: 400 })
@@ -216,9 +228,15 @@ describe('Produce requests', () => {
     const saved = Buffer.from(records)
     const stamping: AppendRules = { ...DEFAULT_APPEND_RULES, timestampType: LOG_APPEND_TIME }
     records.fill(0xff)
-    const outcome = validator.validateChecked(bytes, checked, stamping, NOW_MS + 7)
+    const isAccepted = validator.acceptChecked(
+      new BatchBuffer(bytes),
+      0,
+      checked,
+      stamping,
+      NOW_MS + 7,
+    )
     records.set(saved)
-    expect(outcome).toMatchObject({ kind: 'accepted', logAppendTimeMs: NOW_MS + 7 })
+    expect(isAccepted).toBe(true)
     expect(new BatchView(bytes).maxTimestamp).toBe(NOW_MS + 7)
     expect(new BatchView(bytes).isValid(tools.checksum)).toBe(true)
   })

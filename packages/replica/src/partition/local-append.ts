@@ -4,7 +4,7 @@ import type { AppendEntry, AppendOutcome, PartitionLog } from '@samsa/log'
 import { BatchView, ErrorCode } from '@samsa/protocol'
 import type { TransactionGate } from '../produce/transaction-gate.ts'
 import type { InternalAppend } from './partition.ts'
-import type { AppendSlot, PendingAppends } from './pending-appends.ts'
+import type { PendingAppends } from './pending-appends.ts'
 import type { TopicTraffic } from './topic-traffic.ts'
 
 /** The partition that receives a coordinator's append. */
@@ -17,11 +17,6 @@ export interface LocalAppendTarget {
   readonly hosted: { readonly traffic: TopicTraffic }
   readonly transactions: TransactionGate
   readonly appends: PendingAppends
-  /**
-   * Updates the traffic counters and backpressure after an append of `bytes` has left the log's queue, whether or
-   * not it was written.
-   */
-  noteAppended(outcome: AppendOutcome, bytes: number): void
   /** Converts the log's error code for a failed append into the error code that the caller of the append gets. */
   mapAppendError(errorCode: number): number
 }
@@ -39,12 +34,12 @@ export function appendLocal(
   const append = new LocalAppend(partition, batch, expectedLeaderEpoch, transactionVersion)
   const view = new BatchView(batch)
   if (!view.isControl) {
-    partition.appends.submit(append)
+    partition.appends.submit(batch.length, () => append.enter())
     return append.completion
   }
   const { producerId, producerEpoch } = view
   partition.transactions.markerQueued({ producerId, producerEpoch, transactionVersion })
-  partition.appends.submit(append)
+  partition.appends.submit(batch.length, () => append.enter())
   return append.completion.map((appended) => {
     partition.transactions.markerLeft(producerId)
     return appended
@@ -52,9 +47,8 @@ export function appendLocal(
 }
 
 /** One pending append of a coordinator's batch. */
-class LocalAppend implements AppendEntry, AppendSlot {
+class LocalAppend implements AppendEntry {
   readonly origin = 'coordinator'
-  readonly isReady = true
   readonly leaderEpoch: LeaderEpoch
   readonly bytes: Uint8Array
   readonly transactionVersion: number
@@ -85,7 +79,6 @@ class LocalAppend implements AppendEntry, AppendSlot {
 
   #appended(outcome: AppendOutcome): void {
     const partition = this.#partition
-    partition.noteAppended(outcome, this.bytes.length)
     const { errorCode, baseOffset, lastOffset } = outcome
     if (errorCode !== ErrorCode.NONE) return this.#reject(partition.mapAppendError(errorCode))
     this.completion.resolve({ errorCode, baseOffset, lastOffset })

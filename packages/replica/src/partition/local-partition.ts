@@ -6,9 +6,10 @@ import {
   NO_NODE_ID,
   NO_OFFSET,
   offset,
+  queueMicrotask,
 } from '@samsa/base'
 import type { BrokerError, LeaderEpoch, NodeId, Offset, Timer, Uuid } from '@samsa/base'
-import type { AppendOutcome, LogListener, PartitionLog } from '@samsa/log'
+import type { LogListener, PartitionLog } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { TopicConfig } from '@samsa/config'
 import { type PartitionImage, RECOVERING } from '@samsa/metadata'
@@ -97,10 +98,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   readonly endWatchers: WatchList = new WatchList()
   readonly rules: AppendRulesCache
   readonly appends: PendingAppends
+  commits: CommitWaiters = new CommitWaiters()
   readonly #environment: PartitionEnvironment<LocalPartition>
   readonly #replicas: PartitionReplicas
   readonly #hold: LogHold
-  readonly #commits = new CommitWaiters()
   readonly #removals = new DeleteRecordsWaiters()
   readonly #openingWaiters = new Set<OpeningWaiter>()
   #log: PartitionLog | undefined
@@ -279,6 +280,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#stopErrorCode = errorCode
     this.isStopped = true
     this.#log?.setListener(undefined)
+    // Resumed producers must not see the current metadata update half applied.
+    queueMicrotask(() => this.appends.resumeIfRoom())
     this.#changed(false)
   }
 
@@ -418,17 +421,11 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     if (lowWatermark !== undefined) this.#removals.advance(lowWatermark)
   }
 
-  /** Updates the traffic counters and backpressure once an append has been written or rejected. */
-  noteAppended(
-    { baseOffset, errorCode, isDuplicate, lastOffset }: AppendOutcome,
-    bytes: number,
-  ): void {
-    if (errorCode === ErrorCode.NONE && !isDuplicate) {
-      const { traffic } = this.hosted
-      this.appendedBytes += bytes
-      traffic.bytesIn += bytes
-      traffic.messagesIn += lastOffset - baseOffset + 1
-    }
+  onDequeued(sizeBytes: number, recordCount: number): void {
+    const { traffic } = this.hosted
+    this.appendedBytes += sizeBytes
+    traffic.bytesIn += sizeBytes
+    traffic.messagesIn += recordCount
     this.appends.resumeIfRoom()
     if (this.#isQueueAwaited && this.log.appendQueueBytes === 0) this.#queueEmptied()
   }
@@ -438,11 +435,11 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     // append's offset may hold a different record by now.
     if (this.errorCode !== ErrorCode.NONE) waiter.onFailed(this.errorCode)
     else if (this.highWatermark >= waiter.awaitedOffset) waiter.onCommitted()
-    else this.#commits.add(waiter)
+    else this.commits.add(waiter)
   }
 
   forgetCommit(waiter: CommitWaiter): void {
-    this.#commits.remove(waiter)
+    this.commits.remove(waiter)
   }
 
   /**
@@ -487,12 +484,13 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
       tiering?.noteChange()
     const isLeading = this.errorCode === ErrorCode.NONE
     const begins = isLeading && (!wasLeading || isNewEpoch)
+    if (isLeading && !wasLeading) this.commits = new CommitWaiters()
     if (begins) this.#beginEpoch()
     if (isLeading) this.#advanceHighWatermark()
     this.#wakeAll()
     if (begins) this.#environment.onLeading(this)
     else if (wasLeading && !isLeading) {
-      this.#commits.failAll(this.errorCode)
+      this.commits.failAll(this.errorCode)
       this.#removals.failAll(this.errorCode)
       this.#environment.onResigned(this)
     }
@@ -518,6 +516,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     // Cap the high watermark at the log end offset. The value dates from when this replica was a follower, and the
     // log may have been truncated since.
     if (this.highWatermark > log.logEndOffset) this.#moveHighWatermark(log, log.logEndOffset)
+    this.commits.highWatermark = this.highWatermark
   }
 
   /** Records the leader epoch's start offset in the log, once any queued appends from an earlier epoch are written. */
@@ -567,12 +566,13 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     )
     if (end <= this.highWatermark) return false
     this.#moveHighWatermark(log, end)
-    this.#commits.advance(end)
+    this.commits.advance(end)
     return true
   }
 
   #moveHighWatermark(log: PartitionLog, highWatermark: Offset): void {
     this.highWatermark = highWatermark
+    if (this.commits.errorCode === ErrorCode.NONE) this.commits.highWatermark = highWatermark
     this.lastStableOffset = log.lastStableOffset(highWatermark)
   }
 }

@@ -1,19 +1,18 @@
 import { Completion } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 
-/** An append's place in a partition's append order, reserved before its bytes are ready for the log. */
-export interface AppendSlot {
-  /** False while the append's batch is still being validated. */
-  readonly isReady: boolean
-  readonly bytes: Uint8Array
-  /** Called when this append reaches the front of the queue. Passes its bytes to the log, or fails the append. */
-  enter(): void
-}
+/** Passes an append to the log, or fails it. */
+type Enter = () => void
 
 interface Waiting {
-  readonly slot: AppendSlot
-  /** Size of the append when it was queued. Validation may replace its bytes before it reaches the log. */
   readonly sizeBytes: number
+  /** Undefined while the append is being validated. */
+  enter: Enter | undefined
+}
+
+interface AppendedPartition {
+  readonly log: PartitionLog
+  readonly isStopped: boolean
 }
 
 /**
@@ -22,38 +21,46 @@ interface Waiting {
  * the log's queue.
  */
 export class PendingAppends {
-  readonly #partition: { readonly log: PartitionLog }
+  readonly #partition: AppendedPartition
   /** The appends that have not been passed to the log, and their total size. */
   readonly #waiting: Waiting[] = []
   #waitingBytes = 0
   /** Producers that wait for the pending appends to drop below the limit. */
   #waitingForRoom: Completion<void>[] = []
 
-  constructor(partition: { readonly log: PartitionLog }) {
+  constructor(partition: AppendedPartition) {
     this.#partition = partition
   }
 
-  /** Queues an append in arrival order. It goes to the log immediately if nothing is ahead of it. */
-  submit(slot: AppendSlot): void {
-    if (this.#waiting.length === 0 && slot.isReady) return slot.enter()
-    const sizeBytes = slot.bytes.length
-    this.#waiting.push({ slot, sizeBytes })
-    this.#waitingBytes += sizeBytes
+  /** Whether an append may go straight to the log. */
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0
   }
 
-  /**
-   * Called when a waiting append has been validated or rejected. Passes the appends at the front to the log, stopping
-   * at the first that is still being validated.
-   */
-  onSlotReady(): void {
-    for (;;) {
-      const first = this.#waiting[0]
-      if (first === undefined || !first.slot.isReady) break
-      this.#waiting.shift()
-      this.#waitingBytes -= first.sizeBytes
-      first.slot.enter()
+  /** Calls `enter` once all earlier appends have been passed to the log, which may be immediately. */
+  submit(sizeBytes: number, enter: Enter): void {
+    if (this.isEmpty) enter()
+    else this.#add({ sizeBytes, enter })
+  }
+
+  /** Like `submit`, for an append that is still being validated. Call the returned function when it is ready. */
+  reserve(sizeBytes: number): (enter: Enter) => void {
+    const reserved: Waiting = { sizeBytes, enter: undefined }
+    this.#add(reserved)
+    return (enter) => {
+      reserved.enter = enter
+      for (let first = this.#waiting[0]; first?.enter !== undefined; first = this.#waiting[0]) {
+        this.#waiting.shift()
+        this.#waitingBytes -= first.sizeBytes
+        first.enter()
+      }
+      this.resumeIfRoom()
     }
-    this.resumeIfRoom()
+  }
+
+  #add(append: Waiting): void {
+    this.#waiting.push(append)
+    this.#waitingBytes += append.sizeBytes
   }
 
   /**
@@ -76,7 +83,7 @@ export class PendingAppends {
   }
 
   #isFull(): boolean {
-    const { log } = this.#partition
-    return log.appendQueueBytes + this.#waitingBytes > log.appendQueueBytesMax
+    const { isStopped, log } = this.#partition
+    return !isStopped && log.appendQueueBytes + this.#waitingBytes > log.appendQueueBytesMax
   }
 }

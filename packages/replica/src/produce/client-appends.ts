@@ -1,13 +1,19 @@
 import type { Clock, Compute, ComputeTask, Logger, Wheel } from '@samsa/base'
 import {
+  type AppendRules,
   BatchValidator,
   type BatchTools,
   createValidationTask,
+  type DeferredValidation,
   type RecordsValidationResult,
   type ValidationInput,
+  type ValidationOutcome,
 } from '@samsa/protocol'
 import { ExpectedRetries } from './expected-retries.ts'
-import { PostponedBatches } from './postponed-batches.ts'
+import { type BatchWork, PostponedBatches, takesSteps } from './postponed-batches.ts'
+
+/** Gets no outcome if the node is stopping or lacks memory, or if its worker threads are overloaded. */
+type ValidationDone = (outcome: ValidationOutcome | undefined) => void
 
 export interface ClientAppendsOptions {
   readonly clock: Clock
@@ -52,12 +58,46 @@ export class ClientAppends {
     return ++this.#lastTicket
   }
 
-  /** Validates a batch's records in a worker thread, off the event loop. */
-  validateInWorker(
-    input: ValidationInput,
-    onResult: (result: RecordsValidationResult) => void,
-    onError: (error: Error) => void,
+  /** Validates a batch in later event loop turns, or continues a deferred validation in a worker thread. */
+  validateLater(
+    bytes: Uint8Array,
+    rules: AppendRules,
+    nowMs: number,
+    deferred: DeferredValidation | undefined,
+    done: ValidationDone,
   ): void {
-    this.#compute.run(this.#task, input).then(onResult, onError)
+    if (deferred !== undefined) this.#validateInWorker(bytes, deferred, done)
+    else this.postponed.add(bytes.length, this.#validateInSteps(bytes, rules, nowMs, done))
+  }
+
+  *#validateInSteps(
+    bytes: Uint8Array,
+    rules: AppendRules,
+    nowMs: number,
+    done: ValidationDone,
+  ): BatchWork {
+    let outcome
+    try {
+      outcome = takesSteps(bytes.length)
+        ? yield* this.validator.beginInSteps(bytes, rules, nowMs)
+        : this.validator.begin(bytes, rules, nowMs)
+    } catch (error) {
+      // No request handler is on the stack, so an exception would stop the node.
+      return this.#onFailed(rules, error, done)
+    }
+    if (outcome.kind === 'deferred') this.#validateInWorker(bytes, outcome, done)
+    else done(outcome)
+  }
+
+  #validateInWorker(bytes: Uint8Array, { input }: DeferredValidation, done: ValidationDone): void {
+    this.#compute.run(this.#task, input).then(
+      (result) => done(this.validator.finish(bytes, input, result)),
+      (error: unknown) => this.#onFailed(input.rules, error, done),
+    )
+  }
+
+  #onFailed({ partitionName }: AppendRules, error: unknown, done: ValidationDone): void {
+    this.logger.log('warn', 'failed to validate a batch', { partition: partitionName, error })
+    done(undefined)
   }
 }

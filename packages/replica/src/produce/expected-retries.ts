@@ -40,6 +40,10 @@ export class ExpectedRetries {
     this.#clock = clock
   }
 
+  get isEmpty(): boolean {
+    return this.#retries.size === 0
+  }
+
   /** Takes the topic's name or its ID, because the broker may not know the topic yet. */
   onRejected(topic: string, partition: number, bytes: Uint8Array, errorCode: number): void {
     if (!RETRIABLE_ERRORS.has(errorCode) || topic.length > TOPIC_NAME_LENGTH_MAX) return
@@ -56,7 +60,6 @@ export class ExpectedRetries {
   }
 
   onAppended({ id, name }: Topic, partition: number, bytes: Uint8Array): void {
-    if (this.#retries.size === 0) return
     const batch = new BatchView(bytes)
     if (!batch.hasProducerId) return
     for (const topic of [id, name]) this.#retries.delete(toKey(topic, partition, batch))
@@ -69,7 +72,7 @@ export class ExpectedRetries {
     bytes: Uint8Array,
     firstSequenceMax: number | undefined,
   ): number | undefined {
-    if (this.#retries.size === 0) return firstSequenceMax
+    if (this.isEmpty) return firstSequenceMax
     this.#expire()
     const batch = new BatchView(bytes)
     if (!batch.hasProducerId) return firstSequenceMax

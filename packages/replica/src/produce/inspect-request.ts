@@ -9,6 +9,7 @@ import {
   type ProduceRequest,
   type ProduceRequestTopic,
   RECORD_BATCH_OVERHEAD,
+  RecordsRange,
 } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
@@ -40,17 +41,16 @@ export function validateProduceRequest(
   let hasSeveralProducers = false
   for (const topic of request.topicData) {
     for (const { records } of topic.partitionData) {
-      const bytes = records?.pieces[0]
-      if (bytes === undefined) continue
-      const sizeBytes = batchSizeAt(bytes, 0, bytes.length)
+      const { source, start, sizeBytes: sentBytes } = RecordsRange.of(records)
+      const sizeBytes = batchSizeAt(source, start, start + sentBytes)
       if (sizeBytes === PARTIAL_BATCH) continue
       if (sizeBytes < 0) return { errorCode: ErrorCode.CORRUPT_MESSAGE, message: reason(sizeBytes) }
       if (sizeBytes < ATTRIBUTES_END) continue
-      view ??= new BatchView(bytes)
-      const { magic, attributes } = view.reset(bytes, 0)
+      view ??= new BatchView(source)
+      const { magic, attributes } = view.reset(source, start)
       if (magic !== MAGIC_V2 || !isTransactional(attributes)) continue
       if (transactional === undefined || !hasProducer(transactional)) {
-        transactional = new BatchView(bytes)
+        transactional = new BatchView(source, start)
       } else if (hasProducer(view) && !isSameProducer(view, transactional)) {
         hasSeveralProducers = true
       }

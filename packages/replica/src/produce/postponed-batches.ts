@@ -1,4 +1,5 @@
 import type { Clock } from '@samsa/base'
+import type { AppendTable } from '@samsa/log'
 
 /**
  * Bytes of a Produce request that are validated in the event loop turn in which it arrives. That takes 0.3 ms with
@@ -12,6 +13,7 @@ const TURN_BYTES_MAX = 262_144
  * event loop turn.
  */
 const BATCH_BYTES = 8_192
+const FIRST_TURN_BATCH_BYTES = 2_048
 
 /** The validation of one batch, split into steps of at most 256 KiB. */
 export type BatchWork = Generator<void, void, void>
@@ -21,19 +23,15 @@ interface Postponed {
   readonly work: BatchWork
 }
 
-/** Counts the batch bytes that are validated in the event loop turn in which a Produce request arrives. */
-export class FirstTurn {
-  #bytes = 0
-
-  /**
-   * Counts a batch against the validation budget of the current event loop turn. Returns false if its validation
-   * must be postponed to a later turn.
-   */
-  takes(sizeBytes: number): boolean {
-    const hasTime = this.#bytes < FIRST_TURN_BYTES_MAX && sizeBytes < 2 * FIRST_TURN_BYTES_MAX
-    this.#bytes += sizeBytes + BATCH_BYTES
-    return hasTime
+/** Returns how many leading batches of a Produce request are validated in the event loop turn in which it arrives. */
+export function countFirstTurn(table: AppendTable): number {
+  let count = 0
+  for (let bytes = 0; count < table.starts.length && bytes < FIRST_TURN_BYTES_MAX; count++) {
+    const sizeBytes = table.sizeOf(count)
+    if (sizeBytes >= 2 * FIRST_TURN_BYTES_MAX) break
+    bytes += sizeBytes + FIRST_TURN_BATCH_BYTES
   }
+  return count
 }
 
 /** Whether a batch of this size needs several event loop turns to validate. */

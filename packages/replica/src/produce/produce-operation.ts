@@ -4,24 +4,28 @@ import {
   type RequestOutcome,
   CLOSE_CONNECTION,
   Completion,
+  NO_OFFSET,
   NO_RESPONSE,
+  type Offset,
   type Timer,
 } from '@samsa/base'
 import {
   type BatchChecks,
   ErrorCode,
+  type ProduceRequest,
   type ProduceRequestTopicPartition,
   type ProduceResponse,
+  type ProduceResponseTopic,
   type ProduceResponseTopicPartition,
+  produceResponseTopicPartition,
   type RestoredBatch,
 } from '@samsa/protocol'
 import type { Requester } from '../requester.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
+import type { CommitWaiter } from '../waiting/commit-waiters.ts'
 import type { ClientAppends } from './client-appends.ts'
-import type { ExpectedRetries } from './expected-retries.ts'
-import { PartitionProduce, type ProduceParts } from './partition-produce.ts'
-import { FirstTurn } from './postponed-batches.ts'
-import { type ProduceTransaction, verifyBatch } from './transactional-produce.ts'
+import { ProducedBatches } from './produced-batches.ts'
+import type { ProduceTransaction } from './transactional-produce.ts'
 
 type ProduceRequester = Pick<Requester, 'currentLeaderOf' | 'version'> & ClientIdentity
 
@@ -29,190 +33,207 @@ export const ACKS_NONE = 0
 export const ACKS_LEADER = 1
 export const ACKS_ALL = -1
 
+const LEADER_HINT_VERSION = 10
+/** Empty field values that all responses share. They are never modified. */
+const { currentLeader: NO_LEADER, recordErrors: NO_RECORD_ERRORS } = produceResponseTopicPartition()
+
 /**
- * A Produce request in progress. With small batches, all appends usually finish synchronously, and only the
- * response needs to be allocated.
+ * A Produce request in progress: it waits until all its batches are written, then until they are committed, and builds
+ * the response. Call `add` or `reject` for each partition in the request's order, and then `start`.
  */
-export class ProduceOperation implements ProduceParts {
-  readonly awaitsCommit: boolean
-  readonly response: ProduceResponse
+export class ProduceOperation implements CommitWaiter {
+  awaitedOffset: Offset = NO_OFFSET
   readonly #requester: ProduceRequester
   readonly #appends: ClientAppends
-  readonly #transaction: ProduceTransaction | undefined
   readonly #acks: number
   readonly #timeoutMs: number
-  readonly #nowMs: number
-  readonly #firstTurn = new FirstTurn()
-  #appendsPending = 0
-  /**
-   * One `Completion` for each partition whose append queue this request filled up. Reading from the connection
-   * pauses until all of those queues have room again.
-   */
-  #rooms: Completion<void>[] | undefined
-  /** Appends that are written and waiting for the high watermark. */
-  #waiting: Set<PartitionProduce> | undefined
+  readonly #batches: ProducedBatches
+  /** The response's topics, whose partitions are filled in last. */
+  readonly #topics: ProduceResponseTopic[] = []
+  /** Each row's partition index. */
+  readonly #indexes: number[]
+  #rowCount = 0
+  /** The rows that are written and not known to be committed. The request waits for the last of them. */
+  readonly #uncommitted: number[] = []
   #timer: Timer | undefined
-  #effect: Completion<void> | undefined
-  #pendingResponse: Completion<RequestOutcome<ProduceResponse>> | undefined
+  readonly #written = new Completion<void>()
+  readonly #response = new Completion<RequestOutcome<ProduceResponse>>()
 
   constructor(
     requester: ProduceRequester,
     appends: ClientAppends,
-    acks: number,
-    timeoutMs: number,
-    response: ProduceResponse,
-    transaction: ProduceTransaction | undefined,
+    { acks, timeoutMs, topicData }: ProduceRequest,
+    transaction?: ProduceTransaction,
+    checks?: BatchChecks,
   ) {
-    this.awaitsCommit = acks === ACKS_ALL
-    this.response = response
     this.#requester = requester
     this.#appends = appends
-    this.#transaction = transaction
     this.#acks = acks
     this.#timeoutMs = timeoutMs
-    this.#nowMs = appends.clock.wallMs()
+    let count = 0
+    for (const { name, topicId, partitionData } of topicData) {
+      const partitionResponses = new Array<ProduceResponseTopicPartition>(partitionData.length)
+      this.#topics.push({ name, topicId, partitionResponses, unknownTaggedFields: null })
+      count += partitionData.length
+    }
+    this.#indexes = new Array<number>(count)
+    const params = { client: requester, awaitsCommit: acks === ACKS_ALL, transaction, checks }
+    this.#batches = new ProducedBatches(appends, params, count, () => this.#onWritten())
   }
 
-  get client(): ClientIdentity {
-    return this.#requester
-  }
-
-  get retries(): ExpectedRetries {
-    return this.#appends.retries
-  }
-
-  append(
+  add(
+    { index, records }: ProduceRequestTopicPartition,
     partition: LocalPartition,
-    response: ProduceResponseTopicPartition,
-    { records }: ProduceRequestTopicPartition,
-    checks: BatchChecks | undefined,
     restored?: RestoredBatch,
   ): void {
-    // A decoded Produce request has each partition's records in a single buffer.
-    const bytes = records?.pieces[0] ?? NO_BYTES
-    const part = new PartitionProduce(this, partition, response, bytes, checks?.findProduced(bytes))
-    this.#appendsPending++
-    const isPostponed = !this.#firstTurn.takes(bytes.length)
-    if (restored !== undefined)
-      part.beginRestored(this.#appends, this.#requester.version, restored, isPostponed)
-    else if (this.#transaction === undefined) this.#begin(part, isPostponed)
-    else this.#beginOnceVerified(part, this.#transaction, isPostponed)
-    const room = partition.appends.waitForRoom()
-    if (room !== undefined) (this.#rooms ??= []).push(room)
+    this.#indexes[this.#rowCount] = index
+    this.#batches.set(this.#rowCount++, partition, records, restored)
   }
 
-  #begin(part: PartitionProduce, isPostponed: boolean): void {
-    part.begin(this.#appends, this.#requester.version, this.#nowMs, isPostponed)
+  /** `topic` is the name or the ID, as in the request. */
+  reject({ index, records }: ProduceRequestTopicPartition, topic: string, errorCode: number): void {
+    this.#indexes[this.#rowCount] = index
+    this.#batches.setRejected(this.#rowCount++, errorCode)
+    const bytes = records?.pieces[0]
+    if (bytes !== undefined) this.#appends.retries.onRejected(topic, index, bytes, errorCode)
   }
 
-  /**
-   * Starts a transactional append once its transaction is verified. This is a separate method so that
-   * non-transactional requests do not allocate its closure.
-   */
-  #beginOnceVerified(
-    part: PartitionProduce,
-    transaction: ProduceTransaction,
-    isPostponed: boolean,
-  ): void {
-    verifyBatch(part, transaction, this.#requester.version, () => this.#begin(part, isPostponed))
+  /** Returns the pending response, and the conditions for the connection to continue with its next request. */
+  start(): Admission<RequestOutcome<ProduceResponse>> {
+    if (this.#rowCount === 0) this.#onWritten()
+    else this.#batches.append()
+    return { effect: this.#written, response: this.#response, readAfter: this.#batches.rooms }
   }
 
-  /**
-   * Call this once, after the last `append()`. Returns the Produce response, which may still be pending, and the
-   * conditions for the connection to continue with its next request.
-   */
-  admission(): Admission<RequestOutcome<ProduceResponse>> {
-    const readAfter = this.#rooms
-    if (this.#isOver()) return { effect: undefined, response: this.#finalResponse(), readAfter }
-    if (this.#appendsPending > 0) this.#effect = new Completion()
-    this.#pendingResponse = new Completion()
-    this.#startTimer()
-    return { effect: this.#effect, response: this.#pendingResponse, readAfter }
-  }
-
-  partAppended(): void {
-    this.#appendsPending--
-    if (this.#appendsPending > 0 || this.#pendingResponse === undefined) return
-    this.#startTimer()
-    // Complete the response first. Signaling that the appends are written may immediately start the connection's
-    // next request.
-    this.#settle()
-    this.#effect?.resolve()
-  }
-
-  partWaits(part: PartitionProduce): void {
-    this.#waiting ??= new Set()
-    this.#waiting.add(part)
-    part.partition.whenCommitted(part)
-  }
-
-  partCommitted(part: PartitionProduce): void {
-    this.#waiting?.delete(part)
-    this.#settle()
-  }
-
-  #isOver(): boolean {
-    return this.#appendsPending === 0 && (this.#waiting === undefined || this.#waiting.size === 0)
-  }
-
-  #settle(): void {
-    if (this.#pendingResponse === undefined || this.#pendingResponse.isSettled || !this.#isOver())
-      return
-    this.#endTimer()
-    this.#pendingResponse.resolve(this.#finalResponse())
+  #onWritten(): void {
+    const { commits, details, partitions, table } = this.#batches
+    const { clock, retries, wheel } = this.#appends
+    for (let row = 0; row < partitions.length; row++) {
+      if (table.errorCodes[row] !== ErrorCode.NONE) continue
+      const partition = partitions[row]!
+      if (!retries.isEmpty)
+        retries.onAppended(partition.hosted, partition.partition, table.bytesOf(row))
+      // A replaced leader's records are truncated later, so it must not acknowledge them even with acks=1.
+      const awaitsCommit =
+        this.#acks === ACKS_ALL ||
+        partition.mayBeReplaced ||
+        details?.get(row)?.mayBeReplaced === true
+      if (!awaitsCommit) continue
+      if (commits[row]!.highWatermark <= table.lastOffsets[row]!) this.#uncommitted.push(row)
+      // As in Apache Kafka, a duplicate fails below min ISR although its original is committed.
+      else if (table.isDuplicate(row) && partition.isUnderMinInSync)
+        table.errorCodes[row] = ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
+    }
+    this.#awaitCommits()
+    if (!this.#response.isSettled) {
+      // `timeout.ms` limits only the wait for replication.
+      const deadlineMs = clock.monotonicMs() + Math.max(0, this.#timeoutMs)
+      this.#timer = wheel.schedule(deadlineMs, () => this.#expire())
+      this.#appends.waitingCount++
+    }
+    // This comes after the response, because it may immediately start the connection's next request.
+    this.#written.resolve()
   }
 
   /**
-   * Starts the Produce request's timeout once all appends are written: `timeout.ms` limits only the wait for
-   * replication.
+   * Waits for one uncommitted row at a time. A follower's fetch commits many partitions at once, so most rows are never
+   * waited for. A row that fails here keeps its base offset, because it is written.
    */
-  #startTimer(): void {
-    if (this.#appendsPending > 0 || this.#isOver()) return
-    const { clock, wheel } = this.#appends
-    this.#appends.waitingCount++
-    const deadlineMs = clock.monotonicMs() + Math.max(0, this.#timeoutMs)
-    this.#timer = wheel.schedule(deadlineMs, () => this.#expire())
+  #awaitCommits(isExpired = false): void {
+    const { commits, table } = this.#batches
+    for (const rows = this.#uncommitted; rows.length > 0; rows.pop()) {
+      const row = rows[rows.length - 1]!
+      const waiters = commits[row]!
+      if (waiters.highWatermark > table.lastOffsets[row]!) continue
+      if (waiters.errorCode !== ErrorCode.NONE) table.errorCodes[row] = waiters.errorCode
+      else if (isExpired) table.errorCodes[row] = ErrorCode.REQUEST_TIMED_OUT
+      else {
+        this.awaitedOffset = (table.lastOffsets[row]! + 1) as Offset
+        return waiters.add(this)
+      }
+    }
+    if (this.#timer !== undefined) {
+      this.#timer.cancel()
+      this.#appends.waitingCount--
+    }
+    this.#response.resolve(this.#buildResponse())
   }
 
-  #endTimer(): void {
-    if (this.#timer === undefined) return
-    this.#timer.cancel()
-    this.#timer = undefined
-    this.#appends.waitingCount--
+  onCommitted(): void {
+    this.#awaitCommits()
+  }
+
+  onFailed(): void {
+    this.#awaitCommits()
   }
 
   #expire(): void {
-    for (const part of this.#waiting ?? []) part.expire()
-    this.#waiting = undefined
-    this.#settle()
+    this.#batches.commits[this.#uncommitted.at(-1)!]!.remove(this)
+    this.#awaitCommits(true)
   }
 
-  #finalResponse(): RequestOutcome<ProduceResponse> {
-    const { response } = this
-    const hasError = this.#addLeaderHints()
-    if (this.#acks !== ACKS_NONE) return response
-    return hasError ? CLOSE_CONNECTION : NO_RESPONSE
-  }
-
-  /** Adds the current leader to NOT_LEADER_OR_FOLLOWER errors. Returns whether any partition has an error. */
-  #addLeaderHints(): boolean {
-    const { responses, nodeEndpoints } = this.response
-    let hasError = false
-    for (const topic of responses) {
-      for (const partition of topic.partitionResponses) {
-        const { errorCode } = partition
-        if (errorCode === ErrorCode.NONE) continue
-        hasError = true
-        if (errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER) continue
-        if (this.#requester.version < LEADER_HINT_VERSION) continue
-        const key = { name: topic.name, id: topic.topicId }
-        const { index } = partition
-        partition.currentLeader = this.#requester.currentLeaderOf(key, index, nodeEndpoints)
+  #buildResponse(): RequestOutcome<ProduceResponse> {
+    const { errorCodes, baseOffsets, logAppendTimesMs, logStartOffsets } = this.#batches.table
+    if (this.#acks === ACKS_NONE)
+      return errorCodes.every((code) => code === ErrorCode.NONE) ? NO_RESPONSE : CLOSE_CONNECTION
+    const response: ProduceResponse = {
+      responses: this.#topics,
+      throttleTimeMs: 0,
+      nodeEndpoints: [],
+      unknownTaggedFields: null,
+    }
+    let row = 0
+    for (const topic of this.#topics) {
+      for (let at = 0; at < topic.partitionResponses.length; at++, row++) {
+        const result: ProduceResponseTopicPartition = {
+          index: this.#indexes[row]!,
+          errorCode: errorCodes[row]!,
+          baseOffset: baseOffsets[row]!,
+          logAppendTimeMs: logAppendTimesMs[row]!,
+          logStartOffset: logStartOffsets[row]!,
+          recordErrors: NO_RECORD_ERRORS,
+          errorMessage: null,
+          currentLeader: NO_LEADER,
+          unknownTaggedFields: null,
+        }
+        topic.partitionResponses[at] = result
+        if (result.errorCode !== ErrorCode.NONE) this.#describeError(row, result, topic, response)
       }
     }
-    return hasError
+    return response
+  }
+
+  #describeError(
+    row: number,
+    result: ProduceResponseTopicPartition,
+    { name, topicId: id }: ProduceResponseTopic,
+    { nodeEndpoints }: ProduceResponse,
+  ): void {
+    const { errorCode, index } = result
+    const { message = null, recordErrors = [] } = this.#batches.details?.get(row) ?? {}
+    result.errorMessage = message
+    result.recordErrors = recordErrors.map((error) => ({
+      batchIndex: error.batchIndex,
+      batchIndexErrorMessage: error.message,
+      unknownTaggedFields: null,
+    }))
+    if (result.baseOffset === NO_OFFSET && hasNoLogStart(errorCode))
+      result.logStartOffset = NO_OFFSET
+    if (
+      errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER &&
+      this.#requester.version >= LEADER_HINT_VERSION
+    )
+      result.currentLeader = this.#requester.currentLeaderOf({ name, id }, index, nodeEndpoints)
   }
 }
 
-const LEADER_HINT_VERSION = 10
-const NO_BYTES: Uint8Array = new Uint8Array(0)
+/** Whether Apache Kafka returns this Produce error without a log start offset. */
+function hasNoLogStart(errorCode: number): boolean {
+  return (
+    errorCode === ErrorCode.CORRUPT_MESSAGE ||
+    errorCode === ErrorCode.MESSAGE_TOO_LARGE ||
+    errorCode === ErrorCode.RECORD_LIST_TOO_LARGE ||
+    errorCode === ErrorCode.UNSUPPORTED_COMPRESSION_TYPE ||
+    errorCode === ErrorCode.KAFKA_STORAGE_ERROR
+  )
+}

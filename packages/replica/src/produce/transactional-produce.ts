@@ -6,7 +6,7 @@ import {
   MAGIC_V2,
   RECORD_BATCH_OVERHEAD,
 } from '@samsa/protocol'
-import type { PartitionProduce } from './partition-produce.ts'
+import type { LocalPartition } from '../partition/local-partition.ts'
 import {
   isCoordinatorUnavailable,
   type TransactionalWrite,
@@ -26,18 +26,25 @@ export interface ProduceTransaction {
   readonly verifier: TransactionVerifier
 }
 
-/** Calls `begin` once the batch is known to belong to an ongoing transaction, or else fails its append. */
+interface VerificationListener {
+  /** The batch must be queued for appending before this returns. */
+  accept(firstSequenceMax?: number): void
+  reject(errorCode: number, message: string | null): void
+}
+
+/** Accepts a batch once it is known to belong to an ongoing transaction, or to none. */
 export function verifyBatch(
-  part: PartitionProduce,
+  partition: LocalPartition,
+  bytes: Uint8Array,
   { transactionalId, verifier }: ProduceTransaction,
   apiVersion: number,
-  begin: () => void,
+  listener: VerificationListener,
 ): void {
-  const { bytes } = part
   // Skip transaction verification for a malformed batch. The batch validation that follows rejects it.
-  if (batchSizeAt(bytes, 0, bytes.length) < RECORD_BATCH_OVERHEAD) return begin()
+  if (batchSizeAt(bytes, 0, bytes.length) < RECORD_BATCH_OVERHEAD) return listener.accept()
   const batch = new BatchView(bytes)
-  if (batch.magic !== MAGIC_V2 || !batch.isTransactional || !batch.hasProducerId) return begin()
+  if (batch.magic !== MAGIC_V2 || !batch.isTransactional || !batch.hasProducerId)
+    return listener.accept()
   const addsPartition = apiVersion >= ADD_PARTITION_VERSION
   const write: TransactionalWrite = {
     transactionalId,
@@ -46,12 +53,15 @@ export function verifyBatch(
     addsPartition,
     knowsAbortable: apiVersion >= ABORTABLE_VERSION,
     onVerified: (errorCode) =>
-      errorCode === ErrorCode.NONE ? begin() : reject(part, errorCode, addsPartition),
+      errorCode === ErrorCode.NONE
+        ? listener.accept(firstSequenceMax)
+        : reject(listener, errorCode, addsPartition),
   }
-  const gate = part.partition.transactions
-  if (addsPartition || verifier.isEnabled) {
-    part.firstSequenceMax = gate.limitFirstSequence(write, batch.baseSequence)
-  }
+  const gate = partition.transactions
+  const firstSequenceMax =
+    addsPartition || verifier.isEnabled
+      ? gate.limitFirstSequence(write, batch.baseSequence)
+      : undefined
   gate.admit(write, verifier)
 }
 
@@ -60,14 +70,14 @@ export function verifyBatch(
  * NOT_ENOUGH_REPLICAS, because older producers would not retry them. All producers retry NOT_ENOUGH_REPLICAS,
  * without refreshing their metadata.
  */
-function reject(part: PartitionProduce, errorCode: number, addsPartition: boolean): void {
+function reject(listener: VerificationListener, errorCode: number, addsPartition: boolean): void {
   const isCompleting = errorCode === ErrorCode.CONCURRENT_TRANSACTIONS && !addsPartition
   if (isCompleting || isCoordinatorUnavailable(errorCode)) {
     const message = `The transaction coordinator could not verify the transaction (${errorName(errorCode)}). Retry the request.`
-    return part.rejectUnverified(ErrorCode.NOT_ENOUGH_REPLICAS, message)
+    return listener.reject(ErrorCode.NOT_ENOUGH_REPLICAS, message)
   }
   const isOutside = errorCode === ErrorCode.INVALID_TXN_STATE
-  part.rejectUnverified(errorCode, isOutside ? OUTSIDE_TRANSACTION : null)
+  listener.reject(errorCode, isOutside ? OUTSIDE_TRANSACTION : null)
 }
 
 const OUTSIDE_TRANSACTION =

@@ -1,4 +1,5 @@
-import type { Offset } from '@samsa/base'
+import { offset, type Offset } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
 
 /** Waits until a partition's high watermark reaches `awaitedOffset`. */
 export interface CommitWaiter {
@@ -11,8 +12,15 @@ export interface CommitWaiter {
 /**
  * A partition's appends that are written locally but not yet committed, from acks=all producers and coordinators.
  * With a single replica an append commits when it is written, so this stays empty.
+ *
+ * Each uninterrupted leadership has its own instance. Afterwards an offset may hold another leader's record, so only
+ * this instance can tell whether an append was committed.
  */
 export class CommitWaiters {
+  /** The high watermark that this leadership has reached. */
+  highWatermark: Offset = offset(0)
+  /** Why the leadership has ended; NONE while it lasts. */
+  errorCode: number = ErrorCode.NONE
   /** The appends waiting to be committed, sorted by offset and then by arrival order. */
   #waiters: CommitWaiter[] = []
 
@@ -45,6 +53,7 @@ export class CommitWaiters {
   }
 
   failAll(errorCode: number): void {
+    this.errorCode = errorCode
     const waiters = this.#waiters
     this.#waiters = []
     for (const waiter of waiters) waiter.onFailed(errorCode)

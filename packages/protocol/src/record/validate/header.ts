@@ -1,5 +1,6 @@
 import type { Checksum } from '../../checksum/checksum.ts'
 import { CODEC_ZSTD } from '../../compression/codec.ts'
+import type { HeaderFields } from '../batch-header.ts'
 import type { BatchView } from '../batch.ts'
 import { readInt32 } from '../bytes.ts'
 import { BATCH_LENGTH_OFFSET, MAGIC_V2, RECORD_BATCH_OVERHEAD } from '../layout.ts'
@@ -27,18 +28,31 @@ const LAST_OFFSET_END = 27
 /**
  * Runs the checks that need only the batch header, and returns undefined if they pass. They run in Apache Kafka's
  * order (request shape, log append, log validator), because the first failure determines the error code. As a side
- * effect, the given `BatchView` is pointed at the batch. Without a `checksum`, the CRC must already be verified.
+ * effect, the given `BatchView` is pointed at the batch.
  */
 export function checkHeader(
   bytes: Uint8Array,
   rules: AppendRules,
-  checksum: Checksum | undefined,
+  checksum: Checksum,
   view: BatchView,
 ): RejectedBatch | undefined {
   view.reset(bytes, 0)
   const malformed = checkShape(bytes, rules, view)
   if (malformed !== undefined) return { ...malformed, isMalformed: true }
-  return checkAppend(rules, checksum, view) ?? checkBatch(view)
+  return checkBounds(view, rules) ?? checkFields(view, rules, view.computeCrc(checksum) | 0)
+}
+
+/** Whether `checkHeader` would accept `sizeBytes` that start with this header and have this signed CRC. */
+export function isValidHeader(
+  header: HeaderFields,
+  sizeBytes: number,
+  crc: number,
+  rules: AppendRules,
+): boolean {
+  if (header.sizeBytes !== sizeBytes) return false
+  const rejection =
+    checkFormat(header, rules) ?? checkBounds(header, rules) ?? checkFields(header, rules, crc)
+  return rejection === undefined
 }
 
 /**
@@ -55,17 +69,8 @@ function checkShape(
     return rejected(INVALID_RECORD, 'No complete record batch was sent: send one per partition.')
   }
   if (sizeBytes < 0) return badHeader(bytes, 0, sizeBytes)
-  if (view.magic !== MAGIC_V2) {
-    const message = `The batch has message format ${view.magic}; only format 2 (Kafka 0.11 and newer) is accepted.`
-    return rejected(INVALID_RECORD, message)
-  }
-  if (rules.apiVersion < ZSTD_API_VERSION) {
-    if (view.codec > CODEC_ZSTD) return unknownCodec(view)
-    if (view.codec === CODEC_ZSTD) {
-      const message = `zstd requires Produce version ${ZSTD_API_VERSION}, but the request has version ${rules.apiVersion}: use another codec.`
-      return rejected(UNSUPPORTED_COMPRESSION_TYPE, message)
-    }
-  }
+  const rejection = checkFormat(view, rules)
+  if (rejection !== undefined) return rejection
   const next = batchSizeAt(bytes, sizeBytes, bytes.length)
   if (next === PARTIAL_BATCH) return undefined
   return next < 0
@@ -73,11 +78,18 @@ function checkShape(
     : rejected(INVALID_RECORD, 'More than one record batch was sent: send one per partition.')
 }
 
-function checkAppend(
-  rules: AppendRules,
-  checksum: Checksum | undefined,
-  view: BatchView,
-): RejectedBatch | undefined {
+function checkFormat(view: HeaderFields, rules: AppendRules): RejectedBatch | undefined {
+  if (view.magic !== MAGIC_V2) {
+    const message = `The batch has message format ${view.magic}; only format 2 (Kafka 0.11 and newer) is accepted.`
+    return rejected(INVALID_RECORD, message)
+  }
+  if (rules.apiVersion >= ZSTD_API_VERSION || view.codec < CODEC_ZSTD) return undefined
+  if (view.codec > CODEC_ZSTD) return unknownCodec(view)
+  const message = `zstd requires Produce version ${ZSTD_API_VERSION}, but the request has version ${rules.apiVersion}: use another codec.`
+  return rejected(UNSUPPORTED_COMPRESSION_TYPE, message)
+}
+
+function checkBounds(view: HeaderFields, rules: AppendRules): RejectedBatch | undefined {
   const { sizeBytes, baseOffset } = view
   const at = rules.partitionName
   if (baseOffset !== 0) {
@@ -88,16 +100,19 @@ function checkAppend(
   }
   if (sizeBytes < LAST_OFFSET_END) return tooSmall(UNKNOWN_SERVER_ERROR, at, sizeBytes)
   if (sizeBytes > rules.messageBytesMax) return tooLarge(rules, sizeBytes)
-  if (sizeBytes < RECORD_BATCH_OVERHEAD) return tooSmall(CORRUPT_MESSAGE, at, sizeBytes)
-  const computed = checksum === undefined ? view.crc : view.computeCrc(checksum)
-  if (computed !== view.crc) {
-    const message = `${at}: the batch is corrupt (stored CRC ${view.crc}, computed CRC ${computed}): send it again.`
-    return rejected(CORRUPT_MESSAGE, message)
-  }
-  return view.codec > CODEC_ZSTD ? unknownCodec(view) : undefined
+  return sizeBytes < RECORD_BATCH_OVERHEAD ? tooSmall(CORRUPT_MESSAGE, at, sizeBytes) : undefined
 }
 
-function checkBatch(view: BatchView): RejectedBatch | undefined {
+function checkFields(
+  view: HeaderFields,
+  rules: AppendRules,
+  crc: number,
+): RejectedBatch | undefined {
+  if (crc >>> 0 !== view.crc) {
+    const message = `${rules.partitionName}: the batch is corrupt (stored CRC ${view.crc}, computed CRC ${crc >>> 0}): send it again.`
+    return rejected(CORRUPT_MESSAGE, message)
+  }
+  if (view.codec > CODEC_ZSTD) return unknownCodec(view)
   const { lastOffsetDelta, recordsCount } = view
   if (lastOffsetDelta < 0) {
     return rejected(
@@ -121,7 +136,7 @@ function checkBatch(view: BatchView): RejectedBatch | undefined {
     return rejected(INVALID_RECORD, 'Only brokers may write control batches.')
   }
   if (view.hasProducerId && view.baseSequence < 0) {
-    const message = `The batch has producer id ${view.producerIdWide} but base sequence ${view.baseSequence}: sequence numbers start at 0.`
+    const message = `The batch has producer id ${view.producerId} but base sequence ${view.baseSequence}: sequence numbers start at 0.`
     return rejected(INVALID_RECORD, message)
   }
   return undefined
@@ -149,7 +164,7 @@ function tooSmall(errorCode: number, at: string, sizeBytes: number): RejectedBat
   return rejected(errorCode, message)
 }
 
-function unknownCodec(view: BatchView): RejectedBatch {
+function unknownCodec(view: HeaderFields): RejectedBatch {
   const message = `Unknown compression type ${view.codec}: use none, gzip, snappy, lz4 or zstd.`
   return rejected(UNKNOWN_SERVER_ERROR, message)
 }

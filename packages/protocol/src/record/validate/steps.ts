@@ -20,7 +20,7 @@ const STEP_RECORDS = 4_096
  */
 class SummedChecksum implements Checksum {
   isWanted = false
-  /** The batch's CRC. Until it is computed this is −1, which matches no real CRC. */
+  /** The batch's CRC. The result of the first validation is discarded if it has used this placeholder. */
   sum = -1
 
   crc32c(): number {

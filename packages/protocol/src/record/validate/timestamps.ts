@@ -1,4 +1,5 @@
 import type { RecordStatistics } from '../batch-checks.ts'
+import type { HeaderFields } from '../batch-header.ts'
 import type { BatchView } from '../batch.ts'
 import { CREATE_TIME, NO_TIMESTAMP } from '../layout.ts'
 import {
@@ -24,7 +25,7 @@ export interface LargestTimestamp {
  * undefined, and each record must be checked individually.
  */
 export function checkWalkStatistics(
-  batch: BatchView,
+  batch: HeaderFields,
   walk: RecordStatistics,
   rules: AppendRules,
   nowMs: number,

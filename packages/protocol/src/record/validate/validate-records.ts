@@ -5,6 +5,7 @@ import {
   DecompressedTooLargeError,
 } from '../../compression/errors.ts'
 import { KAFKA_RULES } from '../../compression/rules.ts'
+import type { HeaderFields } from '../batch-header.ts'
 import type { BatchView } from '../batch.ts'
 import type { BatchTools } from '../builder.ts'
 import { ByteReader } from '../byte-reader.ts'
@@ -35,7 +36,7 @@ export interface KeptRecords {
 }
 
 /** Returns the codec that the batch must be stored with in this topic. */
-export function targetCodecOf(batch: BatchView, rules: AppendRules): number {
+export function targetCodecOf(batch: HeaderFields, rules: AppendRules): number {
   return rules.targetCodec === CODEC_OF_PRODUCER ? batch.codec : rules.targetCodec
 }
 

@@ -1,13 +1,14 @@
 import { assert, type Compute, type ComputeTask } from '@samsa/base'
 import { CODEC_LZ4, CODEC_NONE } from '../../compression/codec.ts'
 import { DecompressedTooLargeError } from '../../compression/errors.ts'
-import type { CheckedBatch } from '../batch-checks.ts'
+import type { CheckedBatch, RecordStatistics } from '../batch-checks.ts'
+import { type BatchBuffer, BatchHeader } from '../batch-header.ts'
 import { BatchView } from '../batch.ts'
 import type { BatchTools } from '../builder.ts'
-import { LOG_APPEND_TIME } from '../layout.ts'
+import { LOG_APPEND_TIME, RECORD_BATCH_OVERHEAD } from '../layout.ts'
 import { patchMaxTimestamp, patchVerifiedMaxTimestamp } from '../patch.ts'
-import { RecordWalk } from '../walker.ts'
-import { checkHeader, checkSegment, checkSize } from './header.ts'
+import { RecordWalk, walkRecords } from '../walker.ts'
+import { checkHeader, checkSegment, checkSize, isValidHeader } from './header.ts'
 import type { ValidationOutcome } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 import { checkHeaderInSteps, walkInSteps } from './steps.ts'
@@ -84,6 +85,7 @@ export class BatchValidator {
   readonly #tools: BatchTools
   readonly #compute: Pick<Compute, 'shouldOffload'>
   readonly #view = new BatchView(new Uint8Array(0))
+  readonly #header = new BatchHeader()
   readonly #walk = new RecordWalk()
 
   constructor(tools: BatchTools, compute: Pick<Compute, 'shouldOffload'> = NO_RELIEF) {
@@ -142,29 +144,74 @@ export class BatchValidator {
   }
 
   /**
-   * Applies the topic's rules to a batch that a network thread has checked, without reading its records. Returns
-   * undefined, and leaves the batch unchanged, if the records must be recompressed or may break a rule. The caller
-   * must then validate the batch with `begin`.
+   * Like `begin`, for a range of a request whose signed CRC is already computed. Returns undefined if the range itself
+   * may be appended, which allocates nothing.
    */
-  validateChecked(
-    bytes: Uint8Array,
+  beginAt(
+    buffer: BatchBuffer,
+    start: number,
+    end: number,
+    crc: number,
+    rules: AppendRules,
+    nowMs: number,
+  ): ValidationOutcome | DeferredValidation | undefined {
+    const header = this.#header
+    const isValid =
+      end - start >= RECORD_BATCH_OVERHEAD &&
+      isValidHeader(header.read(buffer, start), end - start, crc, rules)
+    if (isValid && header.codec === CODEC_NONE) {
+      const walk = this.#walk.begin()
+      walk.position = start + RECORD_BATCH_OVERHEAD
+      walkRecords(buffer.bytes, end, header.recordsCount, walk)
+      const isWellFormed = walk.index === header.recordsCount && walk.position === end
+      if (isWellFormed && this.#acceptInPlace(buffer, start, walk, rules, nowMs)) return undefined
+    }
+    const bytes = buffer.bytes.subarray(start, end)
+    if (!isValid) return this.begin(bytes, rules, nowMs)
+    this.#view.reset(bytes, 0)
+    const outcome = this.#finishOrDefer(bytes, rules, nowMs, this.#validateInline(rules, nowMs))
+    return outcome.kind === 'accepted' && !outcome.isRebuilt ? undefined : outcome
+  }
+
+  /**
+   * Applies the topic's rules to a batch that a network thread has checked, without reading its records. Returns
+   * false, and leaves the batch unchanged, if it must be recompressed or may break a rule. `begin` must then decide.
+   */
+  acceptChecked(
+    buffer: BatchBuffer,
+    start: number,
     checked: CheckedBatch,
     rules: AppendRules,
     nowMs: number,
-  ): ValidationOutcome | undefined {
-    const view = this.#view
-    const rejection = checkHeader(bytes, rules, undefined, view)
-    if (rejection !== undefined) return rejection
-    if (view.codec !== targetCodecOf(view, rules)) return undefined
-    if (checked.decompressedBytes > rules.decompressedBytesMax) return undefined
-    // The size of the largest record is not known here, but it is below that of all records together.
-    if (checked.decompressedBytes > rules.decompressedRecordBytesMax) return undefined
-    const largest = checkWalkStatistics(view, checked, rules, nowMs)
-    if (largest === undefined) return undefined
-    const kept = keepRecords(largest, rules, nowMs)
-    patchVerifiedMaxTimestamp(bytes, kept.maxTimestamp, rules.timestampType, this.#tools.checksum)
-    // The batch already has this max timestamp, so `#applyResult` does not compute the CRC.
-    return this.#applyResult(bytes, rules, nowMs, kept)
+  ): boolean {
+    const header = this.#header.read(buffer, start)
+    return (
+      isValidHeader(header, header.sizeBytes, header.crc | 0, rules) &&
+      checked.decompressedBytes <= rules.decompressedBytesMax &&
+      // The size of the largest record is not known here, but it is below that of all records together.
+      checked.decompressedBytes <= rules.decompressedRecordBytesMax &&
+      this.#acceptInPlace(buffer, start, checked, rules, nowMs)
+    )
+  }
+
+  /** Finishes the validation of the batch in `#header`, if the totals of its records prove all of them valid. */
+  #acceptInPlace(
+    { bytes }: BatchBuffer,
+    start: number,
+    statistics: RecordStatistics,
+    rules: AppendRules,
+    nowMs: number,
+  ): boolean {
+    const header = this.#header
+    if (header.codec !== targetCodecOf(header, rules)) return false
+    const largest = checkWalkStatistics(header, statistics, rules, nowMs)
+    if (largest === undefined || checkSegment(rules, header.sizeBytes) !== undefined) return false
+    const isCreateTime = rules.timestampType !== LOG_APPEND_TIME && !header.isLogAppendTime
+    if (isCreateTime && largest.timestamp === header.maxTimestamp) return true
+    const { maxTimestamp } = keepRecords(largest, rules, nowMs)
+    const batch = bytes.subarray(start, start + header.sizeBytes)
+    patchVerifiedMaxTimestamp(batch, maxTimestamp, rules.timestampType, this.#tools.checksum)
+    return true
   }
 
   /** Finishes validating a batch, given the result of checking its records on a worker thread. */
