@@ -1,4 +1,5 @@
 import { assert, type Completion, type Lease, type Piece } from '@samsa/base'
+import type { WriterChunks } from '@samsa/protocol'
 import type { RequestMetrics } from '../metrics/request-metrics.ts'
 import { RequestTimes } from '../metrics/request-times.ts'
 import type { Connection } from '../connection/connection.ts'
@@ -93,15 +94,23 @@ export class ActiveRequest<Services> {
     }
   }
 
-  respond(pieces: readonly Piece[], sizeBytes: number): void {
+  respond(pieces: readonly Piece[], sizeBytes: number, chunks: WriterChunks): void {
     if (!this.#markResponded()) return
     const { context } = this
     this.times?.responded()
     const { clientCounts } = this.connection
     if (clientCounts !== undefined) clientCounts.sentBytes += sizeBytes
     this.#heldBytes = this.connection.memory?.addResponse(context.apiKey, pieces, sizeBytes) ?? 0
-    this.connection.respond(this.#slot, context.apiKey, this.served.order, pieces, sizeBytes, () =>
-      this.#sent(),
+    this.connection.respond(
+      this.#slot,
+      context.apiKey,
+      this.served.order,
+      pieces,
+      sizeBytes,
+      () => {
+        chunks.release(pieces)
+        this.#sent()
+      },
     )
   }
 

@@ -22,6 +22,7 @@ import {
   type ServedVersions,
   STEP_ELEMENTS,
   Writer,
+  WriterChunks,
 } from '@samsa/protocol'
 import type { Connection } from '../connection/connection.ts'
 import type { OrderRule } from '../connection/effect-gate.ts'
@@ -66,7 +67,8 @@ export class Dispatcher<Services extends DispatcherServices> {
   readonly #intercept: Interceptor | undefined
   readonly #logger: Logger
   readonly #requestLogger: Logger
-  readonly #writer = new Writer()
+  readonly #chunks = new WriterChunks()
+  readonly #writer = new Writer({ chunks: this.#chunks })
   readonly #large: LargeMessages
   readonly #versionsOf: (apiKey: number) => ServedVersions | undefined
   readonly #metrics: RequestMetrics | undefined
@@ -348,7 +350,7 @@ export class Dispatcher<Services extends DispatcherServices> {
   ): void {
     active.context.charge?.encoded(sizeBytes, pausedMs)
     if (this.#requestLogger.isEnabled('debug')) this.#logRequest(active, sizeBytes)
-    active.respond(pieces, sizeBytes)
+    active.respond(pieces, sizeBytes, this.#chunks)
   }
 
   #logRequest({ context, served }: ActiveRequest<Services>, responseBytes: number): void {

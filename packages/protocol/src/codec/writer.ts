@@ -4,11 +4,11 @@ import { textBytes, throwRange } from './limits.ts'
 import type { Records } from './records.ts'
 import type { UnknownTaggedField } from './tagged-field.ts'
 import { UuidCache } from './uuid.ts'
+import { CHUNK_BYTES, WriterChunk, type WriterChunks } from './writer-chunks.ts'
 
 /** Record data smaller than this is copied into the writer's own buffer, which saves a separate socket write. */
 export const RECORDS_COPY_BYTES_MAX = 8_192
 
-const CHUNK_BYTES = 65_536
 const SHORT_TEXT_MAX = 48
 const TWO_32 = 4_294_967_296
 /** More elements than any message has, and still a small integer for V8. */
@@ -25,6 +25,8 @@ export interface Gap {
 export interface WriterOptions {
   /** Size of each write buffer; default 64 KiB. Use a small size if the writer encodes only one small message. */
   readonly chunkBytes?: number
+  /** Supplies the write buffers, if the writer's owner releases the messages that it has sent. */
+  readonly chunks?: WriterChunks
   /** Record data smaller than this is copied; default `RECORDS_COPY_BYTES_MAX`. */
   readonly copyBytesMax?: number
   /** Accept a bigint in any int64 field. Used only to check test vectors. */
@@ -35,15 +37,16 @@ export interface WriterOptions {
  * Writes Kafka's primitive types, big endian, into chunks of memory that it owns. The result is a list of pieces:
  * slices of chunks, and large record buffers, which are not copied.
  *
- * Returned bytes are never overwritten: a chunk is filled front to back across many messages and dropped when full,
- * so pieces stay valid however long a socket takes to send them. One writer can encode any number of messages in
- * sequence.
+ * Returned bytes are not overwritten unless they are released to `WriterChunks`: a chunk is filled front to back across
+ * many messages, so pieces stay valid however long a socket takes to send them. One writer can encode any number of
+ * messages in sequence.
  */
 export class Writer {
   /** How many more array elements a response encodes before it leaves gaps. Each message starts without a limit. */
   allowance: number = UNLIMITED
   gaps: Gap[] | null = null
   #openTags = 0
+  #current: WriterChunk
   #chunk: Buffer
   #view: DataView
   /** Cached length of the write buffer, which is cheaper to read than its `length` property. */
@@ -60,15 +63,18 @@ export class Writer {
   #frameAt = 0
   /** Cache of encoded UUIDs. It is created on first use, because many writers never write a UUID. */
   #uuids: UuidCache | null = null
+  readonly #chunks: WriterChunks | undefined
   readonly #chunkBytes: number
   readonly #copyBytesMax: number
   readonly #isExact: boolean
 
   constructor(options?: WriterOptions) {
     this.#chunkBytes = options?.chunkBytes ?? CHUNK_BYTES
-    this.#chunk = Buffer.allocUnsafeSlow(this.#chunkBytes)
-    this.#view = viewOf(this.#chunk)
-    this.#limit = this.#chunkBytes
+    this.#chunks = options?.chunks
+    this.#current = this.#chunks?.take() ?? new WriterChunk(this.#chunkBytes)
+    this.#chunk = this.#current.bytes
+    this.#view = this.#current.view
+    this.#limit = this.#chunk.length
     this.#copyBytesMax = options?.copyBytesMax ?? RECORDS_COPY_BYTES_MAX
     this.#isExact = options?.isExact ?? false
   }
@@ -99,10 +105,9 @@ export class Writer {
   /** Ends the message and returns its buffers and file ranges, which the caller then owns. */
   finishPieces(): Piece[] {
     this.#frameChunk?.writeInt32BE(this.sizeBytes - 4, this.#frameAt)
+    this.#endPiece()
     const pieces = this.#pieces
-    if (this.#position > this.#start) pieces.push(this.#chunk.subarray(this.#start, this.#position))
     this.#pieces = []
-    this.#start = this.#position
     this.reset()
     return pieces
   }
@@ -445,6 +450,7 @@ export class Writer {
     const size = this.#position - this.#start
     if (size === 0) return
     this.#pieces.push(this.#chunk.subarray(this.#start, this.#position))
+    this.#current.holds++
     this.#piecesBytes += size
     this.#start = this.#position
   }
@@ -458,15 +464,23 @@ export class Writer {
    * Completed slices still point into the old buffer.
    */
   #grow(size: number): void {
+    const chunks = this.#chunks
+    // A tagged field must stay in one buffer until its size is written.
+    if (chunks !== undefined && this.#openTags === 0) this.#endPiece()
     const written = this.#position - this.#start
-    const chunk = Buffer.allocUnsafeSlow(Math.max(this.#chunkBytes, 2 * (written + size)))
+    this.#current =
+      chunks !== undefined && written + size <= CHUNK_BYTES
+        ? chunks.take()
+        : new WriterChunk(Math.max(this.#chunkBytes, 2 * (written + size)))
+    const chunk = this.#current.bytes
     chunk.set(this.#chunk.subarray(this.#start, this.#position), 0)
     if (this.#frameChunk === this.#chunk && this.#frameAt >= this.#start) {
       this.#frameChunk = chunk
       this.#frameAt -= this.#start
     }
+    chunks?.releaseBytes(this.#chunk)
     this.#chunk = chunk
-    this.#view = viewOf(chunk)
+    this.#view = this.#current.view
     this.#limit = chunk.byteLength
     this.#start = 0
     this.#position = written
@@ -487,8 +501,4 @@ function uvarintBytes(value: number): number {
   let size = 1
   for (let rest = value >>> 7; rest > 0; rest >>>= 7) size++
   return size
-}
-
-function viewOf(chunk: Buffer): DataView {
-  return new DataView(chunk.buffer, chunk.byteOffset, chunk.byteLength)
 }
