@@ -21,17 +21,17 @@ test('a block that a reader holds is not recycled, and nothing is cached when al
   const chunks = new TailChunks()
   const half = new Uint8Array(TAIL_BLOCK_BYTES / 2).fill(7)
   for (let at = 0; at < 4; at += 1) cache.add(chunks, half, at, at + 1)
-  const held = chunks.at(chunks.indexOf(0))!
-  held.block.holds += 1
+  const held = chunks.blockAt(chunks.indexOf(0))!
+  held.holds += 1
   for (let at = 4; at < 8; at += 1) cache.add(chunks, new Uint8Array(half.length), at, at + 1)
-  expect([held.block.generation, held.block.bytes[0]]).toEqual([held.generation, 7])
+  expect([held.generation, held.bytes[0]]).toEqual([0, 7])
   expect(cache.heldBlocks).toBe(1)
 
-  const other = chunks.at(chunks.indexOf(7))!
-  other.block.holds += 1
+  const other = chunks.blockAt(chunks.indexOf(7))!
+  other.holds += 1
   cache.add(chunks, new Uint8Array(half.length), 8, 9)
   expect(chunks.length).toBe(0)
-  other.block.release()
+  other.release()
   cache.add(chunks, half, 9, 10)
   expect(chunks.indexOf(9)).toBeGreaterThanOrEqual(0)
 })
@@ -49,6 +49,19 @@ test('batches that were recycled, skipped or never cached are not found', () => 
   expect(other.length).toBe(0)
 })
 
+test('the list of cached batches stays short and exact while a reader holds its oldest block', () => {
+  const cache = new TailCache(3 * TAIL_BLOCK_BYTES)
+  const chunks = new TailChunks()
+  const batch = new Uint8Array(TAIL_BLOCK_BYTES / 16)
+  cache.add(chunks, batch, 0, 2)
+  chunks.blockAt(0)!.holds += 1
+  for (let at = 2; at < 640; at += 2) cache.add(chunks, batch, at, at + 2)
+  expect(chunks.length).toBeLessThan(100)
+  for (let at = 576; at < 640; at += 1)
+    expect(chunks.baseOffsetAt(chunks.indexOf(at))).toBe(at - (at % 2))
+  expect([chunks.indexOf(575), chunks.indexOf(640)]).toEqual([-1, -1])
+})
+
 test('idle cache blocks are freed unless a reader holds them', () => {
   let pass = (): void => {}
   const cache = new TailCache(4 * TAIL_BLOCK_BYTES, (callback) => (pass = callback))
@@ -56,7 +69,7 @@ test('idle cache blocks are freed unless a reader holds them', () => {
   const block = new Uint8Array(TAIL_BLOCK_BYTES).fill(7)
   cache.add(old, block, 0, 1)
   cache.add(held, block, 0, 1)
-  const holding = held.at(0)!.block
+  const holding = held.blockAt(0)!
   holding.holds += 1
   pass()
   cache.add(fresh, block, 0, 1)

@@ -4,7 +4,9 @@ export const TAIL_BLOCK_BYTES = 1_048_576
 
 /** A block of tail cache memory. It is filled once from front to back, then recycled as a whole. */
 export class TailBlock {
-  bytes: Uint8Array
+  /** The memory of `bytes`. Views are created faster from here. */
+  buffer: ArrayBufferLike = Buffer.allocUnsafeSlow(TAIL_BLOCK_BYTES).buffer
+  bytes: Uint8Array = new Uint8Array(this.buffer)
   usedBytes = 0
   /** Number of unsent responses that use bytes from this cache block. The block is not recycled until this is 0. */
   holds = 0
@@ -15,10 +17,6 @@ export class TailBlock {
   generation = 0
   /** Whether this tail cache block was written to since the last scan for idle blocks. */
   isFresh = false
-
-  constructor() {
-    this.bytes = Buffer.allocUnsafeSlow(TAIL_BLOCK_BYTES)
-  }
 
   release(): void {
     assert(this.holds > 0, 'a tail cache block was released more often than it was held')
@@ -38,6 +36,7 @@ export class TailBlock {
   free(): void {
     this.recycle()
     this.bytes = EMPTY
+    this.buffer = EMPTY.buffer
   }
 }
 

@@ -48,7 +48,7 @@ export class TailCache {
     const start = block.usedBytes
     copyBytes(bytes, block.bytes, start)
     block.usedBytes += bytes.length
-    chunks.add(block, start, bytes.length, baseOffset, nextOffset)
+    chunks.add(block, start, block.usedBytes, baseOffset, nextOffset)
   }
 
   #blockFor(sizeBytes: number): TailBlock | undefined {

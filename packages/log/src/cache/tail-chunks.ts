@@ -1,111 +1,110 @@
 import type { TailBlock } from './tail-block.ts'
 
-/** A partition's index of its cached batches merges adjacent batches into one entry up to this size, to stay short. */
+/** Batches that are adjacent in memory share a chunk up to this size, which keeps the list of chunks short. */
 const CHUNK_BYTES_MAX = 32_768
-/** A partition's index of its cached batches is pruned once this many entries point to evicted data. */
-const STALE_CHUNKS_MAX = 64
+/** Evicted chunks are looked for whenever this many have been added. */
+const PRUNE_INTERVAL = 16
 
-/** Consecutive whole batches of one partition, stored in one tail cache block. */
-export interface TailChunk {
-  readonly block: TailBlock
-  readonly generation: number
-  readonly start: number
-  end: number
-  readonly baseOffset: number
-  nextOffset: number
-}
+/** The positions of a chunk's numbers in its row. */
+const GENERATION = 0
+const START = 1
+const END = 2
+const BASE_OFFSET = 3
+const NEXT_OFFSET = 4
+const ROW_LENGTH = 5
 
 /**
- * Tracks where a partition's newest batches are in the tail cache. The cached batches are contiguous and reach to
- * the log end.
+ * Tracks where a partition's newest batches are in the tail cache. They are contiguous and reach to the log end. A
+ * chunk is a run of whole batches in one block. It is a row of numbers, because an object would live just long
+ * enough to be copied by the garbage collector. An index is valid until the next `add`, `dropBelow` or `clear`.
  */
 export class TailChunks {
-  #chunks: TailChunk[] = []
-  /** Index of the first chunk of batches that is still cached. The memory of earlier chunks has been reused. */
+  #blocks: TailBlock[] = []
+  #rows: number[] = []
+  /** The chunks before this index are no longer cached. */
   #first = 0
 
   get length(): number {
-    return this.#chunks.length - this.#first
+    return this.#blocks.length - this.#first
   }
 
   clear(): void {
-    this.#chunks = []
+    this.#blocks = []
+    this.#rows = []
     this.#first = 0
   }
 
   /** Drops the cached batches that start below the given offset, because they no longer match the log. */
   dropBelow(offset: number): void {
-    while (this.length > 0 && this.#chunks[this.#first]!.baseOffset < offset) this.#first += 1
-    this.#dropStale()
+    while (this.length > 0 && this.baseOffsetAt(this.#first) < offset) this.#first += 1
+    this.#dropEvicted()
   }
 
-  add(
-    block: TailBlock,
-    start: number,
-    sizeBytes: number,
-    baseOffset: number,
-    nextOffset: number,
-  ): void {
-    const last = this.#chunks.at(-1)
-    if (last !== undefined && last.nextOffset !== baseOffset) this.clear()
-    else if (last !== undefined && canExtend(last, block, start, sizeBytes)) {
-      last.end += sizeBytes
-      last.nextOffset = nextOffset
+  add(block: TailBlock, start: number, end: number, baseOffset: number, nextOffset: number): void {
+    const last = this.#blocks.length - 1
+    if (this.length === 0 || this.nextOffsetAt(last) !== baseOffset) this.clear()
+    else if (
+      this.endAt(last) === start &&
+      this.blockAt(last) === block &&
+      end - this.startAt(last) <= CHUNK_BYTES_MAX
+    ) {
+      this.#rows[last * ROW_LENGTH + END] = end
+      this.#rows[last * ROW_LENGTH + NEXT_OFFSET] = nextOffset
       return
-    }
-    this.#dropStale()
-    const { generation } = block
-    this.#chunks.push({
-      block,
-      generation,
-      start,
-      end: start + sizeBytes,
-      baseOffset,
-      nextOffset,
-    })
+    } else if (last % PRUNE_INTERVAL === PRUNE_INTERVAL - 1) this.#dropEvicted()
+    this.#blocks.push(block)
+    this.#rows.push(block.generation, start, end, baseOffset, nextOffset)
   }
 
   /** Returns the index of the chunk that contains `offset`, or −1 if it is not cached. */
   indexOf(offset: number): number {
-    this.#dropStale()
-    let low = this.#first
-    let high = this.#chunks.length - 1
+    let high = this.#blocks.length - 1
+    let low = high
+    // Most readers are a few chunks from the end, so the search widens from there.
+    for (let step = 1; low > this.#first && this.baseOffsetAt(low) > offset; step *= 2) {
+      high = low - 1
+      low -= step
+    }
+    low = Math.max(low, this.#first)
     while (low <= high) {
       const middle = (low + high) >>> 1
-      if (this.#chunks[middle]!.baseOffset <= offset) low = middle + 1
+      if (this.baseOffsetAt(middle) <= offset) low = middle + 1
       else high = middle - 1
     }
-    if (high < this.#first) return -1
-    return offset < this.#chunks[high]!.nextOffset ? high : -1
+    if (high < this.#first || this.blockAt(high) === undefined) return -1
+    return offset < this.nextOffsetAt(high) ? high : -1
   }
 
-  /**
-   * Returns the cached chunk of batches at this index, or undefined past the last chunk. Start from an index that
-   * `indexOf` returned, because earlier chunks may have been evicted.
-   */
-  at(index: number): TailChunk | undefined {
-    return this.#chunks[index]
+  /** Returns undefined past the last chunk, or if the chunk's block has been recycled. */
+  blockAt(index: number): TailBlock | undefined {
+    if (index >= this.#blocks.length) return undefined
+    const block = this.#blocks[index]!
+    return block.generation === this.#rows[index * ROW_LENGTH + GENERATION] ? block : undefined
   }
 
-  #dropStale(): void {
-    let first = this.#first
-    for (; first < this.#chunks.length; first += 1) {
-      const chunk = this.#chunks[first]!
-      if (chunk.block.generation === chunk.generation) break
-    }
-    this.#first = first
-    if (first >= STALE_CHUNKS_MAX || first === this.#chunks.length) {
-      this.#chunks = this.#chunks.slice(first)
-      this.#first = 0
-    }
+  startAt(index: number): number {
+    return this.#rows[index * ROW_LENGTH + START]!
   }
-}
 
-function canExtend(last: TailChunk, block: TailBlock, start: number, sizeBytes: number): boolean {
-  return (
-    last.block === block &&
-    last.generation === block.generation &&
-    last.end === start &&
-    last.end - last.start + sizeBytes <= CHUNK_BYTES_MAX
-  )
+  endAt(index: number): number {
+    return this.#rows[index * ROW_LENGTH + END]!
+  }
+
+  baseOffsetAt(index: number): number {
+    return this.#rows[index * ROW_LENGTH + BASE_OFFSET]!
+  }
+
+  nextOffsetAt(index: number): number {
+    return this.#rows[index * ROW_LENGTH + NEXT_OFFSET]!
+  }
+
+  /** Checks the middle chunk, because a slow reader may keep the oldest one cached for long. */
+  #dropEvicted(): void {
+    const middle = this.#blocks.length >>> 1
+    if (this.#first <= middle && this.blockAt(middle) !== undefined) return
+    this.#first = Math.max(this.#first, middle)
+    this.#blocks.splice(0, this.#first)
+    this.#rows.splice(0, this.#first * ROW_LENGTH)
+    this.#first = 0
+  }
 }

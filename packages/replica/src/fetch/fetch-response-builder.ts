@@ -6,7 +6,6 @@ import {
   type FetchResponse,
   type FetchResponseTopic,
   type FetchResponseTopicPartition,
-  type Records,
 } from '@samsa/protocol'
 import type { Requester } from '../requester.ts'
 import type { FetchPartition } from './fetch-partition.ts'
@@ -98,7 +97,7 @@ export class FetchResponseBuilder {
       abortedTransactions:
         partition.isErroneous || (this.#isReadCommitted && !isError) ? abortedIn(read) : null,
       preferredReadReplica: partition.preferredReadReplica,
-      records: recordsOf(read),
+      records: read ?? EMPTY_RECORDS,
       unknownTaggedFields: null,
     }
     if (isError) this.#addErrorDetails(partition, response)
@@ -134,12 +133,6 @@ export function fetchResponseOf(errorCode: number, sessionId: number): FetchResp
     nodeEndpoints: [],
     unknownTaggedFields: null,
   }
-}
-
-function recordsOf(read: LogRead | undefined): Records {
-  if (read === undefined) return EMPTY_RECORDS
-  const { pieces, sizeBytes, span } = read
-  return { pieces, sizeBytes, span }
 }
 
 function abortedIn(read: LogRead | undefined): AbortedTransactions {
