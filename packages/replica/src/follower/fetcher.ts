@@ -1,4 +1,4 @@
-import type { Frame, NodeId, Timer } from '@samsa/base'
+import { type Frame, type NodeId, type Timer, TurnQueue } from '@samsa/base'
 import { type ClientConnection, ClientError } from '@samsa/client/connection'
 import {
   BatchChecks,
@@ -12,6 +12,7 @@ import { FollowerSession } from './core/follower-session.ts'
 import { LeaderConnection, type LeaderConnectionOptions } from './leader-connection.ts'
 import { requestLeaderRanges } from './leader-ranges.ts'
 import { FetchWatchdog } from './fetch-watchdog.ts'
+import { LogUse } from './log-use.ts'
 import type { PartitionFetcher, PartitionFetcherOwner } from './partition-fetcher.ts'
 import { requestTierStarts } from './tier-start.ts'
 import { ThrottledPartitions, type ThrottledPartitionsOptions } from './throttled-partitions.ts'
@@ -44,12 +45,11 @@ const TRUNCATION_WAIT_MS = 25
  * next request waits until the previous response is fully written, so at most one response is held in memory.
  */
 export class ReplicaFetcher implements PartitionFetcherOwner {
+  readonly appends: LogUse = new LogUse()
+  readonly written: TurnQueue = new TurnQueue()
   readonly #options: FetcherOptions
   readonly #leaderConnection: LeaderConnection
   readonly #session: FollowerSession<PartitionFetcher>
-  /**
-   * All of this fetcher's partitions, in the order in which they get space in a Fetch response that cannot hold all.
-   */
   readonly #members = new Set<PartitionFetcher>()
   /** Partitions that cannot be fetched right now. */
   readonly #inactive = new Set<PartitionFetcher>()
@@ -64,6 +64,7 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   #retryTimer: Timer | undefined
   #retryAtMs = Infinity
   #wake: (() => void) | undefined
+  #lastOrder = 0
   #isRunning = false
   #isClosed = false
 
@@ -79,6 +80,7 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
 
   add(replication: PartitionFetcher): void {
     this.#members.add(replication)
+    replication.order = ++this.#lastOrder
     replication.begin(this)
     this.onChange(replication)
     this.#leaderConnection.resetBackoff()
@@ -217,7 +219,9 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   #nextRequest(version: number): FetchRequest {
     const { nodeId, settings } = this.#options
     const hasState = version >= REPLICA_STATE_VERSION
-    const members = this.#session.isNew ? this.#members : this.#changed
+    const members = this.#session.isNew
+      ? [...this.#members].sort((one, other) => one.order - other.order)
+      : this.#changed
     const { postponed, request: part } = this.#session.next(members)
     const request = fetchRequest({
       ...part,
@@ -261,7 +265,6 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   ): Promise<Uint8Array | undefined> {
     const { clock } = this.#options
     const checks = frame?.batchChecks && new BatchChecks(frame.bytes, frame.batchChecks)
-    const writes: Promise<void>[] = []
     let turnBytes = 0
     let records: Uint8Array | undefined
     try {
@@ -278,24 +281,19 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
           this.#throttled.count(replication, response.records?.sizeBytes ?? 0)
           const bytes = response.records?.pieces[0]
           const verifiedBytes = (bytes && checks?.findVerifiedBytes(bytes)) ?? 0
-          const write = replication.onResponse(position, response, verifiedBytes)
-          if (write !== undefined) {
-            writes.push(write)
+          if (replication.onResponse(position, response, verifiedBytes)) {
             records = bytes
-            this.#moveToEnd(replication)
-          }
-          this.onChange(replication)
+            replication.order = ++this.#lastOrder
+            // The append reports its change when it ends, which is before the next request.
+            this.#throttled.update(replication)
+          } else this.onChange(replication)
         }
       }
     } finally {
       // Wait even after an exception: the caller releases the memory that these writes read.
-      if (writes.length > 0) await Promise.all(writes)
+      if (!this.appends.isFree) await new Promise<void>((resolve) => this.appends.whenFree(resolve))
     }
     return records
-  }
-
-  #moveToEnd(replication: PartitionFetcher): void {
-    if (this.#members.delete(replication)) this.#members.add(replication)
   }
 
   #awaitRetry(atMs: number): void {

@@ -9,9 +9,11 @@ import {
   type Offset,
   offset,
   partitionName,
+  type TurnJob,
+  type TurnQueue,
   type Uuid,
 } from '@samsa/base'
-import type { AppendEntry, PartitionLog } from '@samsa/log'
+import type { AppendOutcome, PartitionLog } from '@samsa/log'
 import {
   BatchView,
   type Checksum,
@@ -52,6 +54,8 @@ const MISSED_MARKER =
 const UNKNOWN_EPOCHS = "this replica's log has leader epochs that the cluster metadata has lost"
 const UNFINISHED =
   'the local log had a gap or was otherwise unusable at startup, or an earlier copy was interrupted'
+
+type AppendEffect = Extract<FetchEffect, { kind: 'append' }>
 
 /** Services shared by all partition fetchers of a node. */
 export interface PartitionFetcherTools {
@@ -95,6 +99,10 @@ export interface FollowerState {
 
 /** The replica fetcher that sends this partition's Fetch requests to the leader. */
 export interface PartitionFetcherOwner {
+  /** Counts the appends that still need the bytes of the current Fetch response. */
+  readonly appends: LogUse
+  /** Completes the written appends in one loop, once their logs have finished their own work. */
+  readonly written: TurnQueue
   /** Notifies the fetcher that the partition's fetch state or log has changed other than through a Fetch response. */
   onChange(replication: PartitionFetcher): void
 }
@@ -104,7 +112,7 @@ export interface PartitionFetcherOwner {
  * this class applies them to the log. Once stopped, it starts no new work, but log operations may still be in
  * flight (see `LogUse`).
  */
-export class PartitionFetcher implements SessionMember {
+export class PartitionFetcher implements SessionMember, TurnJob {
   /** If set, the follower fetches all of the leader's local records, because their copies may be damaged. */
   hasFailedTierStart = false
   readonly partition: FollowedPartition
@@ -116,6 +124,8 @@ export class PartitionFetcher implements SessionMember {
   /** The leader's high watermark minus the local log end offset; −1 until the leader has responded. */
   lag = -1
   isOver = false
+  /** Partitions get space in a full fetch in this order, lowest first. */
+  order = 0
   resendToken: object
   /** Monotonic time at which this partition may be fetched again after a backoff. */
   retryAtMs = 0
@@ -134,6 +144,14 @@ export class PartitionFetcher implements SessionMember {
   #owner: PartitionFetcherOwner | undefined
   #state: FetchState = FETCHING
   #hasAppended = false
+  /** The append in flight: the response that it came from, its size, and its result. */
+  #response: FetchResponseTopicPartition | undefined
+  #appendBytes = 0
+  #appendErrorCode: number = ErrorCode.NONE
+  readonly #onWritten = ({ errorCode }: AppendOutcome): void => {
+    this.#appendErrorCode = errorCode
+    this.#owner!.written.add(this)
+  }
 
   constructor(
     partition: FollowedPartition,
@@ -188,25 +206,24 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Applies this partition's part of a Fetch response. Returns undefined if there is nothing to append. Otherwise
-   * resolves once the records are written and their buffer can be reused. The CRCs in the first `verifiedBytes` of the
-   * records are known to be valid.
+   * Applies this partition's part of a Fetch response. Returns true if that has started an append. The CRCs in the
+   * first `verifiedBytes` of the records are known to be valid.
    */
   onResponse(
     { fetchOffset }: FetchPosition,
     response: FetchResponseTopicPartition,
     verifiedBytes: number,
-  ): Promise<void> | undefined {
-    if (this.isOver || this.phase !== 'fetching') return undefined
+  ): boolean {
+    if (this.isOver || this.phase !== 'fetching') return false
     const { appendQueueBytes, logEndOffset } = this.#log
     const hasLogChanged = logEndOffset !== fetchOffset || appendQueueBytes > 0
     const step = hasLogChanged
       ? onLogChanged(this.#state, this.#params)
       : onResponse(this.#state, this.#log, response, this.#params, verifiedBytes)
     this.#enter(step)
-    if (step.effect.kind === 'append') return this.#append(step.effect, response)
+    if (step.effect.kind === 'append') this.#append(step.effect, response)
     if (step.effect.kind === 'keepUp') this.#keepUp(response)
-    return undefined
+    return step.effect.kind === 'append'
   }
 
   /** Truncates or empties the follower's log as needed, now that the leader's log start and end offsets are known. */
@@ -295,31 +312,77 @@ export class PartitionFetcher implements SessionMember {
     logger.log('warn', message, { ...fields, reason: effect.warning })
   }
 
-  async #append(
-    { bytes, hasGap, restartOffset }: Extract<FetchEffect, { kind: 'append' }>,
+  #append(batches: AppendEffect, response: FetchResponseTopicPartition): void {
+    const { bytes, hasGap, restartOffset } = batches
+    if (!this.#hasAppended || restartOffset >= 0 || (hasGap && this.#log.config.isCompacted))
+      return void this.#appendOrRecopy(batches, response)
+    this.#tombstones.onRecords(this.leader, this.#isEmpty(response))
+    this.#write(bytes, response)
+  }
+
+  /** The first batches from a leader, and those after a gap, may show that the log cannot simply be continued. */
+  async #appendOrRecopy(
+    { bytes, hasGap, restartOffset }: AppendEffect,
     response: FetchResponseTopicPartition,
   ): Promise<void> {
-    const { leaderEpoch } = this
+    const { appends } = this.#owner!
+    appends.begin()
     await this.#work(async () => {
       if (restartOffset >= 0) await this.#startAt(restartOffset)
-      const { config, localLogStartOffset, logEndOffset } = this.#log
-      const isEmpty = logEndOffset <= Math.max(localLogStartOffset, response.logStartOffset)
+      const { isCompacted } = this.#log.config
+      const isEmpty = this.#isEmpty(response)
       this.#tombstones.onRecords(this.leader, isEmpty)
-      if (hasGap && config.isCompacted && !isEmpty && (await this.#mayHaveMissedTombstones())) {
+      if (hasGap && isCompacted && !isEmpty && (await this.#mayHaveMissedTombstones())) {
         return this.#recopy(offset(response.logStartOffset), MISSED_TOMBSTONES)
       }
       if (this.isOver) return
       if (!isEmpty && this.#mayMissMarker(bytes)) return this.#saveAndRecopy(MISSED_MARKER)
-      const errorCode = await appended(this.#log, { origin: 'replication', leaderEpoch, bytes })
+      this.#write(bytes, response)
+    })
+    appends.end()
+  }
+
+  #isEmpty({ logStartOffset }: FetchResponseTopicPartition): boolean {
+    return this.#log.logEndOffset <= Math.max(this.#log.localLogStartOffset, logStartOffset)
+  }
+
+  #write(bytes: Uint8Array, response: FetchResponseTopicPartition): void {
+    this.#use.begin()
+    this.#owner!.appends.begin()
+    this.#response = response
+    this.#appendBytes = bytes.length
+    try {
+      const { leaderEpoch } = this
+      this.#log.append({ origin: 'replication', leaderEpoch, bytes }, this.#onWritten)
+    } catch (error) {
+      this.#onException(error)
+      this.#endWrite()
+    }
+  }
+
+  /** Completes an append that the log has written or rejected. */
+  runTurn(): void {
+    const errorCode = this.#appendErrorCode
+    try {
       this.#hasAppended ||= errorCode === ErrorCode.NONE
-      if (errorCode === ErrorCode.NONE) this.#tools.traffic.bytesIn += bytes.length
+      if (errorCode === ErrorCode.NONE) this.#tools.traffic.bytesIn += this.#appendBytes
       if (this.isOver) return
       if (errorCode === ErrorCode.NONE) this.#enter(onAppended())
       else this.#onLogError(errorCode)
       // Apply the leader's high watermark and log start offset even if the disk is full, because advancing the log
       // start offset frees space.
-      if (!this.isOver) this.#keepUp(response)
-    })
+      if (!this.isOver) this.#keepUp(this.#response!)
+    } catch (error) {
+      this.#onException(error)
+    } finally {
+      this.#endWrite()
+    }
+  }
+
+  #endWrite(): void {
+    this.#response = undefined
+    this.#endWork()
+    this.#owner!.appends.end()
   }
 
   /** A damaged replica leads only after a restart, and only if no other replica is in the ISR or ELR. */
@@ -458,9 +521,17 @@ export class PartitionFetcher implements SessionMember {
     try {
       await run()
     } catch (error) {
-      if (!(error instanceof BrokerError)) this.#fail(error)
-      else if (!this.isOver) this.#onLogError(ErrorCode.KAFKA_STORAGE_ERROR)
+      this.#onException(error)
     }
+    this.#endWork()
+  }
+
+  #onException(error: unknown): void {
+    if (!(error instanceof BrokerError)) this.#fail(error)
+    else if (!this.isOver) this.#onLogError(ErrorCode.KAFKA_STORAGE_ERROR)
+  }
+
+  #endWork(): void {
     this.#use.end()
     if (!this.isOver) this.#owner?.onChange(this)
   }
@@ -542,13 +613,6 @@ export class PartitionFetcher implements SessionMember {
     }
     this.#use.end()
   }
-}
-
-/** Appends batches to the log and resolves with the error code. */
-function appended(log: PartitionLog, entry: AppendEntry): Promise<number> {
-  return new Promise((resolve) => {
-    log.append(entry, ({ errorCode }) => resolve(errorCode))
-  })
 }
 
 /**

@@ -239,8 +239,8 @@ export function onPauseOver(state: FetchState): FetchState {
   return { ...state, phase: 'fetching' }
 }
 
-function written(state: FetchState, effect: FetchEffect): FetchStep {
-  return { state: { ...state, phase: 'writing' }, effect }
+function written({ failures, lastWarning }: FetchState, effect: FetchEffect): FetchStep {
+  return { state: { phase: 'writing', failures, lastWarning }, effect }
 }
 
 function failed(state: FetchState, what: string, { backOffMs }: FollowerFetchParams): FetchStep {

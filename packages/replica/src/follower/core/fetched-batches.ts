@@ -67,7 +67,8 @@ export function checkFetched(
     if (!(error instanceof BrokerError)) throw error
     fault = error.message
   }
-  return { bytes: bytes.subarray(0, sizeBytes), restartOffset, hasGap, fault }
+  const accepted = sizeBytes === bytes.length ? bytes : bytes.subarray(0, sizeBytes)
+  return { bytes: accepted, restartOffset, hasGap, fault }
 }
 
 function faultOf(
