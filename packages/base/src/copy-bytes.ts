@@ -2,6 +2,8 @@ import { assert } from './errors.ts'
 
 /** Below this size, `TypedArray.set` is faster than a call into Node.js, even for shared memory. */
 const NATIVE_COPY_BYTES_MIN = 512
+/** The global `Buffer` is a getter, which is slow to call for each copy. */
+const bufferMethods = Buffer.prototype as Buffer
 
 /**
  * Copies `source` into `target` at `position`, like `target.set(source, position)`. The two must not overlap. Use it
@@ -17,7 +19,7 @@ export function copyBytes(source: Uint8Array, target: Uint8Array, position: numb
     return
   }
   // `fill` is the only method of `Buffer` that always uses `memcpy`; `copy` calls `set` for a whole array.
-  Buffer.prototype.fill.call(target, source, position, position + source.length)
+  bufferMethods.fill.call(target, source, position, position + source.length)
 }
 
 /**
@@ -32,7 +34,7 @@ export function copyRange(
   position: number,
 ): void {
   if (start === 0 && end === source.length) return copyBytes(source, target, position)
-  const copiedBytes: number = Buffer.prototype.copy.call(source, target, position, start, end)
+  const copiedBytes: number = bufferMethods.copy.call(source, target, position, start, end)
   assert(copiedBytes === end - start, 'a copied range must be within its source and its target')
 }
 

@@ -1,3 +1,4 @@
+import { RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { AppendTable } from '../append-table.ts'
 import type { AppendDone, AppendEntry, AppendOutcome } from '../types.ts'
 
@@ -14,6 +15,8 @@ export class AppendQueue {
   head = 0
   tail = 0
   sizeBytes = 0
+  /** Keeps the compiler from removing the reads of `prefetchHeaders`. */
+  prefetched = 0
 
   get length(): number {
     return this.tail - this.head
@@ -24,6 +27,17 @@ export class AppendQueue {
     this.rows[this.tail] = row
     this.tail += 1
     this.sizeBytes += table.sizeOf(row)
+  }
+
+  /** Loads the first appends' headers into the CPU's cache. In a loop this short, the cache misses overlap. */
+  prefetchHeaders(count: number): void {
+    for (let index = this.head; index < this.head + count; index++) {
+      const { buffers, starts } = this.tables[index]!
+      const row = this.rows[index]!
+      const { view } = buffers[row]!
+      this.prefetched ^=
+        view.getInt8(starts[row]!) ^ view.getInt8(starts[row]! + RECORD_BATCH_OVERHEAD - 1)
+    }
   }
 
   /** Removes the oldest append. The queue must not be empty. */

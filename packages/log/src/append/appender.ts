@@ -55,6 +55,8 @@ export class Appender implements TurnJob {
   #isGathering = false
   /** Thousands of logs take seconds to open on a healthy disk, so only those whose turn has come wait for the disk. */
   #isQueuedToOpen = false
+  /** Whether `DiskWaits` is timing this queue. */
+  #isWaiting = false
   #plan: AppendPlan | undefined
 
   constructor(host: AppendHost) {
@@ -116,10 +118,15 @@ export class Appender implements TurnJob {
 
   /** A slow metadata log delays no client's append, and the KRaft leader watches its own writes. */
   #beginWait(): void {
+    if (this.#isWaiting || this.#isQueuedToOpen || !this.#isBusy || this.#queue.length === 0) return
     const { environment, identity } = this.#core
-    if (this.#isQueuedToOpen) return
-    if (this.#isBusy && this.#queue.length > 0 && identity.topic !== CLUSTER_METADATA)
-      environment.diskWaits.begin(this)
+    this.#isWaiting = identity.topic !== CLUSTER_METADATA
+    if (this.#isWaiting) environment.diskWaits.begin(this)
+  }
+
+  #endWait(): void {
+    if (this.#isWaiting) this.#core.environment.diskWaits.end(this)
+    this.#isWaiting = false
   }
 
   /**
@@ -164,7 +171,7 @@ export class Appender implements TurnJob {
   async #open(): Promise<void> {
     const core = this.#core
     this.#isQueuedToOpen = true
-    core.environment.diskWaits.end(this)
+    this.#endWait()
     try {
       await core.identity.directory.appendOpenings.run(async () => {
         this.#isQueuedToOpen = false
@@ -282,7 +289,7 @@ export class Appender implements TurnJob {
   /** Makes the results of the appends at the front of the queue final, in order. */
   #settle(count: number): void {
     const queue = this.#queue
-    const { environment, logStartOffset } = this.#core
+    const { logStartOffset } = this.#core
     this.#plan = undefined
     this.#write.release()
     let sizeBytes = 0
@@ -302,7 +309,7 @@ export class Appender implements TurnJob {
         this.#onCallbackFailed(error)
       }
     }
-    environment.diskWaits.end(this)
+    this.#endWait()
     try {
       this.#host.onDequeued(sizeBytes, recordCount)
     } catch (error) {

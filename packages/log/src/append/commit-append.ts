@@ -16,6 +16,7 @@ export function commitAppend(core: LogCore, queue: AppendQueue, plan: AppendPlan
   const nowSeconds = environment.producerMemory.nowSeconds()
   let { latestEpoch } = epochs
   let batchCount = 0
+  queue.prefetchHeaders(plan.takenCount)
   for (let index = head; index < head + plan.takenCount; index++) {
     const table = tables[index]!
     const row = rows[index]!

@@ -35,6 +35,7 @@ export function planAppend(state: AppendState, queue: AppendQueue, nowMs: number
   const { tables, rows, head } = queue
   const end = Math.min(queue.tail, head + bounds.groupPiecesMax)
   const isReplicated = tables[head]!.origin === 'replication'
+  queue.prefetchHeaders(end - head)
   const planner = new AppendPlanner(state, nowMs)
   for (let index = head; index < end; index++) {
     const table = tables[index]!
@@ -90,10 +91,10 @@ class AppendPlanner implements AppendPlan {
   sizeBytes = 0
   readonly #state: AppendState
   readonly #nowMs: number
-  #endOffset: number
+  #endOffset = 0
   #firstTimestamp: number
   /** A lower bound on the room in the indexes, because a batch adds at most one entry. */
-  #indexRoom: number
+  #indexRoom = 0
 
   constructor(state: AppendState, nowMs: number) {
     const { segment } = state

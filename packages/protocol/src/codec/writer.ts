@@ -174,8 +174,9 @@ export class Writer {
     if (!Number.isSafeInteger(value)) return this.#int64Beyond(value)
     this.#ensure(8)
     const at = this.#position
-    this.#view.setInt32(at, (value - (value >>> 0)) / TWO_32)
-    this.#view.setInt32(at + 4, value)
+    // V8 stops inlining a `setInt32` call for good once it has had to truncate a value.
+    this.#view.setInt32(at, ((value - (value >>> 0)) / TWO_32) | 0)
+    this.#view.setInt32(at + 4, value | 0)
     this.#position = at + 8
   }
 
@@ -394,7 +395,7 @@ export class Writer {
 
   #put32(value: number): void {
     this.#ensure(4)
-    this.#view.setInt32(this.#position, value)
+    this.#view.setInt32(this.#position, value | 0)
     this.#position += 4
   }
 

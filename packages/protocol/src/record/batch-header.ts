@@ -37,8 +37,8 @@ export class BatchBuffer {
   /** Sets a batch's base offset and leader epoch. The CRC covers neither, so it stays valid. */
   setOffsets(position: number, baseOffset: number, leaderEpoch: number): void {
     const { view } = this
-    view.setInt32(position + BASE_OFFSET_OFFSET, baseOffset / UINT32)
-    view.setInt32(position + BASE_OFFSET_OFFSET + 4, baseOffset)
+    view.setInt32(position + BASE_OFFSET_OFFSET, (baseOffset / UINT32) | 0)
+    view.setInt32(position + BASE_OFFSET_OFFSET + 4, baseOffset | 0)
     view.setInt32(position + PARTITION_LEADER_EPOCH_OFFSET, leaderEpoch)
   }
 }
