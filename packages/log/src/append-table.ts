@@ -83,9 +83,7 @@ export class AppendTable {
   }
 
   bytesOf(row: number): Uint8Array {
-    const { bytes } = this.buffers[row]!
-    if (this.sizeOf(row) === bytes.length) return bytes
-    return bytes.subarray(this.starts[row], this.ends[row])
+    return this.buffers[row]!.subarray(this.starts[row]!, this.ends[row]!)
   }
 
   sizeOf(row: number): number {

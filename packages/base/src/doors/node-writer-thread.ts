@@ -18,7 +18,7 @@ const BUFFER_BYTES = 8 * 1024 * 1024
 /** A larger write is not worth copying to the writer thread: the thread pool's cost per call hardly matters for it. */
 const WRITE_BYTES_MAX = 1024 * 1024
 /** Pieces that are smaller on average are copied even from shared memory, which is cheaper than referring to them. */
-const REFERENCED_BYTES_MIN = 2048
+const REFERENCED_BYTES_MIN = 256
 /** A writer thread keeps every block of shared memory that it has written from alive, so their number is limited. */
 const BLOCKS_MAX = 16
 const CACHE_LINE_BYTES = 64

@@ -223,9 +223,7 @@ export class Appender implements TurnJob {
     assert(plan !== undefined, 'a log write completed, but no append was in progress')
     if (error !== null) return this.#wait(this.#undo(plan, error))
     this.watch.noteWrite()
-    const startOffset = this.#core.logEndOffset
     commitAppend(this.#core, this.#queue, plan)
-    this.#write.cacheTail(this.#queue, plan, startOffset)
     if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(plan))
     this.#host.onAppended()
     this.#settle(plan.takenCount)
@@ -291,7 +289,6 @@ export class Appender implements TurnJob {
     const queue = this.#queue
     const { logStartOffset } = this.#core
     this.#plan = undefined
-    this.#write.release()
     let sizeBytes = 0
     let recordCount = 0
     for (let left = count; left > 0; left--) {

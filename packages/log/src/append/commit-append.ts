@@ -11,9 +11,12 @@ const header = new BatchHeader()
  * place where an append changes that state.
  */
 export function commitAppend(core: LogCore, queue: AppendQueue, plan: AppendPlan): void {
-  const { bounds, environment, epochs, producerState, segment } = core
+  const { bounds, environment, epochs, producerState, segment, tailChunks } = core
   const { tables, rows, head } = queue
-  const nowSeconds = environment.producerMemory.nowSeconds()
+  const nowMs = environment.clock.monotonicMs()
+  const nowSeconds = environment.producerMemory.nowSeconds(nowMs)
+  const hasTailReaders = nowMs - core.lastTailReadMs <= environment.limits.tailCacheIdleMsMax
+  if (!hasTailReaders && tailChunks.length > 0) tailChunks.clear()
   let { latestEpoch } = epochs
   let batchCount = 0
   queue.prefetchHeaders(plan.takenCount)
@@ -22,7 +25,13 @@ export function commitAppend(core: LogCore, queue: AppendQueue, plan: AppendPlan
     const row = rows[index]!
     if (!table.isAccepted(row)) continue
     const buffer = table.buffers[row]!
-    for (let at = table.starts[row]!; at < table.ends[row]!; at += header.sizeBytes) {
+    const start = table.starts[row]!
+    const end = table.ends[row]!
+    const endOffset = (table.lastOffsets[row]! + 1) as Offset
+    if (hasTailReaders)
+      environment.tailCache.add(tailChunks, buffer.bytes, core.logEndOffset, endOffset, start, end)
+    core.logEndOffset = endOffset
+    for (let at = start; at < end; at += header.sizeBytes) {
       header.read(buffer, at)
       segment.indexBatch(header, segment.sizeBytes, bounds.indexIntervalBytes)
       segment.sizeBytes += header.sizeBytes
@@ -38,7 +47,6 @@ export function commitAppend(core: LogCore, queue: AppendQueue, plan: AppendPlan
     }
   }
   core.sizeBytes += plan.sizeBytes
-  core.logEndOffset = (header.lastOffset + 1) as Offset
   producerState.endOffset = core.logEndOffset
   if (environment.appendLoad.isHeavy) environment.writeBack.appended(segment)
   else segment.writtenBackTo = segment.sizeBytes

@@ -1,12 +1,10 @@
-import { copyRange, DiskError, type Lease, type Offset } from '@samsa/base'
+import { DiskError } from '@samsa/base'
 import { CLUSTER_METADATA, isInternalTopic } from '@samsa/protocol'
 import { CLOSED } from '../files/file-table.ts'
 import type { LogCore } from '../core/log-core.ts'
 import type { AppendQueue } from './append-queue.ts'
 import type { AppendPlan } from './plan-append.ts'
 
-/** Appends that are smaller on average are copied into one buffer, which costs less than passing each one on. */
-const SEPARATE_BYTES_MIN = 4096
 const NO_PIECES: readonly Uint8Array[] = []
 
 /**
@@ -20,8 +18,6 @@ export class GroupWrite {
   readonly #onWritten: (error: DiskError | null, bytes: number) => void
   /** The metadata log and the coordinators' topics have timeouts, so they must not wait behind bulk writes. */
   readonly #isInternal: boolean
-  /** The buffer into which small appends were copied. */
-  #joined: Lease | undefined
   /** The bytes that are still to be written. */
   #pieces = NO_PIECES
   #position = 0
@@ -41,7 +37,7 @@ export class GroupWrite {
    */
   start(queue: AppendQueue, plan: AppendPlan): void {
     const { environment, segment } = this.#core
-    this.#pieces = this.#collect(queue, plan)
+    this.#pieces = piecesOf(queue, plan)
     this.#position = segment.sizeBytes
     this.#left = plan.sizeBytes
     const { appendLoad, limits, inlineWrites } = environment
@@ -49,50 +45,6 @@ export class GroupWrite {
     const isSmall = plan.sizeBytes <= limits.writeNowBytesMax
     if (isSmall && !appendLoad.isHeavy && inlineWrites.begin()) this.#writeNow()
     else this.#write()
-  }
-
-  /** Adds a committed write, which began at `startOffset`, to the tail cache if the log is being read at its end. */
-  cacheTail({ tables, rows, head }: AppendQueue, plan: AppendPlan, startOffset: Offset): void {
-    const { environment, lastTailReadMs, logEndOffset, tailChunks } = this.#core
-    const { clock, limits, tailCache } = environment
-    if (lastTailReadMs === Number.NEGATIVE_INFINITY) return
-    if (clock.monotonicMs() - lastTailReadMs > limits.tailCacheIdleMsMax) {
-      if (tailChunks.length > 0) tailChunks.clear()
-      return
-    }
-    if (this.#joined !== undefined)
-      return tailCache.add(tailChunks, this.#joined.bytes, startOffset, logEndOffset)
-    let baseOffset: number = startOffset
-    for (let index = head; index < head + plan.takenCount; index++) {
-      const table = tables[index]!
-      const row = rows[index]!
-      if (!table.isAccepted(row)) continue
-      tailCache.add(tailChunks, table.bytesOf(row), baseOffset, table.lastOffsets[row]! + 1)
-      baseOffset = table.lastOffsets[row]! + 1
-    }
-  }
-
-  /** Frees the memory of a write that has ended. */
-  release(): void {
-    this.#joined?.release()
-    this.#joined = undefined
-  }
-
-  #collect({ tables, rows, head }: AppendQueue, plan: AppendPlan): Uint8Array[] {
-    const { acceptedCount, sizeBytes, takenCount } = plan
-    if (acceptedCount > 1 && sizeBytes < acceptedCount * SEPARATE_BYTES_MIN)
-      this.#joined = this.#core.environment.memory.leaseShared(sizeBytes)
-    const joined = this.#joined?.bytes
-    const pieces = joined === undefined ? [] : [joined]
-    for (let index = head, at = 0; index < head + takenCount; index++) {
-      const table = tables[index]!
-      const row = rows[index]!
-      if (!table.isAccepted(row)) continue
-      if (joined === undefined) pieces.push(table.bytesOf(row))
-      else copyRange(table.buffers[row]!.bytes, table.starts[row]!, table.ends[row]!, joined, at)
-      at += table.sizeOf(row)
-    }
-    return pieces
   }
 
   #writeNow(): void {
@@ -153,6 +105,15 @@ export class GroupWrite {
     this.#pieces = NO_PIECES
     this.#done(error)
   }
+}
+
+function piecesOf({ tables, rows, head }: AppendQueue, plan: AppendPlan): Uint8Array[] {
+  const pieces = new Array<Uint8Array>(plan.acceptedCount)
+  for (let index = head, count = 0; count < pieces.length; index++) {
+    const table = tables[index]!
+    if (table.isAccepted(rows[index]!)) pieces[count++] = table.bytesOf(rows[index]!)
+  }
+  return pieces
 }
 
 /** Returns the parts of the buffers that remain to be written after a partial write. */

@@ -61,8 +61,8 @@ export class ProducerMemory {
   }
 
   /** Whole seconds fit into an entry without an allocation. */
-  nowSeconds(): number {
-    return Math.ceil(this.clock.monotonicMs() / 1000) | 0
+  nowSeconds(nowMs: number = this.clock.monotonicMs()): number {
+    return Math.ceil(nowMs / 1000) | 0
   }
 
   /** Returns a limit of its own for a state that is rebuilt, read and dropped. */

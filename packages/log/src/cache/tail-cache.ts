@@ -1,4 +1,4 @@
-import { copyBytes } from '@samsa/base'
+import { copyRange } from '@samsa/base'
 import { TAIL_BLOCK_BYTES, TailBlock } from './tail-block.ts'
 import type { TailChunks } from './tail-chunks.ts'
 
@@ -35,19 +35,26 @@ export class TailCache {
   }
 
   /**
-   * Appends batches to a partition's cached batches by copying them. They cover the offsets `[baseOffset,
-   * nextOffset)`.
+   * Copies the batches in `bytes[from, to)` to the end of a partition's cached batches. They cover the offsets
+   * `[baseOffset, nextOffset)`.
    */
-  add(chunks: TailChunks, bytes: Uint8Array, baseOffset: number, nextOffset: number): void {
-    const block = this.#blockFor(bytes.length)
+  add(
+    chunks: TailChunks,
+    bytes: Uint8Array,
+    baseOffset: number,
+    nextOffset: number,
+    from: number = 0,
+    to: number = bytes.length,
+  ): void {
+    const block = this.#blockFor(to - from)
     if (block === undefined) {
       chunks.clear()
       return
     }
     block.isFresh = true
     const start = block.usedBytes
-    copyBytes(bytes, block.bytes, start)
-    block.usedBytes += bytes.length
+    copyRange(bytes, from, to, block.bytes, start)
+    block.usedBytes += to - from
     chunks.add(block, start, block.usedBytes, baseOffset, nextOffset)
   }
 

@@ -28,10 +28,17 @@ const UINT32 = 4_294_967_296
 export class BatchBuffer {
   readonly bytes: Uint8Array
   readonly view: DataView
+  readonly #memory: ArrayBufferLike
 
   constructor(bytes: Uint8Array) {
     this.bytes = bytes
-    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+    this.#memory = bytes.buffer
+    this.view = new DataView(this.#memory, bytes.byteOffset, bytes.length)
+  }
+
+  /** Like `bytes.subarray`, but without its slow look-up of the underlying memory. */
+  subarray(start: number, end: number): Uint8Array {
+    return new Uint8Array(this.#memory, this.bytes.byteOffset + start, end - start)
   }
 
   /** Sets a batch's base offset and leader epoch. The CRC covers neither, so it stays valid. */
