@@ -3,7 +3,7 @@ import { assert } from './errors.ts'
 /** Below this size, `TypedArray.set` is faster than a call into Node.js, even for shared memory. */
 const NATIVE_COPY_BYTES_MIN = 512
 /** The global `Buffer` is a getter, which is slow to call for each copy. */
-const bufferMethods = Buffer.prototype as Buffer
+const bufferMethods = Buffer.prototype
 
 /**
  * Copies `source` into `target` at `position`, like `target.set(source, position)`. The two must not overlap. Use it
