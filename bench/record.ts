@@ -8,10 +8,14 @@ const RESULTS = new URL('results.json', import.meta.url)
 export const RECORD_HELP =
   'write the results to bench/results.json, the source of docs/performance.md'
 
+/** Returns the runs in bench/results.json by their benchmark's name. */
+export function readRuns(): Record<string, Record<string, unknown>> {
+  return JSON.parse(readFileSync(RESULTS, 'utf8')) as Record<string, Record<string, unknown>>
+}
+
 /** Replaces one benchmark's run in bench/results.json. */
 export function recordRun(name: string, run: object): void {
-  const results = JSON.parse(readFileSync(RESULTS, 'utf8')) as object
-  writeFileSync(RESULTS, `${JSON.stringify({ ...results, [name]: run }, null, 2)}\n`)
+  writeFileSync(RESULTS, `${JSON.stringify({ ...readRuns(), [name]: run }, null, 2)}\n`)
   progress('wrote bench/results.json: run pnpm format and pnpm generate')
 }
 
@@ -30,7 +34,7 @@ export async function recordTable(
 /** Returns the command line of this benchmark, without the options for files, whose paths are specific to one machine. */
 export function describeCommand(): string {
   return `pnpm bench ${process.argv.slice(2).join(' ')}`.replaceAll(
-    / --(out|markdown|tarball|commit)[ =]\S+/g,
+    / --(out|markdown|tarball|commit|before)[ =]\S+/g,
     '',
   )
 }

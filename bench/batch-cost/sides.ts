@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ClusterProcesses } from '@samsa/test/cluster-processes'
-import { assignRoundRobin, withAdmin, withTopic } from '../cluster/clients.ts'
+import { assignToAllBrokers, withTopic } from '../cluster/clients.ts'
 import { DELETE_SOON, startSamsa } from '../compare/compared-brokers.ts'
 import { runTool } from '../compare/run-tool.ts'
 import { installOtherProgram, type SamsaProgram, samsaProgram } from '../compare/samsa-program.ts'
@@ -52,9 +52,7 @@ export async function startSamsaSide(program: SamsaProgram, setup: SideSetup): P
   const nodes = await (setup.nodes === 1 ? startNode : startCluster)(program, setup)
   const { bootstrap, directories, pids } = nodes
   const run = async (timing: LoadTiming): Promise<ShapeResult> => {
-    const { brokers } = await withAdmin(bootstrap, (admin) => admin.describeCluster())
-    const ids = brokers.map(({ nodeId }) => nodeId)
-    const assignment = assignRoundRobin(ids, shape.partitions, setup.nodes)
+    const assignment = await assignToAllBrokers(bootstrap, setup.nodes, shape.partitions)
     const options = { ...LOAD_DEFAULTS, ...timing, pids, pid: pids[0], skipsStallProbe: true }
     const result = await withTopic(bootstrap, assignment, async ({ name }, admin) =>
       'consumerGroups' in shape

@@ -63,6 +63,19 @@ export function assignRoundRobin(
   )
 }
 
+/** Builds a replica assignment in which every broker has a replica of every partition. */
+export async function assignToAllBrokers(
+  bootstrap: string,
+  brokerCount: number,
+  partitions: number,
+): Promise<ReplicaAssignment> {
+  const ids = await eventually(`the cluster has ${brokerCount} brokers`, async () => {
+    const { brokers } = await withAdmin(bootstrap, (admin) => admin.describeCluster())
+    return brokers.length === brokerCount ? brokers.map(({ nodeId }) => nodeId) : undefined
+  })
+  return assignRoundRobin(ids, partitions, brokerCount)
+}
+
 /** Creates a topic, waits until all partitions have leaders and full ISRs, runs the callback, and deletes the topic. */
 export function withTopic<Result>(
   bootstrap: string,

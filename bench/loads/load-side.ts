@@ -27,8 +27,10 @@ export interface LoadSide {
   readonly roundInterval?: number
   /** Replaces the warm-up limits of the plan. */
   readonly warmUp?: WarmUpLimits
-  /** Fills the logs after the warm-up, so that retention deletes segments from the first round on. */
-  readonly fill?: (label: string) => Promise<void>
+  /** Replaces `run` during the warm-up, in which the disk need not become idle between windows. */
+  readonly runWindow?: (seconds: number) => Promise<ShapeResult>
+  /** Brings the logs from their state after the warm-up to the one in which every side starts its rounds. */
+  readonly prepareLogs?: (label: string) => Promise<void>
   /** Measures one round. Resolves when the round has left the disk idle. */
   run(seconds: number, leadInSeconds: number): Promise<ShapeResult>
   close(): Promise<void>

@@ -57,7 +57,7 @@ export async function measureInterleaved(
   const results: SideRounds[] = []
   for (const side of sides) {
     const warmUp = await warmUpSide(load, side, side.warmUp ?? plan.warmUp)
-    await side.fill?.(`${load}: ${side.name}`)
+    await side.prepareLogs?.(`${load}: ${side.name}`)
     results.push({ name: side.name, warmUp, rounds: [] })
   }
   for (let round = 0; round < plan.rounds || plan.needsAnotherRound?.(results) === true; round++) {
@@ -90,7 +90,7 @@ export async function warmUpSide(
 ): Promise<WarmUp> {
   const label = `${load}: ${side.name}`
   const runWindow = async (seconds: number): Promise<number> =>
-    (await side.run(seconds, 0)).megabytesPerSecond
+    (await (side.runWindow?.(seconds) ?? side.run(seconds, 0))).megabytesPerSecond
   const warmUp = await warmUntilSteady(label, side.pids, limits, runWindow)
   progress(`${label}: warmed up for ${describeWarmUp(warmUp)}`)
   return warmUp

@@ -6,16 +6,18 @@
  * that it rolls, and a round lasts for several rolls of every partition.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import { createBenchTopic, whenInSync, withAdmin } from '../cluster/clients.ts'
+import type { Admin, ReplicaAssignment } from '@samsa/client'
+import { assignToAllBrokers, createBenchTopic, whenInSync, withAdmin } from '../cluster/clients.ts'
 import type { BenchCluster } from '../cluster/clusters.ts'
 import { saturateLeaders } from '../cluster/leader-load.ts'
 import type { ComparedBroker } from '../compare/compared-brokers.ts'
 import { progress } from '../progress.ts'
 import { BenchTopics } from '../saturate/bench-topics.ts'
+import { measureClientLoad } from '../saturate/client-load.ts'
 import { readDiskStats } from '../saturate/disk-stats.ts'
-import type { ShapeResult } from '../saturate/measure-loads.ts'
+import type { LoadTiming, ShapeResult } from '../saturate/measure-loads.ts'
 import { LOAD_DEFAULTS, prepareShape } from '../saturate/run-shape.ts'
-import type { WorkloadShape } from '../saturate/shapes.ts'
+import { REAL_SHAPE, type WorkloadShape } from '../saturate/shapes.ts'
 import type { LoadTarget } from '../saturate/target.ts'
 import { CLUSTER_ASSIGNMENT, flushDisk, type LoadSide, waitForIdleDisk } from './load-side.ts'
 import { buildRetentionConfigs, checkRetention, SEGMENTS_PER_PARTITION } from './retention.ts'
@@ -55,25 +57,47 @@ export async function openSustainedLoad(
   })
 }
 
+/** The nodes of a cluster, or a single broker. */
+type Nodes = Pick<BenchCluster, 'bootstrap' | 'dataDirectories' | 'name' | 'pids'>
+
 /** Prepares acks=all produce rounds on a cluster, whose nodes together keep `retainedBytes`. */
-export async function openSustainedClusterLoad(
-  cluster: BenchCluster,
-  retainedBytes: number,
-): Promise<LoadSide> {
-  const { bootstrap, dataDirectories, name } = cluster
+export function openSustainedClusterLoad(cluster: Nodes, retainedBytes: number): Promise<LoadSide> {
   const pids = cluster.pids()
-  const bytesPerNode = retainedBytes / pids.length
-  const configs = buildRetentionConfigs(bytesPerNode, CLUSTER_ASSIGNMENT.length)
-  const topic = await withAdmin(bootstrap, (admin) =>
-    createBenchTopic(admin, CLUSTER_ASSIGNMENT, configs),
+  return openReplicatedLoad(
+    cluster,
+    CLUSTER_ASSIGNMENT,
+    retainedBytes / pids.length,
+    async (admin, topic, timing) =>
+      saturateLeaders(await whenInSync(admin, topic), admin, { ...timing, pids }),
   )
+}
+
+/** Prepares the load of a real cluster. Each node has a replica of every partition, and keeps `retainedBytes`. */
+export async function openRealLoad(nodes: Nodes, retainedBytes: number): Promise<LoadSide> {
+  const assignment = await assignToAllBrokers(
+    nodes.bootstrap,
+    nodes.pids().length,
+    REAL_SHAPE.partitions,
+  )
+  return openReplicatedLoad(nodes, assignment, retainedBytes, (admin, topic, timing) =>
+    measureClientLoad(REAL_SHAPE, admin, topic, { ...timing, pids: nodes.pids() }),
+  )
+}
+
+async function openReplicatedLoad(
+  nodes: Nodes,
+  assignment: ReplicaAssignment,
+  bytesPerNode: number,
+  measure: (admin: Admin, topic: string, timing: LoadTiming) => Promise<ShapeResult>,
+): Promise<LoadSide> {
+  const { bootstrap, dataDirectories, name } = nodes
+  const configs = buildRetentionConfigs(bytesPerNode, assignment.length)
+  const topic = await withAdmin(bootstrap, (admin) => createBenchTopic(admin, assignment, configs))
   return sustain(dataDirectories, bytesPerNode, {
     name,
-    pids,
+    pids: nodes.pids(),
     run: (seconds, warmUpSeconds) =>
-      withAdmin(bootstrap, async (admin) =>
-        saturateLeaders(await whenInSync(admin, topic), admin, { pids, seconds, warmUpSeconds }),
-      ),
+      withAdmin(bootstrap, (admin) => measure(admin, topic, { seconds, warmUpSeconds })),
     close: async () => {
       await withAdmin(bootstrap, (admin) => admin.deleteTopic(topic))
       await waitForIdleDisk(dataDirectories)
@@ -94,26 +118,48 @@ export function sustain(
   const estimateSeconds = (bytes: number): number =>
     total.bytes === 0 ? 0 : (bytes * total.seconds) / total.bytes
   let secondsMin = 0
-  const run = async (seconds: number, leadInSeconds: number): Promise<ShapeResult> => {
-    const result = await side.run(Math.max(seconds, secondsMin), leadInSeconds)
+  const produce = async (seconds: number, leadInSeconds = 0): Promise<ShapeResult> => {
+    const result = await side.run(seconds, leadInSeconds)
     total.bytes += result.payloadBytes
     total.seconds += result.seconds
-    await finishDiskWork(directories[0]!)
     for (const directory of directories) await checkRetention(side.name, directory, retainedBytes)
     return result
   }
-  const fill = async (label: string): Promise<void> => {
+  const run = async (seconds: number, leadInSeconds: number): Promise<ShapeResult> => {
+    const result = await produce(Math.max(seconds, secondsMin), leadInSeconds)
+    await finishDiskWork(directories[0]!)
+    return result
+  }
+  const prepareLogs = async (label: string): Promise<void> => {
     while (total.bytes < retainedBytes) {
       progress(`${label}: filling the logs, ${((100 * total.bytes) / retainedBytes).toFixed(0)} %`)
-      await run(
+      await produce(
         Math.min(FILL_SECONDS.min + estimateSeconds(retainedBytes - total.bytes), FILL_SECONDS.max),
-        0,
       )
     }
+    await finishDiskWork(directories[0]!)
     const roundBytesMin = (ROLLS_PER_ROUND_MIN * retainedBytes) / SEGMENTS_PER_PARTITION
     secondsMin = Math.min(estimateSeconds(roundBytesMin), EXTENDED_SECONDS_MAX)
   }
-  return { ...side, run, fill }
+  return { ...side, run, runWindow: produce, prepareLogs }
+}
+
+/**
+ * Opens a side that saves the time for filling its logs, and does not extend its rounds. They start on a new topic,
+ * because otherwise only a side with a long warm-up would pay for deleting segments.
+ */
+export async function openWithEmptyLogs(open: () => Promise<LoadSide>): Promise<LoadSide> {
+  let side = await open()
+  if (side.prepareLogs === undefined) return side
+  return {
+    ...side,
+    prepareLogs: async () => {
+      await side.close()
+      side = await open()
+    },
+    run: (seconds, leadInSeconds) => side.run(seconds, leadInSeconds),
+    close: () => side.close(),
+  }
 }
 
 /** Waits for a round's write-back, its last retention check and the deletions, so that the next side pays for none. */

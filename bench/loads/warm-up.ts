@@ -1,7 +1,8 @@
+import { getPriority, setPriority } from 'node:os'
 import { median } from '../median.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
-import { cpuSecondsOfAll, jitSecondsOf } from '../saturate/process-stats.ts'
+import { cpuSecondsOfAll, jitSecondsOf, listJitThreads } from '../saturate/process-stats.ts'
 
 /** The fewest windows from which a trend is judged: two groups of three, so that each median ignores an outlier. */
 const WINDOWS_MIN = 6
@@ -11,6 +12,8 @@ const RISE_MAX = 0.05
 const FALL_MAX = 0.2
 /** A JVM counts as still compiling if its compiler threads use more than this fraction of its CPU time. */
 const JIT_SHARE_MAX = 0.05
+/** The nice value that gives a compiler thread the weight of nine other threads. */
+const JIT_WARM_UP_PRIORITY = -10
 const WINDOW_SECONDS_MIN = 0.5
 /** A window may write to a topic without retention, so this limit also bounds the disk space. */
 const WINDOW_SECONDS_MAX = 4
@@ -79,13 +82,26 @@ export async function warmUntilSteady(
     const seconds = planNextWindow(windows, limits)
     if (seconds === undefined) break
     const [jitBefore, cpuBefore] = [jitSeconds(), cpuSecondsOfAll(pids)]
-    const rate = await runWindow(seconds)
+    setJitPriority(pids, JIT_WARM_UP_PRIORITY)
+    const rate = await runWindow(seconds).finally(() => setJitPriority(pids, getPriority()))
     const jitShare = Math.max(0, jitSeconds() - jitBefore) / (cpuSecondsOfAll(pids) - cpuBefore)
     windows.push({ seconds, rate, jitShare })
     const jit = jitShare > 0 ? `, JIT ${(100 * jitShare).toFixed(0)} % of its CPU` : ''
     progress(`${label}: warming up, ${sumSeconds(windows)} s: rate ${rate.toFixed(0)}${jit}`)
   }
   return { seconds: sumSeconds(windows), isSteady: isSteady(windows), windows }
+}
+
+/**
+ * Under saturation, a JVM's compiler competes with dozens of busy threads, and on few cores it needs minutes to finish.
+ * A higher priority during the warm-up lets it do the same work sooner.
+ */
+function setJitPriority(pids: readonly number[], priority: number): void {
+  try {
+    for (const { id } of pids.flatMap(listJitThreads)) setPriority(id, priority)
+  } catch {
+    // Only root may raise a priority. For other users, the warm-up takes longer.
+  }
 }
 
 /** Parses the limits of a command whose `--warm-seconds` is the total for several loads, and 0 for no warm-up. */

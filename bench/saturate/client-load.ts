@@ -17,7 +17,7 @@ const COMMIT_INTERVAL_MS = 1000
 const LAG_BYTES_MAX = 64e6
 const CATCH_UP_MS_MAX = 30_000
 
-export interface ClientPlan {
+interface ClientPlan {
   readonly shape: ClientShape
   readonly batchBytes: number
   readonly topic: KnownTopic
@@ -93,12 +93,20 @@ async function planClients(
   }
 }
 
-function readEndOffsets(admin: Admin, { name, partitions }: KnownTopic): Promise<number[]> {
-  return Promise.all(partitions.map(({ partition }) => admin.endOffset({ topic: name, partition })))
+async function readEndOffsets(admin: Admin, { name, partitions }: KnownTopic): Promise<number[]> {
+  const queries = partitions.map(({ partition }) => ({
+    topic: name,
+    partition,
+    at: 'latest' as const,
+  }))
+  return (await admin.listOffsets(queries)).map((outcome) => {
+    if (!outcome.ok) throw outcome.failure
+    return outcome.value.offset
+  })
 }
 
 /** All producers and consumers of the load. A group is one consumer that assigns itself every partition. */
-export class ClientLoad implements Load {
+class ClientLoad implements Load {
   readonly #plan: ClientPlan
   readonly #producersByLeader: readonly (readonly ProduceLoad[])[]
   readonly #positionsByGroup: readonly number[][]

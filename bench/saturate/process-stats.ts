@@ -28,16 +28,22 @@ export function mainThreadUserSecondsOf(pid: number): number {
 
 /** CPU seconds of a JVM's running JIT compiler threads; 0 for any other process. */
 export function jitSecondsOf(pid: number): number {
-  let seconds = 0
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+  return listJitThreads(pid).reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0)
+}
+
+/** A JVM's running JIT compiler threads; none for any other process. */
+export function listJitThreads(pid: number): readonly { id: number; cpuSeconds: number }[] {
+  return readdirSync(`/proc/${pid}/task`).flatMap((thread) => {
     try {
       const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8')
-      if (/^\d+ \(C[12] Compiler/.test(stat)) seconds += parseCpuSeconds(stat)
+      return /^\d+ \(C[12] Compiler/.test(stat)
+        ? { id: Number(thread), cpuSeconds: parseCpuSeconds(stat) }
+        : []
     } catch {
       // The thread has exited since it was listed.
+      return []
     }
-  }
-  return seconds
+  })
 }
 
 /** CPU seconds of this process's children that have exited. */

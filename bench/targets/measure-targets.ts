@@ -3,7 +3,12 @@ import type { SamsaProgram } from '../compare/samsa-program.ts'
 import type { LoadSide } from '../loads/load-side.ts'
 import { openNamedLoad } from '../loads/named-loads.ts'
 import { measureInterleaved, type RoundsPlan, type SideRounds } from '../loads/rounds.ts'
-import { openSustainedClusterLoad, SUSTAINED_SETTINGS } from '../loads/sustained-load.ts'
+import {
+  openRealLoad,
+  openSustainedClusterLoad,
+  openWithEmptyLogs,
+  SUSTAINED_SETTINGS,
+} from '../loads/sustained-load.ts'
 import { progress } from '../progress.ts'
 import { SHAPES } from '../saturate/shapes.ts'
 import {
@@ -13,12 +18,23 @@ import {
 } from '../security/secured-brokers.ts'
 import { openSinkLoad } from '../sink/sink-load.ts'
 import { TOOL_LOADS, TOOL_SETTINGS } from '../tools/tool-loads.ts'
-import { CLUSTER_LOAD, hasConverged, type TargetSides } from './targets.ts'
+import {
+  CLUSTER_LOAD,
+  CLUSTER_LOADS,
+  hasConverged,
+  REAL_CLUSTER_LOAD,
+  REAL_LOAD,
+  type TargetSides,
+} from './targets.ts'
 
 /** Three JVMs that share the machine's cores compile their code this much more slowly than one. */
 export const CLUSTER_WARM_UP_FACTOR = 3
-/** With their start and warm-up, the clusters need the time of this many other loads. */
-const CLUSTER_TIME_SHARES = 2
+/** The time that a load needs, relative to most. The real loads include the warm-up of new JVMs. */
+const TIME_SHARES: ReadonlyMap<string, number> = new Map([
+  [REAL_LOAD, 3],
+  [REAL_CLUSTER_LOAD, 7],
+  [CLUSTER_LOAD, 2],
+])
 const SINK_ROUND_INTERVAL = 2
 const WITHOUT_NATIVE_ROUND_INTERVAL = 4
 /** A benchmark's admin connection is idle during all rounds of a consume load, which can exceed the default limit. */
@@ -29,6 +45,8 @@ export interface ConvergencePlan extends RoundsPlan {
   readonly roundsMax: number
   /** The `performance.now()` by which all loads should be done. It limits only the rounds beyond `rounds`. */
   readonly deadlineMs: number
+  /** An earlier build of Samsa, which is the third side instead of the build without native packages. */
+  readonly before?: SamsaProgram | undefined
 }
 
 export interface TargetsPlan extends ConvergencePlan {
@@ -37,6 +55,7 @@ export interface TargetsPlan extends ConvergencePlan {
   /** The build of Samsa that runs instead of Apache Kafka. */
   readonly against: SamsaProgram | undefined
   readonly hasSink: boolean
+  readonly fillsLogs: boolean
   readonly retainedBytes: number
   readonly overrides: readonly string[]
 }
@@ -45,87 +64,123 @@ type Report = (load: string, sides: TargetSides) => void
 
 /** Starts the brokers, measures the plan's loads, and reports each load as soon as it has finished. */
 export async function measureTargets(plan: TargetsPlan, report: Report): Promise<void> {
-  const remaining = plan.loads.filter((load) => load !== CLUSTER_LOAD)
+  for (const measure of [measureBrokers, measureClusters]) {
+    const remaining = plan.loads.filter(
+      (load) => CLUSTER_LOADS.includes(load) === (measure === measureClusters),
+    )
+    if (remaining.length === 0) continue
+    const measureRemaining = (): Promise<void> =>
+      measure([...remaining], plan, (load, sides) => {
+        remaining.shift()
+        report(load, sides)
+      })
+    // Apache Kafka can fail its log directory if retention deletes a segment during its flush.
+    await measureRemaining().catch((error: unknown) => {
+      progress(`FAILED: ${String(error)}. Repeating the load once, with new brokers`)
+      return measureRemaining()
+    })
+  }
+}
+
+function listBrokers({
+  against,
+  before,
+  programs,
+}: TargetsPlan): readonly ('apache' | SamsaSide)[] {
+  return [
+    against === undefined ? 'apache' : { name: `Samsa ${against.commit}`, program: against },
+    ...programs.map((program) => ({ name: `Samsa ${program.variant}`, program })),
+    ...(before === undefined ? [] : [{ name: 'Samsa before', program: before }]),
+  ]
+}
+
+function measureBrokers(
+  loads: readonly string[],
+  plan: TargetsPlan,
+  report: Report,
+): Promise<void> {
   const overrides = [
     ...SUSTAINED_SETTINGS,
     ...TOOL_SETTINGS,
     KEEP_IDLE_CONNECTIONS,
     ...plan.overrides,
   ]
-  const measureRemaining = (): Promise<void> =>
-    withSecuredBrokers({ sides: listBrokers(plan), overrides }, async (brokers) => {
-      for (; remaining[0] !== undefined; remaining.shift())
-        report(remaining[0], await measureSingleBrokers(remaining[0], brokers, plan))
-    })
-  // Apache Kafka can fail its log directory if retention deletes a segment during its flush.
-  if (remaining.length > 0) {
-    await measureRemaining().catch((error: unknown) => {
-      progress(`FAILED: ${String(error)}. Repeating the load once, with new brokers`)
-      return measureRemaining()
-    })
-  }
-  if (plan.loads.includes(CLUSTER_LOAD)) await measureClusters(plan, report)
+  return withSecuredBrokers({ sides: listBrokers(plan), overrides }, async (brokers) => {
+    for (const load of loads) {
+      const sides = await openSides(brokers, plan, (broker) => openOnBroker(load, broker, plan))
+      const plaintextProduce = SHAPES.find(({ kind, name }) => kind === 'produce' && name === load)
+      const sink =
+        plan.hasSink && plaintextProduce !== undefined
+          ? await openSinkLoad(plaintextProduce, plan.retainedBytes)
+          : undefined
+      report(load, await measureUntilConverged(load, sides, sink, plan))
+    }
+  })
 }
 
-function listBrokers({ against, programs }: TargetsPlan): readonly ('apache' | SamsaSide)[] {
-  return [
-    against === undefined ? 'apache' : { name: `Samsa ${against.commit}`, program: against },
-    ...programs.map((program) => ({ name: `Samsa ${program.variant}`, program })),
-  ]
-}
-
-async function measureSingleBrokers(
+async function openOnBroker(
   load: string,
-  brokers: readonly SecuredBroker[],
+  broker: SecuredBroker,
   plan: TargetsPlan,
-): Promise<TargetSides> {
+): Promise<LoadSide> {
   const openToolLoad = TOOL_LOADS.get(load)
-  if (openToolLoad !== undefined) {
-    const sides: LoadSide[] = []
-    for (const broker of brokers) sides.push(await openToolLoad(broker, plan))
-    return measureUntilConverged(load, sides, undefined, plan)
-  }
-  const sides = await openNamedLoad(load, brokers, plan.retainedBytes)
-  const plaintextProduce = SHAPES.find(({ kind, name }) => kind === 'produce' && name === load)
-  const sink =
-    plan.hasSink && plaintextProduce !== undefined
-      ? await openSinkLoad(plaintextProduce, plan.retainedBytes)
-      : undefined
-  return measureUntilConverged(load, sides, sink, plan)
+  if (openToolLoad !== undefined) return openToolLoad(broker, plan)
+  if (load !== REAL_LOAD) return (await openNamedLoad(load, [broker], plan.retainedBytes))[0]!
+  const nodes = { ...broker, dataDirectories: [broker.dataDirectory], pids: () => [broker.pid] }
+  return openRealLoad(nodes, plan.retainedBytes)
 }
 
-function measureClusters(plan: TargetsPlan, report: Report): Promise<void> {
+function measureClusters(
+  loads: readonly string[],
+  plan: TargetsPlan,
+  report: Report,
+): Promise<void> {
   const settings = [...SUSTAINED_SETTINGS, ...plan.overrides]
   const warmUp = {
     secondsMin: CLUSTER_WARM_UP_FACTOR * plan.warmUp.secondsMin,
     secondsMax: CLUSTER_WARM_UP_FACTOR * plan.warmUp.secondsMax,
   }
   return withCleanUp(async (clusters) => {
-    const sides: LoadSide[] = []
     for (const broker of listBrokers(plan)) {
       progress(`starting three nodes of ${broker === 'apache' ? 'Apache Kafka' : broker.name}`)
-      const cluster =
+      clusters.push(
         broker === 'apache'
           ? await startApacheCluster(settings)
-          : { ...(await startSamsaCluster(undefined, settings, broker.program)), name: broker.name }
-      clusters.push(cluster)
-      sides.push(await openSustainedClusterLoad(cluster, plan.retainedBytes))
+          : {
+              ...(await startSamsaCluster(undefined, settings, broker.program)),
+              name: broker.name,
+            },
+      )
     }
-    report(
-      CLUSTER_LOAD,
-      await measureUntilConverged(CLUSTER_LOAD, sides, undefined, { ...plan, warmUp }),
-    )
+    for (const load of loads) {
+      const open = load === CLUSTER_LOAD ? openSustainedClusterLoad : openRealLoad
+      const sides = await openSides(clusters, plan, (cluster) => open(cluster, plan.retainedBytes))
+      report(load, await measureUntilConverged(load, sides, undefined, { ...plan, warmUp }))
+    }
   })
+}
+
+async function openSides<Target>(
+  targets: readonly Target[],
+  { fillsLogs }: TargetsPlan,
+  open: (target: Target) => Promise<LoadSide>,
+): Promise<readonly LoadSide[]> {
+  const sides: LoadSide[] = []
+  for (const target of targets)
+    sides.push(await (fillsLogs ? open(target) : openWithEmptyLogs(() => open(target))))
+  return sides
 }
 
 /** Adds rounds until Samsa ÷ Apache Kafka has converged, or the load has used up its rounds or its time. */
 export async function measureUntilConverged(
   load: string,
-  [apache, samsa, withoutNative]: readonly LoadSide[],
+  [apache, samsa, third]: readonly LoadSide[],
   sink: LoadSide | undefined,
   plan: ConvergencePlan,
 ): Promise<TargetSides> {
+  const [withoutNative, before] = plan.before === undefined ? [third] : [undefined, third]
   const sides = [apache!, samsa!]
+  if (before !== undefined) sides.push(before)
   if (withoutNative !== undefined)
     sides.push({ ...withoutNative, roundInterval: WITHOUT_NATIVE_ROUND_INTERVAL })
   if (sink !== undefined) sides.push({ ...sink, roundInterval: SINK_ROUND_INTERVAL })
@@ -139,6 +194,7 @@ export async function measureUntilConverged(
     apache: results[0]!,
     samsa: results[1]!,
     withoutNative: withoutNative && results[2],
+    before: before && results[2],
     sink: sink && results.at(-1),
   }
 }
@@ -149,8 +205,6 @@ export function computeLoadDeadline(
   { deadlineMs, loads }: ConvergencePlan,
   nowMs: number,
 ): number {
-  const shares = loads
-    .slice(loads.indexOf(load))
-    .map((name) => (name === CLUSTER_LOAD ? CLUSTER_TIME_SHARES : 1))
+  const shares = loads.slice(loads.indexOf(load)).map((name) => TIME_SHARES.get(name) ?? 1)
   return nowMs + ((deadlineMs - nowMs) * shares[0]!) / shares.reduce((sum, share) => sum + share, 0)
 }

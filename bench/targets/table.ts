@@ -5,6 +5,7 @@ import {
   DISK_LIMITED_BUSY_SHARE,
   type Figure,
   isWriteBackBehind,
+  type Ratios,
   type TargetRow,
 } from './targets.ts'
 
@@ -64,8 +65,21 @@ export function formatTargetRows(row: TargetRow, against?: string): readonly (re
     cells(against === undefined ? 'Apache Kafka' : `Samsa ${against}`, row.apache),
     cells('Samsa', row.samsa),
     ...(row.withoutNative === undefined ? [] : [cells('Samsa, no native', row.withoutNative)]),
+    ...(row.before === undefined ? [] : [cells('Samsa before', row.before)]),
+    ...(row.change === undefined ? [] : [formatChange(row.load, row.change)]),
     ...(row.sink === undefined ? [] : [cells('bare sink', row.sink)]),
   ]
+}
+
+function formatChange(load: string, change: Ratios): readonly string[] {
+  const figures = FIGURES.map(([key]) => {
+    const result = checkTarget(change[key], (ratio) =>
+      key === 'megabytesPerSecond' ? ratio >= 1 : ratio <= 1,
+    )
+    return `${formatRatio(change[key])}; no worse ${result}`
+  })
+  const cells = [load, 'Samsa ÷ before', ...figures]
+  return TABLE_HEAD.map((_, column) => cells[column] ?? '')
 }
 
 function formatNumber(value: number, digits: number): string {

@@ -17,6 +17,8 @@ export interface TargetSides {
   readonly apache: SideRounds
   readonly samsa: SideRounds
   readonly withoutNative?: SideRounds | undefined
+  /** An earlier build of Samsa. */
+  readonly before?: SideRounds | undefined
   readonly sink?: SideRounds | undefined
 }
 
@@ -35,6 +37,9 @@ export interface TargetRow {
   readonly apache: SideSummary
   readonly samsa: ComparedSummary
   readonly withoutNative: ComparedSummary | undefined
+  readonly before: ComparedSummary | undefined
+  /** Samsa ÷ its earlier build. */
+  readonly change: Ratios | undefined
   readonly sink: SideSummary | undefined
   readonly isConverged: boolean
   /** Whether the disk limited the bare sink's throughput. */
@@ -42,6 +47,9 @@ export interface TargetRow {
 }
 
 export const CLUSTER_LOAD = '3 nodes acks=all'
+export const REAL_LOAD = 'real load'
+export const REAL_CLUSTER_LOAD = '3 nodes real load'
+export const CLUSTER_LOADS: readonly string[] = [REAL_CLUSTER_LOAD, CLUSTER_LOAD]
 const END_TO_END_LOAD = 'end-to-end 200B p100'
 /** The disk counts as the limit if it has requests in flight for this fraction of a round. */
 export const DISK_LIMITED_BUSY_SHARE = 0.9
@@ -54,32 +62,34 @@ const bounds = (throughput: number, cpu: number, p99?: number): Targets => ({
   ...(p99 !== undefined && { latencyP99Ms: p99 }),
 })
 
-/** The loads in the order in which they run. */
+/** The loads in the order in which they run. The real load is first, because it warms up most of a JVM's code. */
 export const TARGETS: ReadonlyMap<string, Targets | undefined> = new Map<
   string,
   Targets | undefined
 >([
+  [REAL_LOAD, bounds(2, 0.35)],
   ['produce 1KiB p12', { ...bounds(1.5, 0.55, 0.6), sinkShare: 0.9 }],
   ['produce 100B p12', { ...bounds(1.5, 0.55, 0.6), sinkShare: 0.9 }],
   ['produce 1KiB c1 p12', { ...bounds(1.5, 0.55), sinkShare: 0.9 }],
   ['produce 100B c1 p12', { ...bounds(1.5, 0.55), sinkShare: 0.9 }],
   ['produce 1KiB p1', bounds(2.5, 0.35, 0.5)],
-  ['produce 1KiB p100', bounds(2, 0.4)],
-  ['produce 1KiB lz4 p12', bounds(1.3, 0.8, 0.6)],
-  ['produce 1KiB zstd p12', bounds(1.3, 0.8, 0.6)],
-  ['consume 1KiB p12', bounds(1.3, 0.8, 0.5)],
+  ['produce 1KiB p100', bounds(2, 0.35)],
+  ['produce 1KiB lz4 p12', bounds(1.3, 0.75, 0.6)],
+  ['produce 1KiB zstd p12', bounds(1.3, 0.75, 0.6)],
+  ['consume 1KiB p12', bounds(1.3, 0.75, 0.5)],
   [END_TO_END_LOAD, { cpuSecondsPerGigabyte: 0.4, latencyP99Ms: 0.5 }],
   [PRODUCER_TOOL_LOAD, bounds(1, 0.6)],
   [CONSUMER_TOOL_LOAD, bounds(1, 0.6)],
   ['produce 1KiB p12 TLS', undefined],
   ['consume 1KiB p12 TLS', undefined],
+  [REAL_CLUSTER_LOAD, bounds(2, 0.35)],
   [CLUSTER_LOAD, bounds(2, 0.4, 0.5)],
 ])
 
 export function buildTargetRow(
   load: string,
   targets: Targets | undefined,
-  { apache, samsa, sink, withoutNative }: TargetSides,
+  { apache, before, samsa, sink, withoutNative }: TargetSides,
 ): TargetRow {
   const compare = (side: SideRounds): ComparedSummary => ({
     ...summarize(side),
@@ -93,6 +103,8 @@ export function buildTargetRow(
     apache: summarize(apache),
     samsa: compare(samsa),
     withoutNative: withoutNative && compare(withoutNative),
+    before: before && compare(before),
+    change: before && estimateRatios(samsa, before),
     sink: sinkSummary,
     isConverged: hasConverged(load, samsa, apache),
     isSinkDiskLimited: sinkSummary && sinkSummary.diskBusyShare >= DISK_LIMITED_BUSY_SHARE,
@@ -108,8 +120,8 @@ export function hasConverged(load: string, side: SideRounds, base: SideRounds): 
 
 /** Whether a side of a load with retention left so much data in the page cache that its figures are too good. */
 export function isWriteBackBehind(load: string, side: SideSummary): boolean {
-  if (load !== CLUSTER_LOAD && !load.startsWith('produce')) return false
-  const replicas = load === CLUSTER_LOAD ? 3 : 1
+  const replicas = CLUSTER_LOADS.includes(load) ? 3 : 1
+  if (replicas === 1 && load !== REAL_LOAD && !load.startsWith('produce')) return false
   return side.diskGigabytes < WRITTEN_SHARE_MIN * replicas * side.payloadGigabytes
 }
 

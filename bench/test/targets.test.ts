@@ -3,6 +3,7 @@ import { parseProgramChoice } from '../compare/samsa-program.ts'
 import type { LoadSide } from '../loads/load-side.ts'
 import { selectLoads } from '../loads/named-loads.ts'
 import { measureInterleaved } from '../loads/rounds.ts'
+import { openWithEmptyLogs } from '../loads/sustained-load.ts'
 import type { ShapeResult } from '../saturate/measure-loads.ts'
 import { computeLoadDeadline, measureUntilConverged } from '../targets/measure-targets.ts'
 import { formatTargetRows, TABLE_HEAD } from '../targets/table.ts'
@@ -64,7 +65,7 @@ test('the table has medians, ratios, targets and the stalls of all rounds, witho
   )
   expect(rows.map((cells) => cells.join(' | '))).toEqual([
     'load | Apache Kafka | 50 | 20.00 | 80.0 |  |  | 0.05 | 0.20 | 13 % | 3 | 70 | 0.25 | 0.5 s, not steady | 3',
-    'load | Samsa | 100 (1.59× [0.59–4.29]; ≥ 1.3 undecided) | 10.00 (0.63× [0.23–1.70]; ≤ 0.8 undecided) | 40.0 (0.63× [0.23–1.70]; ≤ 0.6 undecided) |  | 5.00 | 0.10 | 0.20 | 25 % | 1 | 70 | 0.25 | 0.5 s, not steady | 3, not converged',
+    'load | Samsa | 100 (1.59× [0.59–4.29]; ≥ 1.3 undecided) | 10.00 (0.63× [0.23–1.70]; ≤ 0.75 undecided) | 40.0 (0.63× [0.23–1.70]; ≤ 0.6 undecided) |  | 5.00 | 0.10 | 0.20 | 25 % | 1 | 70 | 0.25 | 0.5 s, not steady | 3, not converged',
   ])
 })
 
@@ -115,6 +116,28 @@ test.for([
     expect(rows.map((row) => row[TABLE_HEAD.indexOf('GB to disk')])).toEqual(cells)
   },
 )
+
+test('an earlier build runs in every round, and the table shows that Samsa has become slower', async () => {
+  const sides = [100, 200, 400].map((rate) => scriptedSide('side', [rate, rate, rate]))
+  const before = { variant: 'as installed', entry: '', commit: '', nativePackages: [] } as const
+  const measured = await measureUntilConverged('load', sides, undefined, { ...plan, before })
+  const rows = formatTargetRows(buildTargetRow('load', undefined, measured))
+  expect(rows.slice(2).map((cells) => cells.slice(1, 4).join(' | '))).toEqual([
+    'Samsa before | 400 (4.00× [4.00–4.00]) | 2.50 (0.25× [0.25–0.25])',
+    'Samsa ÷ before | 0.50× [0.50–0.50]; no worse missed | 2.00× [2.00–2.00]; no worse missed',
+  ])
+})
+
+test('a side with empty logs warms up on one topic, and is measured on another', async () => {
+  const calls: string[] = []
+  const topics = ['a', 'b']
+  const prepareLogs = () => Promise.reject(new Error('the logs were filled'))
+  const side = await openWithEmptyLogs(() =>
+    Promise.resolve({ ...scriptedSide(topics.shift()!, [1, 1, 1], calls), prepareLogs }),
+  )
+  await measureInterleaved('load', [side], { ...plan, warmUp: { secondsMin: 1, secondsMax: 1 } })
+  expect(calls.join('')).toBe('aabbb')
+})
 
 test('the remaining loads share the remaining time, and three nodes get a double share', () => {
   const timed = { ...plan, loads: ['a', 'b', CLUSTER_LOAD], deadlineMs: 400 }

@@ -5,6 +5,13 @@ export type Figure = 'megabytesPerSecond' | 'cpuSecondsPerGigabyte' | 'latencyP9
 /** A load of the broker's benchmark, its name in the manual, and the figure to show, by default the throughput. */
 export type ShownLoad = readonly [load: string, name: string, figure?: Figure]
 
+const REAL: ShownLoad = ['real load', 'Real-world load, one node']
+const REAL_CLUSTER: ShownLoad = ['3 nodes real load', 'Real-world load, three nodes']
+const REAL_CPU: ShownLoad = [
+  'real load',
+  'CPU time per GB of real-world load',
+  'cpuSecondsPerGigabyte',
+]
 const PRODUCE: ShownLoad = ['produce 100B p12', 'Produce 100-byte records']
 const PRODUCE_CPU: ShownLoad = [
   'produce 100B p12',
@@ -14,9 +21,11 @@ const PRODUCE_CPU: ShownLoad = [
 const CONSUME: ShownLoad = ['consume 1KiB p12', 'Consume 1 KiB records']
 const REPLICATE: ShownLoad = ['3 nodes acks=all', 'Produce to three nodes with acks=all']
 
-export const HEADLINES: readonly ShownLoad[] = [PRODUCE, PRODUCE_CPU, CONSUME, REPLICATE]
+export const HEADLINES: readonly ShownLoad[] = [REAL, REAL_CLUSTER, REAL_CPU, PRODUCE, CONSUME]
 
 export const THROUGHPUTS: readonly ShownLoad[] = [
+  REAL,
+  REAL_CLUSTER,
   PRODUCE,
   ['produce 1KiB p12', 'Produce 1 KiB records'],
   ['produce 1KiB p100', 'Produce to 100 partitions'],
@@ -29,6 +38,7 @@ export const THROUGHPUTS: readonly ShownLoad[] = [
 ]
 
 export const COSTS: readonly ShownLoad[] = [
+  REAL_CPU,
   PRODUCE_CPU,
   ['end-to-end 200B p100', 'End-to-end latency, p99', 'latencyP99Ms'],
 ]

@@ -37,6 +37,8 @@ export interface BrokerRun {
   readonly apacheVersion: string
   readonly rows: readonly LoadRow[]
   readonly operations: readonly FigureRow[]
+  /** Present if `operations` are from an earlier run. */
+  readonly operationsRun?: object
 }
 
 type Table = readonly (readonly string[])[]
@@ -72,6 +74,11 @@ export function performancePage(page: string, results: BenchmarkResults): string
     (text, name) => replaceSection(text, name, formatProduct(name, results[name].table)),
     replaceSection(page, 'broker', [
       `These figures are from one run of \`${broker.command}\`.`,
+      ...(broker.operationsRun === undefined
+        ? []
+        : [
+            'The exceptions are start time, memory, failover and new partitions, which are from an earlier run.',
+          ]),
       '',
       ...formatFigures(figures, broker.apacheVersion),
     ]),
@@ -88,7 +95,8 @@ export function withHeadlines(readme: string, { broker }: BenchmarkResults): str
 function selectSteadyLoads({ rows }: BrokerRun, shown: readonly ShownLoad[]): FigureRow[] {
   return shown.flatMap(([load, name, figure = 'megabytesPerSecond']) => {
     const row = rows.find((each) => each.load === load)
-    if (row === undefined) throw new Error(`${PERFORMANCE_RESULTS} has no load "${load}"`)
+    // A load may be newer than the recorded run.
+    if (row === undefined) return []
     const { apache, samsa } = row
     if (!apache.isSteady || !samsa.isSteady) return []
     return { name, unit: UNITS[figure], samsa: samsa[figure]!, apache: apache[figure]! }
