@@ -23,6 +23,7 @@ export type {
 export type { ClosedSegment, LogTier, SegmentView, TierRestart } from './tier-types.ts'
 export type { EpochEntry } from './epoch/leader-epoch-cache.ts'
 export type { AbortedTransaction } from './index/aborted-transaction.ts'
+export { createScanTask } from './tier/scan-task.ts'
 export { createCheckTask } from './segment/check-task.ts'
 export { holdsBack, isReported, isReportedGap, type Loss, replicationLimit } from './loss/loss.ts'
 export { formatOffsetRange } from './offset-range.ts'

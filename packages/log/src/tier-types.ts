@@ -11,8 +11,8 @@ export interface ClosedSegment {
 }
 
 /**
- * A closed segment that is durable and has passed its CRC checks, with its other files in Apache Kafka's formats. It
- * holds no file open, so it needs no release.
+ * A closed segment that is durable, with its other files in Apache Kafka's formats. Its batches are known to be valid
+ * only once `read` has returned its last byte. It holds no file open, so it needs no release.
  */
 export interface SegmentView extends ClosedSegment {
   /** The largest timestamp, or the file's modification time if no batch has one. */
@@ -28,9 +28,9 @@ export interface SegmentView extends ClosedSegment {
   /** A `leader-epoch-checkpoint` with the epochs from the log start offset up to `nextOffset`. */
   readonly leaderEpochCheckpoint: Uint8Array
   /**
-   * Fills `into` from this position of the `.log` file; the range must be within `sizeBytes`. Rejects with
-   * LOG_SEGMENT_CHANGED once the segment is deleted or the log is truncated, moved or closed, so bytes that were
-   * read are always those that were checked.
+   * Fills `into` with the next bytes of the `.log` file, which must be read once and in order, and checks them in a
+   * compute thread. Shared memory saves a copy. Rejects with LOG_SEGMENT_DAMAGED at the latest where a corrupt batch
+   * ends, and with LOG_SEGMENT_CHANGED once the segment is deleted or the log is truncated, moved or closed.
    */
   read(position: number, into: Uint8Array): Promise<void>
 }
@@ -91,8 +91,8 @@ export interface LogTier {
   /** Returns a closed segment's `maxTimestampMs` without reading its batches. Rejects with LOG_SEGMENT_CHANGED. */
   maxTimestampOf(baseOffset: Offset): Promise<number>
   /**
-   * Flushes a closed segment and checks all its batches. The caller must check that it ends at or below the last
-   * stable offset. Rejects with LOG_SEGMENT_DAMAGED if it has a corrupt batch or lost records that no administrator
+   * Flushes a closed segment. The caller must check that it ends at or below the last stable offset.
+   * Rejects with LOG_SEGMENT_DAMAGED if it is known to be corrupt, or has lost records that no administrator
    * has accepted, and with LOG_OFFLINE if the disk has failed. After any other error, a retry may succeed.
    */
   viewSegment(baseOffset: Offset): Promise<SegmentView>

@@ -1,7 +1,9 @@
 /** A replica deletes a local segment only after it has seen the copy, in the store that the cluster uses. */
+import { writeFully } from '@samsa/base'
 import { SimulatedBucket } from '@samsa/object-store/simulated'
 import { Prng } from '@samsa/testkit'
 import { expect, test } from 'vitest'
+import { DATA } from '../support/simulated-node.ts'
 import { simulatedTier } from '../support/simulated-tier.ts'
 import { problemsOf, untilAdvised, untilHealthy } from './problems.ts'
 import { repair } from './repair.ts'
@@ -47,6 +49,29 @@ function copyBucket({ bucket }: TieredCluster, keys = /./): SimulatedBucket {
   for (const [key, bytes] of bucket.objects) if (keys.test(key)) other.objects.set(key, bytes)
   return other
 }
+
+test(
+  'a segment whose last byte is corrupt is reported, and never becomes a remote segment',
+  thorough,
+  () =>
+    inTieredCluster(['b2'], async (cluster) => {
+      const { disk } = cluster.simulation.host('b2').doors
+      await cluster.createTopic('t', [[2]])
+      await cluster.produce('t', range(0, 4))
+      const file = await disk.open(`${DATA}/t-0/${'0'.repeat(20)}.log`, 'write')
+      await writeFully(disk, file, Uint8Array.of(0xff), (await disk.sizeOf(file)) - 1)
+      await disk.close(file)
+      await cluster.produce('t', range(4, 9))
+      await cluster.until('the copy has failed', async () =>
+        (await cluster.describe(2, 't')).problems.some((one) =>
+          /cannot be copied.*corrupt/.test(one),
+        ),
+      )
+      expect(await cluster.offset('t', 'latestTiered')).toBe(-1)
+      expect(await localStartOf(cluster, 2)).toBe(0)
+      expect([cluster.keyOf(0, 'log'), cluster.bucket.uploads.size]).toEqual([undefined, 0])
+    }),
+)
 
 test('copies with a missing object or a wrong size are copied again and reported', () =>
   inTieredCluster(['b2'], async (cluster) => {

@@ -1,12 +1,9 @@
 import type { ComputeTask } from '@samsa/base'
 import { type BatchTools, BatchView, MAGIC_V2, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
-import type { OffsetRange } from '../offset-range.ts'
 
 export interface CheckInput {
   /** Segment bytes that start at a batch boundary. The last batch may be incomplete. */
   readonly bytes: Uint8Array
-  /** If set, the batches must ascend within this range. A batch's CRC does not cover its base offset. */
-  readonly offsets?: OffsetRange
 }
 
 export interface CheckOutput {
@@ -27,17 +24,14 @@ export function createCheckTask({ checksum }: BatchTools): ComputeTask<CheckInpu
   return {
     name: 'log/check-batches',
 
-    run({ bytes, offsets }) {
+    run({ bytes }) {
       const batch = new BatchView(bytes)
       let nextOffset = -1
       while (bytes.length - batch.position >= RECORD_BATCH_OVERHEAD) {
         const { position, sizeBytes } = batch
         const isBatch = batch.magic === MAGIC_V2 && sizeBytes >= RECORD_BATCH_OVERHEAD
         const isWhole = isBatch && position + sizeBytes <= bytes.length
-        const isDisplaced =
-          offsets !== undefined &&
-          (batch.baseOffset < Math.max(nextOffset, offsets.from) || batch.nextOffset > offsets.to)
-        if (!isWhole || isDisplaced || !batch.isValid(checksum)) {
+        if (!isWhole || !batch.isValid(checksum)) {
           const nextBytes = isBatch ? sizeBytes : 0
           const isCorrupt = !isBatch || isWhole
           return { validBytes: position, nextOffset, nextBytes, isCorrupt }

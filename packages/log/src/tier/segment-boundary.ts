@@ -14,6 +14,7 @@ import { replayFromSnapshot } from '../recovery/replay-producers.ts'
 export async function producerSnapshotAt(
   core: LogCore,
   at: Offset,
+  beforeRebuild?: () => Promise<void>,
 ): Promise<Uint8Array | undefined> {
   if (core.lacksProducers) return undefined
   const { environment, snapshots } = core
@@ -23,6 +24,7 @@ export async function producerSnapshotAt(
   if (loaded === undefined) core.noteNoSnapshot()
   if (core.lacksProducers) return undefined
   if (loaded?.at === at) return encodeProducerSnapshot(loaded.producers, environment.checksum)
+  await beforeRebuild?.()
   const state = new ProducerState(at, environment.producerMemory.forReplay())
   await replayFromSnapshot(core, state, loaded, at)
   const bytes = encodeProducerSnapshot(state.producers.values(), environment.checksum)

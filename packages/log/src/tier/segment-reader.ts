@@ -1,12 +1,12 @@
-import { DiskError, offset, type Offset, transferred } from '@samsa/base'
-import { type CheckOutput, createCheckTask } from '../segment/check-task.ts'
+import { assert, DiskError, offset, type Offset, transferred } from '@samsa/base'
 import { LogSegmentChangedError, LogSegmentDamagedError } from '../errors.ts'
 import type { LogFile } from '../files/file-table.ts'
 import type { EntryFile } from '../index/entry-file.ts'
 import type { LogCore } from '../core/log-core.ts'
 import type { Segment } from '../segment/segment.ts'
+import { createScanTask, startScan } from './scan-task.ts'
 
-/** How many bytes of a segment are checked at a time. A larger batch is read whole. */
+/** How many bytes of a segment are checked at a time. */
 const CHUNK_BYTES = 1_048_576
 
 /** Reads the files of a closed segment for as long as it stays the same. Create it while no truncation is running. */
@@ -82,41 +82,52 @@ export class SegmentReader {
     return bytes
   }
 
-  /**
-   * Checks every batch, even those that this process wrote, because the other replicas delete their intact copies once
-   * this one is uploaded. Rejects with `LogSegmentDamagedError`.
-   */
-  async checkBatches(): Promise<void> {
-    const { segment } = this
-    const { environment } = this.#core
-    let chunkBytes = CHUNK_BYTES
-    let from = segment.baseOffset
-    for (let position = 0; position < segment.sizeBytes && !segment.isDamaged;) {
-      const sizeBytes = Math.min(chunkBytes, segment.sizeBytes - position)
-      const found = await this.#checkChunk(position, sizeBytes, from)
-      const { validBytes, nextBytes, nextOffset, isCorrupt } = found
-      environment.metrics.checkedBytes.add(validBytes)
-      position += validBytes
-      if (nextOffset >= 0) from = offset(nextOffset)
-      const isTorn = position + nextBytes > segment.sizeBytes || validBytes + nextBytes === 0
-      if (isCorrupt || isTorn) this.#core.noteCorrupt(segment, position, from)
-      else chunkBytes = Math.max(CHUNK_BYTES, nextBytes)
-    }
-    if (segment.isDamaged)
-      throw new LogSegmentDamagedError(segment.log.path, 'a batch in it is corrupt')
+  /** Rejects with `LogSegmentDamagedError` if the segment is known to be corrupt, or its file is too short. */
+  async checkFile(): Promise<void> {
+    const { log, sizeBytes } = this.segment
+    this.#ensureUndamaged()
+    if (sizeBytes > 0) await this.read(log, sizeBytes - 1, new Uint8Array(1))
   }
 
-  /** The bytes are read into shared memory, so that the event loop does not copy them for the compute thread. */
-  async #checkChunk(position: number, sizeBytes: number, from: Offset): Promise<CheckOutput> {
+  /**
+   * Returns a `SegmentView.read`. It checks every batch, even those that this process wrote, because the other replicas
+   * delete their intact copies once this one is uploaded.
+   */
+  startCheckedRead(): (position: number, into: Uint8Array) => Promise<void> {
+    const { segment, nextOffset } = this
     const { environment } = this.#core
-    const lease = environment.memory.leaseShared(sizeBytes)
-    try {
-      await this.read(this.segment.log, position, lease.bytes)
-      const task = createCheckTask(environment)
-      const input = { bytes: lease.bytes, offsets: { from, to: this.nextOffset } }
-      return await this.whileUnchanged(() => environment.compute.run(task, input))
-    } finally {
-      lease.release()
+    const task = createScanTask(environment)
+    const segmentBytes = segment.sizeBytes
+    let state = startScan(segment.baseOffset)
+    let readBytes = 0
+    return async (position, bytes) => {
+      assert(position === readBytes, 'a segment must be read in order')
+      assert(position + bytes.length <= segmentBytes, 'a read must lie within its segment')
+      await this.read(segment.log, position, bytes)
+      const input = { bytes, position, segmentBytes, nextOffset, state }
+      const found = await this.whileUnchanged(() => environment.compute.run(task, input))
+      environment.metrics.checkedBytes.add(found.batchPosition - state.batchPosition)
+      if (found.isCorrupt)
+        this.#core.noteCorrupt(segment, found.batchPosition, offset(found.offsetMin))
+      this.#ensureUndamaged()
+      state = found
+      readBytes += bytes.length
     }
+  }
+
+  /** Rejects with `LogSegmentDamagedError`. */
+  async checkBatches(): Promise<void> {
+    const { sizeBytes } = this.segment
+    const { memory } = this.#core.environment
+    const read = this.startCheckedRead()
+    for (let position = 0; position < sizeBytes; position += CHUNK_BYTES) {
+      const lease = memory.leaseShared(Math.min(CHUNK_BYTES, sizeBytes - position))
+      await read(position, lease.bytes).finally(() => lease.release())
+    }
+  }
+
+  #ensureUndamaged(): void {
+    const { isDamaged, log } = this.segment
+    if (isDamaged) throw new LogSegmentDamagedError(log.path, 'a batch in it is corrupt')
   }
 }

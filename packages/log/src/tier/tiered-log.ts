@@ -127,7 +127,8 @@ export class TieredLog implements LogTier {
       async () => new SegmentReader(this.#core, baseOffset),
     )
     await reader.whileUnchanged(async () => this.#ensureComplete(reader))
-    await reader.checkBatches()
+    // Without this check, each retry would upload a damaged segment up to its fault.
+    await reader.checkFile()
     return this.#host.runSerially(() => reader.whileUnchanged(() => this.#describe(reader)))
   }
 
@@ -148,7 +149,8 @@ export class TieredLog implements LogTier {
     const { segment, nextOffset } = reader
     const { baseOffset, sizeBytes } = segment
     const maxTimestampMs = await largestTimestampOf(core, segment)
-    const producerSnapshot = await this.#snapshotAt(nextOffset)
+    // A rebuilt snapshot is stored, so it must not come from a corrupt batch.
+    const producerSnapshot = await this.#snapshotAt(nextOffset, () => reader.checkBatches())
     await flushBoundary(core, this.#host.flusher, nextOffset)
     const earlier = this.#epochsBelow(nextOffset)
     const own = new LeaderEpochCache(earlier)
@@ -164,15 +166,12 @@ export class TieredLog implements LogTier {
       transactionIndex: await readTransactionIndex(reader),
       producerSnapshot,
       leaderEpochCheckpoint: formatLeaderEpochs(earlier),
-      read: async (position, into) => {
-        assert(position + into.length <= sizeBytes, 'a read must lie within its segment')
-        await reader.read(segment.log, position, into)
-      },
+      read: reader.startCheckedRead(),
     }
   }
 
-  async #snapshotAt(at: Offset): Promise<Uint8Array> {
-    const bytes = await producerSnapshotAt(this.#core, at)
+  async #snapshotAt(at: Offset, beforeRebuild?: () => Promise<void>): Promise<Uint8Array> {
+    const bytes = await producerSnapshotAt(this.#core, at, beforeRebuild)
     if (bytes !== undefined) return bytes
     const what = 'its producers must be restored from remote storage'
     throw new LogSegmentChangedError(this.#core.identity.name, what)

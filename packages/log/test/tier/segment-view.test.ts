@@ -35,12 +35,12 @@ test('a view has the bytes of the segment’s files, and the state at its end', 
   await expect(tier.viewSegment(offset(40))).rejects.toMatchObject(CHANGED)
 })
 
-test('a segment that has just closed is flushed, with its transaction index and a batch larger than a chunk', async () => {
+test('a segment that has just closed is flushed, with its transaction index', async () => {
   await using node = await TieredNode.startWithAbort()
   const { transactionIndex } = await node.log.tier.viewSegment(offset(2))
   expect(Buffer.from(transactionIndex!)).toEqual(readFileSync(node.path(2, '.txnindex')))
   node.manager.updateConfig('t', { ...tiered, segmentBytes: 10_000_000 })
-  for (const valueBytes of [600_000, 1_200_000, 10]) await append(node.log, batchOf({ valueBytes }))
+  for (const valueBytes of [600, 1200, 10]) await append(node.log, batchOf({ valueBytes }))
   await node.log.roll()
   expect(await node.log.tier.viewSegment(offset(3))).toMatchObject({ nextOffset: 7 })
   expect(node.log.recoveryPoint).toBe(7)
@@ -84,12 +84,25 @@ test.each<[string, (bytes: Buffer) => Buffer]>([
   ['a wrong CRC', (bytes) => bytes.fill(0xff, 70, 71)],
   ['a wrong base offset', (bytes) => bytes.fill(12, 7, 8)],
   ['a wrong size', (bytes) => bytes.fill(1, 9, 10)],
-  ['a missing end', (bytes) => bytes.subarray(0, -1)],
-])('a segment with %s is refused, although this process wrote it', async (_, damage) => {
+])(
+  'a segment with %s cannot be read or viewed again, although this process wrote it',
+  async (_, damage) => {
+    await using node = await TieredNode.start()
+    writeFileSync(node.path(10), damage(readFileSync(node.path(10))))
+    const view = await node.log.tier.viewSegment(offset(10))
+    await expect(view.read(0, new Uint8Array(view.sizeBytes))).rejects.toMatchObject(DAMAGED)
+    await expect(node.log.tier.viewSegment(offset(10))).rejects.toMatchObject(DAMAGED)
+    expect(node.log.isOffline).toBe(false)
+  },
+)
+
+test('a segment is refused before its upload if it is cut short, or corrupt and needed for a snapshot', async () => {
   await using node = await TieredNode.start()
-  writeFileSync(node.path(10), damage(readFileSync(node.path(10))))
-  await expect(node.log.tier.viewSegment(offset(10))).rejects.toMatchObject(DAMAGED)
-  expect(node.log.isOffline).toBe(false)
+  writeFileSync(node.path(10), readFileSync(node.path(10)).subarray(0, -1))
+  writeFileSync(node.path(20), readFileSync(node.path(20)).fill(0xff, 70, 71))
+  writeFileSync(node.path(30, '.snapshot'), 'garbage')
+  for (const base of [10, 20])
+    await expect(node.log.tier.viewSegment(offset(base))).rejects.toMatchObject(DAMAGED)
 })
 
 test('the segment after lost records is refused until the loss is accepted', async () => {
