@@ -19,9 +19,14 @@ const doors = { clock: new NodeClock(), random: new NodeRandom() }
 describe.for<[string, () => Promise<Bucket>, StoreLimits]>([
   ['SeaweedFS', () => startS3Bucket('s3'), {}],
   ['MinIO', () => startS3Bucket('minio'), { listsUploads: 'byKey' }],
+  [
+    'MinIO with Object Lock',
+    () => startS3Bucket('minio', { hasObjectLock: true }),
+    { listsUploads: 'byKey' },
+  ],
   ['fake-gcs-server', startGcsBucket, { listsUploads: 'never' }],
   ['Azurite', startAzureBucket, { listsUploads: 'never' }],
-])('%s', ([, start, limits]) => {
+])('%s', ([name, start, limits]) => {
   let bucket: Bucket
   let store: SegmentStore
 
@@ -67,7 +72,8 @@ describe.for<[string, () => Promise<Bucket>, StoreLimits]>([
     const bytes = await store.readLog(info, manifest, { position: 7_000_000, sizeBytes: 4_000_000 })
     expect(log.subarray(7_000_000, 11_000_000).equals(bytes)).toBe(true)
     expect(await store.listTopics()).toEqual([{ topic: 't', topicId: info.topicId }])
-    await store.objects.createUpload(key)
+    const { usesCrc32 = false } = await store.objects.createUpload(key)
+    expect(usesCrc32).toBe(name.startsWith('MinIO'))
     expect(await store.delete([info])).toEqual([])
     expect(await store.listSegments(info)).toEqual({ segments: [], others: [] })
     expect(await store.listUploads(info)).toEqual([])

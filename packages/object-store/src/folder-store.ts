@@ -125,9 +125,9 @@ class Folder implements Pick<ObjectStore, Operation> {
   }
 
   async put(key: string, bytes: Uint8Array): Promise<void> {
-    const upload = await this.createUpload(key)
+    const { upload, file } = await this.#createFile(key)
     try {
-      await this.putPart(upload, { number: 1, position: 0, bytes })
+      await this.#write(file, bytes, 0).finally(() => this.#disk.close(file))
       await this.completeUpload(upload)
     } catch (error) {
       await this.abortUpload(upload).catch(() => undefined)
@@ -203,24 +203,30 @@ class Folder implements Pick<ObjectStore, Operation> {
   }
 
   async createUpload(key: string): Promise<UploadId> {
+    const { upload, file } = await this.#createFile(key)
+    await this.#disk.close(file)
+    return upload
+  }
+
+  async #createFile(key: string): Promise<{ upload: UploadId; file: FileDescriptor }> {
     const upload = { key, id: Buffer.from(this.#random.bytes(8)).toString('hex') }
     const path = this.#pathOfUpload(upload)
     if (hasLongName(path)) {
       const message = `Cannot write ${path}: a name is longer than ${NAME_BYTES_MAX} bytes. Use a shorter topic name or prefix.`
       throw new ObjectStoreError('STORE_REFUSED', message)
     }
+    const file = await this.#disk.open(path, 'exclusive').catch(ignore('DISK_NOT_FOUND'))
+    if (file !== undefined) return { upload, file }
     await this.check()
     for (const directory of this.#directoriesOf(key).slice(1))
       await this.#disk.makeDirectory(directory).catch(ignore('DISK_EXISTS'))
-    await this.#disk.close(await this.#disk.open(path, 'exclusive'))
-    return upload
+    return { upload, file: await this.#disk.open(path, 'exclusive') }
   }
 
   /** Each part is synced, so that a large upload leaves few dirty pages for a log's next sync to wait behind. */
   putPart(upload: UploadId, { number, position, bytes }: Part): Promise<string> {
     return this.#withFile(upload.key, this.#pathOfUpload(upload), 'write', async (file) => {
-      await writeFully(this.#disk, file, bytes, position)
-      await syncFile(this.#disk, file)
+      await this.#write(file, bytes, position)
       return String(number)
     })
   }
@@ -249,6 +255,11 @@ class Folder implements Pick<ObjectStore, Operation> {
       return { key, id }
     })
     return { uploads, next }
+  }
+
+  async #write(file: FileDescriptor, bytes: Uint8Array, position: number): Promise<void> {
+    await writeFully(this.#disk, file, bytes, position)
+    await syncFile(this.#disk, file)
   }
 
   #pathOf(key: string): string {

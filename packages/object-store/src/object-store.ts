@@ -96,6 +96,8 @@ export interface DeleteFailure {
 export interface UploadId {
   readonly key: string
   readonly id: string
+  /** Whether S3 expects a CRC-32 with each part, which then needs no MD5. */
+  readonly usesCrc32?: boolean
 }
 
 export interface Part {

@@ -170,7 +170,10 @@ function testUploads(setUp: SetUp, { listsUploads = 'byPrefix' }: StoreLimits): 
   test('unfinished uploads can be found and aborted', async () => {
     const [store, at] = setUp()
     const uploads = []
-    for (const name of ['d/a', 'd/b', 'd/c']) uploads.push(await store.createUpload(at + name))
+    for (const name of ['d/a', 'd/b', 'd/c']) {
+      const { key, id } = await store.createUpload(at + name)
+      uploads.push({ key, id })
+    }
     expect(await listUploads(store, `${at}d/b`)).toEqual(
       listsUploads === 'never' ? [] : [uploads[1]],
     )

@@ -1,8 +1,10 @@
 /** An S3 server in memory, with the deviations that users have reported of other services. It checks no signature. */
+import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
+import { crc32 } from 'node:zlib'
 import { readXmlElement, readXmlElements, xmlElement } from '../src/http/xml.ts'
 
 type Feature =
@@ -12,11 +14,18 @@ type Feature =
   | 'listUploads'
   | 'headBucket'
   | 'md5'
+  | 'crc32Upload'
+  | 'crc32Part'
+  | 'crc32Completion'
   | 'unsignedBody'
   | 'write'
 
 /** A feature is ignored, or rejected with an HTTP status and an error code. */
 export interface S3Profile extends Partial<Record<Feature, 'ignore' | readonly [number, string]>> {
+  /** Whether a PUT without MD5 is rejected, as Object Lock did before there were other checksums. */
+  readonly needsMd5?: boolean
+  /** Called with each request, whose body it may corrupt. */
+  readonly onRequest?: (request: Request) => void
   readonly needsEqualParts?: boolean
   readonly findsUploadsByKey?: boolean
   readonly reportsMissingOnDelete?: boolean
@@ -41,11 +50,14 @@ export const s3Profiles: Readonly<Record<string, S3Profile>> = {
     listV2: NOT_IMPLEMENTED,
     listUploads: NOT_IMPLEMENTED,
     headBucket: NOT_IMPLEMENTED,
+    crc32Upload: NOT_IMPLEMENTED,
     md5: NOT_IMPLEMENTED,
     unsignedBody: [400, 'XAmzContentSHA256Mismatch'],
   },
   'a store that ignores every option': {
     condition: 'ignore',
+    crc32Upload: 'ignore',
+    crc32Part: 'ignore',
     batchDelete: 'ignore',
     listV2: 'ignore',
     listUploads: 'ignore',
@@ -71,6 +83,8 @@ type Reply = readonly [status: number, body?: string | Buffer, headers?: Record<
 const wrap = (name: string, ...content: string[]): string =>
   `<${name}>${content.join('')}</${name}>`
 const fail = (status: number, code: string): Reply => [status, wrap('Error', wrap('Code', code))]
+const crc32Of = (body: Buffer): string =>
+  Buffer.from(crc32(body).toString(16).padStart(8, '0'), 'hex').toString('base64')
 
 export async function startMockS3(profile: S3Profile): Promise<MockS3> {
   const bucket = new Bucket(profile)
@@ -94,7 +108,7 @@ export async function startMockS3(profile: S3Profile): Promise<MockS3> {
 
 class Bucket {
   readonly objects = new Map<string, Buffer>()
-  readonly uploads = new Map<string, { key: string; parts: Buffer[] }>()
+  readonly uploads = new Map<string, { key: string; parts: Buffer[]; usesCrc32: boolean }>()
   readonly #profile: S3Profile
   #lastId = 0
 
@@ -103,7 +117,8 @@ class Bucket {
   }
 
   respond(request: Request): Reply {
-    const { method, key, query, headers } = request
+    const { method, key, query, headers, body } = request
+    this.#profile.onRequest?.(request)
     const uses: Record<Feature, boolean> = {
       write: method !== 'GET' && method !== 'HEAD',
       condition: 'if-none-match' in headers,
@@ -112,6 +127,9 @@ class Bucket {
       listUploads: method === 'GET' && query.has('uploads'),
       headBucket: method === 'HEAD',
       md5: 'content-md5' in headers,
+      crc32Upload: 'x-amz-checksum-algorithm' in headers,
+      crc32Part: 'x-amz-checksum-crc32' in headers,
+      crc32Completion: method === 'POST' && body.includes('ChecksumCRC32'),
       unsignedBody: headers['x-amz-content-sha256'] === 'UNSIGNED-PAYLOAD',
     }
     for (const feature of Object.keys(uses) as Feature[]) {
@@ -119,11 +137,16 @@ class Bucket {
       if (deviation === 'ignore') uses[feature] = false
       else if (deviation !== undefined && uses[feature]) return fail(...deviation)
     }
+    if (uses.md5 && headers['content-md5'] !== hash('md5', body, 'base64'))
+      return fail(400, 'BadDigest')
+    if (uses.crc32Part && headers['x-amz-checksum-crc32'] !== crc32Of(body))
+      return fail(400, 'BadDigest')
+    if (this.#profile.needsMd5 && method === 'PUT' && !uses.md5) return fail(400, 'InvalidRequest')
     if (uses.condition && this.objects.has(key)) return fail(412, 'PreconditionFailed')
     if (uses.batchDelete) return this.#deleteAll(request)
     if (uses.listUploads) return this.#listUploads(query.get('prefix') ?? '')
     if (key === '') return method === 'GET' ? this.#list(query, uses.listV2) : [200]
-    return query.size > 0 ? this.#serveUpload(request) : this.#serveObject(request)
+    return query.size > 0 ? this.#serveUpload(request, uses) : this.#serveObject(request)
   }
 
   #serveObject({ method, key, headers, body }: Request): Reply {
@@ -147,20 +170,30 @@ class Bucket {
     ]
   }
 
-  #serveUpload({ method, key, query, body }: Request): Reply {
+  #serveUpload(
+    { method, key, query, headers, body }: Request,
+    uses: Record<Feature, boolean>,
+  ): Reply {
     const id = query.get('uploadId') ?? String((this.#lastId += 1))
     if (query.has('uploads')) {
-      this.uploads.set(id, { key, parts: [] })
-      return [200, wrap('UploadId', id)]
+      this.uploads.set(id, { key, parts: [], usesCrc32: uses.crc32Upload })
+      return [
+        200,
+        wrap('UploadId', id),
+        uses.crc32Upload ? { 'x-amz-checksum-algorithm': 'CRC32' } : {},
+      ]
     }
-    const parts = this.uploads.get(id)?.parts
+    const { parts, usesCrc32 } = this.uploads.get(id) ?? {}
     if (parts === undefined) return fail(404, 'NoSuchUpload')
     if (method === 'PUT') {
+      if (usesCrc32 !== 'x-amz-checksum-crc32' in headers) return fail(400, 'InvalidRequest')
       parts[Number(query.get('partNumber')) - 1] = body
       return [200, '', { etag: '"tag"' }]
     }
     this.uploads.delete(id)
     if (method === 'DELETE') return [204]
+    if (usesCrc32 && !parts.every((part) => body.includes(wrap('ChecksumCRC32', crc32Of(part)))))
+      return fail(400, 'InvalidPart')
     const largest = Math.max(...parts.map(({ length }) => length))
     if (this.#profile.needsEqualParts && parts.slice(0, -1).some(({ length }) => length < largest))
       return fail(400, 'InvalidPart')

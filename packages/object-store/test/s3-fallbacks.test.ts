@@ -45,6 +45,48 @@ describe.for(Object.entries(s3Profiles))('a mock of %s', ([, profile]) => {
   })
 })
 
+test.for<[string, string, S3Profile, { failsOnce: true }?]>([
+  ['checks CRC-32', 'x-amz-checksum-crc32', {}],
+  ['ignores CRC-32', 'content-md5', { crc32Upload: 'ignore', crc32Part: 'ignore' }],
+  ['confirms CRC-32 without checking it', 'content-md5', { crc32Part: 'ignore' }],
+  ['rejects an upload with CRC-32', 'content-md5', { crc32Upload: [400, 'InvalidArgument'] }],
+  ['rejects a part with CRC-32', 'content-md5', { crc32Part: [501, 'NotImplemented'] }],
+  ['finds every CRC-32 wrong', 'content-md5', { crc32Part: [400, 'BadDigest'] }],
+  ['needs MD5 for Object Lock', 'content-md5', { needsMd5: true }],
+  [
+    'cannot complete with CRC-32',
+    'content-md5',
+    { crc32Completion: [403, 'AccessDenied'] },
+    { failsOnce: true },
+  ],
+])('a store that %s detects a corrupt part by %s', async ([, header, profile, outcome]) => {
+  let checksums: string[] = []
+  using mock = await startMockS3({
+    ...profile,
+    onRequest: ({ body, headers }) => {
+      if (body.toString() !== 'corrupted') return
+      checksums = Object.keys(headers).filter((name) => /md5|crc32/.test(name))
+      body.reverse()
+    },
+  })
+  const store = open(mock.url)
+  const upload = async (text: string): Promise<void> => {
+    const id = await store.createUpload('k')
+    await store
+      .putPart(id, { number: 1, position: 0, bytes: Buffer.from(text) })
+      .then((tag) => store.completeUpload(id, [tag]))
+      .finally(() => store.abortUpload(id))
+  }
+  expect(await upload('first').catch(() => ({ failsOnce: true }))).toEqual(outcome)
+  await upload('intact')
+  await expect(upload('corrupted')).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+  expect([checksums, String(mock.objects.get('k')), mock.uploads.size]).toEqual([
+    [header],
+    'intact',
+    0,
+  ])
+})
+
 test.for<[string, S3Profile, object]>([
   ['nothing', {}, {}],
   [

@@ -1,7 +1,10 @@
 /** Starts each packaged store, and creates the bucket `tier` in it without Samsa's code. */
-import { createHmac } from 'node:crypto'
+import { execFile } from 'node:child_process'
+import { createHmac, hash } from 'node:crypto'
+import { promisify } from 'node:util'
 import { S3mini } from 's3mini'
 import { expect, vi } from 'vitest'
+import type { S3Info } from '../../peers/services.ts'
 import { startPeer } from '../../peers/start-peer.ts'
 
 export interface Bucket {
@@ -15,13 +18,16 @@ export interface Bucket {
   remove(): Promise<void>
 }
 
-export async function startS3Bucket(name: 's3' | 'minio'): Promise<Bucket> {
+export async function startS3Bucket(
+  name: 's3' | 'minio',
+  { hasObjectLock = false } = {},
+): Promise<Bucket> {
   const peer = await startPeer(name)
   const { accessKey: accessKeyId, secretKey: secretAccessKey, region, url } = peer
   const client = new S3mini({ accessKeyId, secretAccessKey, region, endpoint: `${url}/tier` })
-  await client.createBucket()
+  await (hasObjectLock ? createLockedBucket(peer) : client.createBucket())
   // SeaweedFS can fail the first write to a bucket, while it creates volumes.
-  await vi.waitFor(() => client.putObject('ready', 'x'), 120_000)
+  if (name === 's3') await vi.waitFor(() => client.putObject('ready', 'x'), 120_000)
   return {
     location: `s3://tier/cluster?endpoint=${url}`,
     env: { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey },
@@ -29,6 +35,22 @@ export async function startS3Bucket(name: 's3' | 'minio'): Promise<Bucket> {
     download: async (key) => (await client.getObjectArrayBuffer(key))!,
     remove: () => peer.remove(),
   }
+}
+
+/** Every object in the bucket is retained for a day. S3mini cannot set that, so this uses curl. */
+async function createLockedBucket({ accessKey, secretKey, region, url }: S3Info): Promise<void> {
+  const put = (query: string, header: string, body = '') =>
+    promisify(execFile)('curl', [
+      ...['--silent', '--fail', '--noproxy', '*', '--aws-sigv4', `aws:amz:${region}:s3`],
+      ...['--user', `${accessKey}:${secretKey}`, '--request', 'PUT', '--data', body],
+      ...['--header', `x-amz-content-sha256:${hash('sha256', body)}`, '--header', header],
+      ...['--header', 'content-type:application/xml', `${url}/tier${query}`],
+    ])
+  const lock =
+    '<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention>' +
+    '<Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention></Rule></ObjectLockConfiguration>'
+  await put('', 'x-amz-bucket-object-lock-enabled:true')
+  await put('?object-lock=', `content-md5:${hash('md5', lock, 'base64')}`, lock)
 }
 
 export async function startGcsBucket(): Promise<Bucket> {

@@ -27,6 +27,7 @@ const FAILURES: ReadonlyMap<string, StoreFailure> = new Map([
   ['Throttling', 'STORE_THROTTLED'],
   ['ThrottlingException', 'STORE_THROTTLED'],
   ['TooManyRequestsException', 'STORE_THROTTLED'],
+  ['XAmzContentChecksumMismatch', 'STORE_UNAVAILABLE'],
 ])
 const STALE_KEYS =
   /^(ExpiredToken|InvalidToken|TokenRefreshRequired|InvalidAccessKeyId|InvalidClientTokenId)/
@@ -55,6 +56,11 @@ export function bucketRegionOf({ status, headers, text }: HttpResponse): string 
   if (![301, 307, 400].includes(status)) return undefined
   const region = headers['x-amz-bucket-region'] ?? readXmlElement(text, 'Region')
   return typeof region === 'string' && /^[\w-]{1,63}$/.test(region) ? region : undefined
+}
+
+/** The first code is that of AWS, and the second that of MinIO. */
+export function isChecksumMismatch(response: HttpResponse): boolean {
+  return ['BadDigest', 'XAmzContentChecksumMismatch'].includes(codeOf(response))
 }
 
 export function hasStaleKeys(response: HttpResponse): boolean {

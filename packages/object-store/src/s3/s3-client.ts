@@ -31,10 +31,12 @@ export interface S3Request extends Pick<HttpRequest, 'method' | 'headers' | 'ran
   readonly key?: string
   readonly query?: Query
   readonly body?: Uint8Array | string
+  /** The body's CRC-32 in Base64, which replaces the other checksums. Some stores ignore it. */
+  readonly crc32?: string | undefined
 }
 
-/** How S3 detects a corrupt body. Either costs one pass over it. DeleteObjects and Object Lock require MD5. */
-type Checksum = 'md5' | 'sha256'
+/** How S3 detects a corrupt body. DeleteObjects requires MD5, and Object Lock requires MD5 or CRC-32. */
+type Checksum = 'crc32' | 'md5' | 'sha256'
 
 /** Addresses and signs requests, and adapts to the bucket's region, the server's clock and the checksum that it takes. */
 export class S3Client {
@@ -57,7 +59,7 @@ export class S3Client {
   /** Resolves with a response of any status. */
   async send(request: S3Request): Promise<HttpResponse> {
     if (request.key !== undefined) requireKey(request.key)
-    const known = this.#checksum
+    const known = request.crc32 === undefined ? this.#checksum : 'crc32'
     const response = await this.#sendToBucket(request, known ?? 'md5')
     if (known !== undefined || request.method !== 'PUT') return response
     if (response.status < 300) this.#checksum = 'md5'
@@ -89,13 +91,15 @@ export class S3Client {
   }
 
   #sendTo(region: string, request: S3Request, checksum: Checksum): Promise<HttpResponse> {
-    const { method, key, query, body } = request
+    const { method, key, query, body, crc32 } = request
     const url = buildUrl(this.#bucketUrlIn(region), key, query)
     const hasMd5 = body !== undefined && checksum === 'md5'
-    const bodyHash = hasMd5 && method === 'PUT' ? 'UNSIGNED-PAYLOAD' : hash('sha256', body ?? '')
+    const isUnsigned = checksum === 'crc32' || (hasMd5 && method === 'PUT')
+    const bodyHash = isUnsigned ? 'UNSIGNED-PAYLOAD' : hash('sha256', body ?? '')
     const headers = {
       ...request.headers,
       ...(hasMd5 && { 'content-md5': hash('md5', body, 'base64') }),
+      ...(crc32 !== undefined && { 'x-amz-checksum-crc32': crc32 }),
       'x-amz-content-sha256': bodyHash,
     }
     const send = (keys: AccessKeys): Promise<HttpResponse> =>

@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib'
 import type { HttpResponse, Query } from '../http/client.ts'
 import { deleteEach } from '../http/delete-each.ts'
 import { errorOfMissingBucket, rejectIncomplete } from '../http/errors.ts'
@@ -26,7 +27,7 @@ import {
   type UploadId,
   type UploadPage,
 } from '../object-store.ts'
-import { errorOfAws, isUnsupported } from './errors.ts'
+import { errorOfAws, isChecksumMismatch, isUnsupported } from './errors.ts'
 import { S3Client, type S3ClientOptions } from './s3-client.ts'
 
 export interface S3Options extends S3ClientOptions {
@@ -38,6 +39,9 @@ export interface S3Options extends S3ClientOptions {
 
 const XMLNS = 'xmlns="http://s3.amazonaws.com/doc/2006-03-01/"'
 const XML_HEADERS = { 'content-type': 'application/xml' }
+const ALGORITHM_HEADER = 'x-amz-checksum-algorithm'
+/** The length of a CRC-32 in Base64. */
+const CRC32_LENGTH = 8
 
 /**
  * The requests are described at https://docs.aws.amazon.com/AmazonS3/latest/API/API_Operations.html. Other services
@@ -50,6 +54,8 @@ export class S3Store implements ObjectStore, ObjectWriter {
   readonly #client: S3Client
   readonly #objectHeaders: Readonly<Record<string, string>>
   readonly #lacking = new Set<OptionalFeature>()
+  /** Whether the store verifies the CRC-32 of a part. Undefined until an upload has shown it. */
+  #checksCrc32: boolean | undefined
 
   constructor(options: S3Options) {
     this.location = `s3://${options.bucket}`
@@ -145,45 +151,39 @@ export class S3Store implements ObjectStore, ObjectWriter {
     return deleteEach(keys.slice(1), deleteOne)
   }
 
+  /**
+   * CRC-32 takes a quarter of the time of MD5. SeaweedFS 4.18 accepts it without checking it, so it is used only once
+   * the store has rejected a wrong one. https://docs.aws.amazon.com/AmazonS3/latest/userguide/checking-object-integrity.html
+   */
   async createUpload(key: string, signal?: AbortSignal): Promise<UploadId> {
-    const headers = this.#objectHeaders
-    const response = await this.#client.send({
-      method: 'POST',
-      key,
-      query: { uploads: '' },
-      headers,
-      signal,
-    })
-    if (isUnsupported(response))
-      throw errorOfAws(
-        response,
-        'If the store has no multipart uploads, set a part size above the size of the objects.',
-      )
-    return { key, id: requireXmlElement(response, requireResult(response), 'UploadId') }
+    const preferred =
+      this.#checksCrc32 === false ? undefined : await this.#tryCrc32Upload(key, signal)
+    if (preferred !== undefined) return preferred
+    const upload = readUploadId(key, await this.#sendCreation(key, {}, signal))
+    this.#checksCrc32 = false
+    return upload
   }
 
-  async putPart({ key, id }: UploadId, part: Part, signal?: AbortSignal): Promise<string> {
-    const query = { partNumber: part.number, uploadId: id }
-    const response = await this.#client.send({
-      method: 'PUT',
-      key,
-      query,
-      body: part.bytes,
-      signal,
-    })
+  /** The tag is the part's CRC-32, if the upload uses it, followed by its ETag. */
+  async putPart(upload: UploadId, part: Part, signal?: AbortSignal): Promise<string> {
+    const crc = upload.usesCrc32 ? encodeCrc32(part.bytes) : undefined
+    const response = await this.#sendPart(upload, part, crc, signal)
+    this.#dropCrc32IfRefused(upload, response)
     requireResult(response)
-    return response.headers.etag ?? ''
+    return (crc ?? '') + (response.headers.etag ?? '')
   }
 
   async completeUpload(
-    { key, id }: UploadId,
+    upload: UploadId,
     tags: readonly string[],
     signal?: AbortSignal,
   ): Promise<void> {
-    const parts = tags.map(
-      (tag, index) =>
-        `<Part>${xmlElement('PartNumber', index + 1)}${xmlElement('ETag', tag)}</Part>`,
-    )
+    const { key, id, usesCrc32 } = upload
+    const parts = tags.map((tag, index) => {
+      const crc = usesCrc32 ? xmlElement('ChecksumCRC32', tag.slice(0, CRC32_LENGTH)) : ''
+      const etag = xmlElement('ETag', usesCrc32 ? tag.slice(CRC32_LENGTH) : tag)
+      return `<Part>${xmlElement('PartNumber', index + 1)}${etag}${crc}</Part>`
+    })
     const body = `<CompleteMultipartUpload ${XMLNS}>${parts.join('')}</CompleteMultipartUpload>`
     const request = {
       method: 'POST',
@@ -193,7 +193,9 @@ export class S3Store implements ObjectStore, ObjectWriter {
       body,
       signal,
     }
-    requireResult(await this.#client.send(request), 'CompleteMultipartUploadResult')
+    const response = await this.#client.send(request)
+    this.#dropCrc32IfRefused(upload, response)
+    requireResult(response, 'CompleteMultipartUploadResult')
   }
 
   async abortUpload({ key, id }: UploadId, signal?: AbortSignal): Promise<void> {
@@ -239,8 +241,9 @@ export class S3Store implements ObjectStore, ObjectWriter {
     }
   }
 
+  /** Never uses CRC-32, because a sink's task fails if the store refuses a part. */
   async startUpload(key: string): Promise<Upload> {
-    const upload = await this.createUpload(key)
+    const upload = readUploadId(key, await this.#sendCreation(key, {}))
     const tags: string[] = []
     let position = 0
     return {
@@ -256,6 +259,63 @@ export class S3Store implements ObjectStore, ObjectWriter {
 
   close(): void {
     this.#client.close()
+  }
+
+  async #tryCrc32Upload(key: string, signal?: AbortSignal): Promise<UploadId | undefined> {
+    const response = await this.#sendCreation(key, { [ALGORITHM_HEADER]: 'CRC32' }, signal)
+    if (isRejected(response)) return undefined
+    const upload = { ...readUploadId(key, response), usesCrc32: true }
+    let isChecked = false
+    try {
+      if (response.headers[ALGORITHM_HEADER] === 'CRC32')
+        isChecked = this.#checksCrc32 ??= await this.#probeCrc32(upload, signal)
+    } finally {
+      // Credentials may lack the permission to abort. The upload has at most one byte.
+      if (!isChecked) await this.abortUpload(upload, signal).catch(() => undefined)
+    }
+    return isChecked ? upload : undefined
+  }
+
+  /**
+   * Sends a part with a wrong CRC-32 and then with the right one, which a store rejects if it demands MD5 for Object
+   * Lock. The upload's real first part replaces this one.
+   */
+  async #probeCrc32(upload: UploadId, signal?: AbortSignal): Promise<boolean> {
+    const part = { number: 1, position: 0, bytes: Uint8Array.of(0) }
+    const sendWithCrcOf = async (bytes: Uint8Array): Promise<HttpResponse> => {
+      const response = await this.#sendPart(upload, part, encodeCrc32(bytes), signal)
+      if (errorOfAws(response).code === 'STORE_THROTTLED') throw errorOfAws(response)
+      return response
+    }
+    return (
+      isChecksumMismatch(await sendWithCrcOf(Uint8Array.of(1))) &&
+      !isFailure(await sendWithCrcOf(part.bytes))
+    )
+  }
+
+  /** The probe completes no upload, and a bucket's settings can change. After a refusal, later uploads send MD5. */
+  #dropCrc32IfRefused({ usesCrc32 }: UploadId, response: HttpResponse): void {
+    if (usesCrc32 && isFailure(response) && errorOfAws(response).code === 'STORE_REFUSED')
+      this.#checksCrc32 = false
+  }
+
+  #sendCreation(
+    key: string,
+    more: Readonly<Record<string, string>>,
+    signal?: AbortSignal,
+  ): Promise<HttpResponse> {
+    const headers = { ...this.#objectHeaders, ...more }
+    return this.#client.send({ method: 'POST', key, query: { uploads: '' }, headers, signal })
+  }
+
+  #sendPart(
+    { key, id }: UploadId,
+    part: Part,
+    crc: string | undefined,
+    signal?: AbortSignal,
+  ): Promise<HttpResponse> {
+    const query = { partNumber: part.number, uploadId: id }
+    return this.#client.send({ method: 'PUT', key, query, body: part.bytes, crc32: crc, signal })
   }
 
   async #sendListing(query: Query, signal: AbortSignal | undefined): Promise<HttpResponse> {
@@ -292,12 +352,27 @@ const isRejected = (response: HttpResponse): boolean =>
   response.status >= 400 && !errorOfAws(response).isRetriable
 const isNotFound = (response: HttpResponse): boolean =>
   response.status >= 400 && errorOfAws(response).code === 'STORE_NOT_FOUND'
+/** The body is checked too, because S3 sends HTTP 200 for CompleteMultipartUpload before it has finished. */
+const isFailure = ({ status, text }: HttpResponse): boolean =>
+  status >= 300 || /<Error[ >]/.test(text)
+
+function encodeCrc32(bytes: Uint8Array): string {
+  const encoded = Buffer.alloc(4)
+  encoded.writeUInt32BE(crc32(bytes))
+  return encoded.toString('base64')
+}
+
+function readUploadId(key: string, response: HttpResponse): UploadId {
+  const advice =
+    'If the store has no multipart uploads, set a part size above the size of the objects.'
+  if (isUnsupported(response)) throw errorOfAws(response, advice)
+  return { key, id: requireXmlElement(response, requireResult(response), 'UploadId') }
+}
 
 /** Returns the body of a successful response, which must have the element `name` if one is given. */
 function requireResult(response: HttpResponse, name?: string): string {
-  const { status, text } = response
-  // The body is checked for an error too, because S3 sends HTTP 200 for CompleteMultipartUpload before it has finished.
-  if (status >= 300 || /<Error[ >]/.test(text)) throw errorOfAws(response)
+  const { text } = response
+  if (isFailure(response)) throw errorOfAws(response)
   return name === undefined || hasXmlElement(text, name) ? text : rejectIncomplete(response, name)
 }
 
