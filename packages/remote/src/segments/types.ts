@@ -45,7 +45,7 @@ export interface SegmentSource {
   readonly producerSnapshot: Uint8Array
   readonly leaderEpochCheckpoint: Uint8Array
   readonly transactionIndex: Uint8Array | undefined
-  /** Fills `into` from the `.log` file. Each byte is read once, in order, and at most 1 MiB at a time. */
+  /** Fills `into` from the `.log` file. Each byte is read once, in order, and at most 4 MiB at a time. */
   read(position: number, into: Uint8Array): Promise<void>
 }
 

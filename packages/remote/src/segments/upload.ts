@@ -9,7 +9,8 @@ import {
 } from '@samsa/object-store/core'
 import type { SegmentSource } from './types.ts'
 
-const READ_BYTES_MAX = 1024 * 1024
+/** Each read wakes two other threads. A larger one would delay the compute thread's tasks for producers. */
+const READ_BYTES_MAX = 4 * 1024 * 1024
 /** A smaller file gets a buffer of its own. */
 const POOLED_BYTES_MIN = 256 * 1024
 const ABORT_MS_MAX = 5000

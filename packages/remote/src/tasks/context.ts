@@ -4,6 +4,7 @@ import type { MetadataEvent } from '../metadata/events.ts'
 import type { MetadataTopic } from '../metadata/metadata-topic.ts'
 import type { RemoteSegment, SegmentState } from '../metadata/types.ts'
 import type { RemotePartition } from '../segments/types.ts'
+import type { CopyThrottle } from '../work/copy-throttle.ts'
 import type { JobSettings } from '../work/job.ts'
 import type { ByteQuota, Slots } from '../work/limits.ts'
 import { type Problems, TierError } from '../work/problems.ts'
@@ -32,6 +33,7 @@ export interface TaskContext {
   readonly copySlots: Slots
   readonly deleteSlots: Slots
   readonly inspectionSlots: Slots
+  readonly copyThrottle: CopyThrottle
   readonly quota: ByteQuota
   readonly intervalMs: number
   /** The period of work that is not urgent, such as snapshots and group offsets. */

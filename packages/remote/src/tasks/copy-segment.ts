@@ -3,6 +3,7 @@ import type { ClosedSegment, SegmentView } from '@samsa/log'
 import type { MetadataEvent } from '../metadata/events.ts'
 import { type RemoteSegment, SegmentState } from '../metadata/types.ts'
 import { CHECKSUMS_FIELD_BYTES } from '../segments/keys.ts'
+import type { Throttle } from '../work/copy-throttle.ts'
 import { TierError } from '../work/problems.ts'
 import { updateOf } from './context.ts'
 import type { ReplicaScope } from './replica-scope.ts'
@@ -12,6 +13,7 @@ export async function copySegment(
   scope: ReplicaScope,
   { baseOffset }: ClosedSegment,
   running: Set<Uuid>,
+  throttle: Throttle,
 ): Promise<void> {
   const { context, partition } = scope
   const view = await scope.log.tier.viewSegment(baseOffset)
@@ -20,7 +22,7 @@ export async function copySegment(
   try {
     await context.metadata.write(partition, [{ type: 'segment', value: segment }])
     context.count(partition.topic, 'copyRequests')
-    const customMetadata = await upload(scope, segment, view).catch((error: unknown) => {
+    const customMetadata = await upload(scope, segment, view, throttle).catch((error: unknown) => {
       void abandon(scope, segment)
       throw error
     })
@@ -73,6 +75,7 @@ async function upload(
   scope: ReplicaScope,
   segment: RemoteSegment,
   view: SegmentView,
+  throttle: Throttle,
 ): Promise<Uint8Array> {
   const { host, quota, claim } = scope.context
   const ensureWanted = (): void => {
@@ -80,6 +83,7 @@ async function upload(
     if (scope.log.config.isRemoteCopyDisabled) throw new TierError('copying was disabled.')
   }
   const read = async (position: number, into: Uint8Array): Promise<void> => {
+    await throttle(into.length, scope.signal)
     await quota.take(into.length, scope.signal)
     ensureWanted()
     await view.read(position, into)

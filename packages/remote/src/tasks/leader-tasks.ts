@@ -10,6 +10,7 @@ import {
   spansOf,
 } from '../metadata/spans.ts'
 import { type RemoteSegment, type SegmentSpan, SegmentState } from '../metadata/types.ts'
+import type { Throttle } from '../work/copy-throttle.ts'
 import { Job } from '../work/job.ts'
 import { NotYetError, type Report, type TierProblem } from '../work/problems.ts'
 import { type CheckedGap, closeGaps, skipExpiredSegments } from './close-gaps.ts'
@@ -261,32 +262,39 @@ export class LeaderTasks {
 
   async #copy(): Promise<void> {
     const scope = this.#scope
-    const { context, signal, partition } = scope
-    if ((await this.#chooseCopy()) === undefined) {
+    const { context, signal, log } = scope
+    const next = await this.#chooseCopy()
+    if (next === undefined) {
       // The roll comes last, because it fails on a full disk, which only the copies can free.
-      if (scope.isCurrent && !scope.log.config.isRemoteCopyDisabled)
-        await scope.log.tier.rollIfOld()
+      if (scope.isCurrent && !log.config.isRemoteCopyDisabled) await log.tier.rollIfOld()
       return
     }
-    await context.copySlots.run(signal, async () => {
-      try {
-        // After a failure, this write shows whether the bucket works before another attempt is recorded.
-        await scope.publish({ isForced: this.#hasFailedCopy })
-        const segment = await this.#chooseCopy()
-        if (segment === undefined) return
-        await copySegment(scope, segment, this.#copying)
-        this.#hasFailedCopy = false
-        this.#isCopyUnpublished = true
-      } catch (error) {
-        if (!scope.isCurrent) return
-        if (error instanceof NotYetError) throw error
-        this.#hasFailedCopy = true
-        context.count(partition.topic, 'copyErrors')
-        throw error
-      }
-    })
+    const isBehind = (): boolean => log.tier.closedSegments(next.nextOffset).length > 0
+    await context.copyThrottle.run({ sizeBytes: next.sizeBytes, isBehind }, (throttle) =>
+      context.copySlots.run(signal, () => this.#attemptCopy(throttle)),
+    )
     this.#jobs.copy.request()
     this.#jobs.delete.request()
+  }
+
+  async #attemptCopy(throttle: Throttle): Promise<void> {
+    const scope = this.#scope
+    const { context, partition } = scope
+    try {
+      // After a failure, this write shows whether the bucket works before another attempt is recorded.
+      await scope.publish({ isForced: this.#hasFailedCopy })
+      const segment = await this.#chooseCopy()
+      if (segment === undefined) return
+      await copySegment(scope, segment, this.#copying, throttle)
+      this.#hasFailedCopy = false
+      this.#isCopyUnpublished = true
+    } catch (error) {
+      if (!scope.isCurrent) return
+      if (error instanceof NotYetError) throw error
+      this.#hasFailedCopy = true
+      context.count(partition.topic, 'copyErrors')
+      throw error
+    }
   }
 
   async #chooseCopy(): Promise<ClosedSegment | undefined> {

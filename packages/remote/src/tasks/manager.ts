@@ -7,6 +7,7 @@ import type { OffsetRange } from '../metadata/spans.ts'
 import { readTopicSettings } from '../metadata/topic-settings.ts'
 import { METADATA_TOPIC } from '../metadata/types.ts'
 import type { RemotePartition } from '../segments/types.ts'
+import { CopyThrottle } from '../work/copy-throttle.ts'
 import { Job } from '../work/job.ts'
 import { ByteQuota, Slots } from '../work/limits.ts'
 import { Problems, type Report } from '../work/problems.ts'
@@ -204,6 +205,12 @@ class Manager implements RemoteLogManager {
       copySlots: new Slots(() => host.number('remote.log.manager.copier.thread.pool.size')),
       deleteSlots: new Slots(() => host.number('remote.log.manager.expiration.thread.pool.size')),
       inspectionSlots: new Slots(() => INSPECTED_PARTITIONS_MAX),
+      copyThrottle: new CopyThrottle(clock, () =>
+        this.#partitions
+          .values()
+          .filter(({ scope }) => scope.isLeader)
+          .map(({ scope }) => scope.log),
+      ),
       quota: new ByteQuota(
         clock,
         () => host.number('remote.log.manager.copy.max.bytes.per.second'),
