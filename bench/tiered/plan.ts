@@ -9,6 +9,8 @@ export interface TieredPlan {
   readonly seconds: number
   readonly warmUp: WarmUpLimits
   readonly produceBytesPerSecond: number
+  readonly segmentBytes: number
+  readonly rollsTogether: boolean
   readonly readBytes: number
   readonly readPartitions: number
   readonly readers: number

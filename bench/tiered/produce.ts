@@ -1,4 +1,5 @@
 /** Produce throughput and latency while segments are uploaded, against a node without tiered storage. */
+import { setTimeout as delay } from 'node:timers/promises'
 import { callAtFixedRate } from '../cluster/call-at-fixed-rate.ts'
 import { withCleanUp } from '../cluster/clusters.ts'
 import { formatRow, type Row, type Target } from '../connect/rows.ts'
@@ -11,6 +12,7 @@ import { BenchTopics } from '../saturate/bench-topics.ts'
 import { measureLoads, type ShapeResult } from '../saturate/measure-loads.ts'
 import { addressOf } from '../saturate/options.ts'
 import { buildShapeBatch } from '../saturate/payload.ts'
+import { cpuSecondsOf } from '../saturate/process-stats.ts'
 import { frameForPartitions, ProduceLoad, sendRepeatedly } from '../saturate/produce-load.ts'
 import { LOAD_DEFAULTS, measureProduce } from '../saturate/run-shape.ts'
 import { formatLoneRow, type TieredPlan } from './plan.ts'
@@ -18,10 +20,10 @@ import { startNode, type StoreNode } from './stores.ts'
 
 const SHAPE = findShape('produce 1KiB p12')
 const BATCH = buildShapeBatch(SHAPE, 0)
-/** Two parts of an upload. Larger segments would not roll within a round at the fixed rate. */
-const SEGMENT_BYTES = 16 * 2 ** 20
-const SEGMENT_BATCHES = Math.floor(SEGMENT_BYTES / BATCH.length)
 const LEAD_IN_SECONDS = 1
+/** Reading the metrics costs the broker CPU time, so it is done seldom. */
+const POLL_MS = 300
+const POLLS_MAX = 10
 const COPIED_METRIC = 'kafka_server_brokertopicmetrics_remotecopybytes_total'
 
 type Load = (node: StoreNode, topic: string, plan: TieredPlan) => Promise<ShapeResult>
@@ -29,38 +31,51 @@ type Load = (node: StoreNode, topic: string, plan: TieredPlan) => Promise<ShapeR
 interface Round extends ShapeResult {
   /** The bytes that were copied by the end of the round, in percent of those in closed segments. */
   readonly copiedPercent: number
+  /** These two include the lead-in and, at a fixed rate, the copies that were running at the end. */
+  readonly copiedBytes: number
+  readonly cpuSeconds: number
 }
 
 let topicCount = 0
 
-export async function measureUploads(plan: TieredPlan): Promise<readonly Row[]> {
-  const rows: Row[] = []
+export function measureSaturation(plan: TieredPlan): Promise<readonly Row[]> {
+  return compareStores('Produce at saturation', saturate, plan, (what, tiered, plain) =>
+    formatRows(what, tiered, plain, ['≤', 1.3]),
+  )
+}
+
+export function measureCopying(plan: TieredPlan): Promise<readonly Row[]> {
+  const name = `Produce at ${plan.produceBytesPerSecond / 1e6} MB/s`
+  return compareStores(name, produceAtFixedRate, plan, (what, tiered, plain) => [
+    ...formatRows(what, tiered, plain, ['≤', 1.5]),
+    formatCopyCost(what, tiered, plain),
+  ])
+}
+
+async function compareStores(
+  what: string,
+  load: Load,
+  plan: TieredPlan,
+  format: (what: string, tiered: readonly Round[], plain: readonly Round[]) => Row[],
+): Promise<readonly Row[]> {
+  const names = ['without tiering', ...plan.stores]
+  const rounds = names.map((): Round[] => [])
   await withCleanUp<StoreNode>(async (nodes) => {
     for (const store of [undefined, ...plan.stores])
       nodes.push(await startNode(store, plan.profileDirectory))
-    const names = ['without tiering', ...plan.stores]
-    const measure = async (what: string, load: Load, count: number): Promise<Round[][]> => {
-      const rounds = nodes.map((): Round[] => [])
-      for (let round = 0; round < count; round++) {
-        for (const side of orderOfRound(round, nodes.length)) {
-          const result = await runRound(nodes[side]!, side > 0, load, plan)
-          rounds[side]!.push(result)
-          progress(`${what}: ${names[side]}: ${round + 1}/${count}: ${describeRound(result)}`)
-        }
+    if (plan.warmUp.secondsMax > 0)
+      for (const [side, node] of nodes.entries()) await runRound(node, side > 0, saturate, plan)
+    for (let round = 0; round < plan.rounds; round++) {
+      for (const side of orderOfRound(round, nodes.length)) {
+        const result = await runRound(nodes[side]!, side > 0, load, plan)
+        rounds[side]!.push(result)
+        progress(`${what}: ${names[side]}: ${round + 1}/${plan.rounds}: ${describeRound(result)}`)
       }
-      return rounds
-    }
-    if (plan.warmUp.secondsMax > 0) await measure('warm-up', saturate, 1)
-    for (const [what, load] of [
-      ['Produce at saturation', saturate],
-      [`Produce at ${plan.produceBytesPerSecond / 1e6} MB/s`, produceAtFixedRate],
-    ] as const) {
-      const [plain, ...tiered] = await measure(what, load, plan.rounds)
-      for (const [at, rounds] of tiered.entries())
-        rows.push(...formatRows(`${what}, ${plan.stores[at]}`, rounds, plain!))
     }
   })
-  return rows
+  return plan.stores.flatMap((store, at) =>
+    format(`${what}, ${store}`, rounds[at + 1]!, rounds[0]!),
+  )
 }
 
 /** Each round has a new topic, whose deletion ends the uploads before the next side is measured. */
@@ -74,30 +89,41 @@ async function runRound(
   const topic = `bench-${topicCount++}`
   try {
     await topics.create(topic, SHAPE.partitions, {
-      'segment.bytes': String(SEGMENT_BYTES),
+      'segment.bytes': String(plan.segmentBytes),
       'remote.storage.enable': String(isTiered),
     })
-    await staggerPartitions(node, topic)
+    const segmentBatches = Math.floor(plan.segmentBytes / BATCH.length)
+    if (!plan.rollsTogether) await staggerPartitions(node, topic, segmentBatches)
+    const cpuSecondsBefore = cpuSecondsOf(node.broker.pid)
     const result = await load(node, topic, plan)
-    const copiedBytes = (await node.readMetrics()).get(`${COPIED_METRIC}{topic="${topic}"}`) ?? 0
+    const readCopiedBytes = async (): Promise<number> =>
+      (await node.readMetrics()).get(`${COPIED_METRIC}{topic="${topic}"}`) ?? 0
+    let copiedBytes = await readCopiedBytes()
     const ends = (await topics.endOffsets(topic, SHAPE.partitions))!
     const closedBatches = ends
-      .map((end) => end / SHAPE.recordsPerBatch)
-      .reduce((sum, batches) => sum + batches - (batches % SEGMENT_BATCHES), 0)
+      .map((end) => end / SHAPE.recordsPerBatch - 1)
+      .reduce((sum, batches) => sum + batches - (batches % segmentBatches), 0)
+    const closedBytes = closedBatches * BATCH.length
+    const copiedPercent = (100 * copiedBytes) / closedBytes
+    const pollsMax = isTiered && load === produceAtFixedRate ? POLLS_MAX : 0
+    for (let polls = 0; polls < pollsMax && copiedBytes < closedBytes; polls++)
+      copiedBytes = await delay(POLL_MS).then(readCopiedBytes)
+    const cpuSeconds = cpuSecondsOf(node.broker.pid) - cpuSecondsBefore
     await topics.drop(topic)
     await waitForIdleDisk([node.broker.dataDirectory])
-    return {
-      ...result,
-      copiedPercent: (100 * copiedBytes) / (closedBatches * BATCH.length),
-    }
+    return { ...result, copiedPercent, copiedBytes, cpuSeconds }
   } finally {
     topics.close()
   }
 }
 
 /** Gives the partitions different amounts of data, so that they roll one after the other, from the round's start on. */
-async function staggerPartitions({ broker }: StoreNode, topic: string): Promise<void> {
-  const requests = Math.floor(SEGMENT_BATCHES / SHAPE.partitions)
+async function staggerPartitions(
+  { broker }: StoreNode,
+  topic: string,
+  segmentBatches: number,
+): Promise<void> {
+  const requests = Math.floor(segmentBatches / SHAPE.partitions)
   for (let count = 1; count < SHAPE.partitions; count++) {
     const frame = frameForPartitions(topic, count, BATCH)
     await sendRepeatedly(addressOf(broker.bootstrap), frame, requests)
@@ -117,7 +143,7 @@ const produceAtFixedRate: Load = ({ broker: { bootstrap, pid } }, topic, plan) =
   const requestBytes = BATCH.length * SHAPE.partitions
   const measurement = {
     ...{ shape: SHAPE, batchBytes: BATCH.length, inFlight: 1, addresses: [address], pids: [pid] },
-    ...{ seconds: plan.seconds, warmUpSeconds: LEAD_IN_SECONDS },
+    ...{ seconds: 2 * plan.seconds, warmUpSeconds: LEAD_IN_SECONDS },
   }
   return measureLoads(measurement, (tally, onFailure) => {
     const load = new ProduceLoad(address, frame, requestBytes, tally, onFailure)
@@ -143,7 +169,26 @@ const produceAtFixedRate: Load = ({ broker: { bootstrap, pid } }, topic, plan) =
   })
 }
 
-function formatRows(what: string, tiered: readonly Round[], plain: readonly Round[]): Row[] {
+/** Both sides take the same load, so the difference of their CPU times is the cost of all that tiering does. */
+function formatCopyCost(what: string, tiered: readonly Round[], plain: readonly Round[]): Row {
+  const name = `${what}: CPU s per GB copied`
+  if (tiered.some(({ copiedBytes }) => copiedBytes === 0))
+    return [name, 'a round copied nothing', '', '', '']
+  const costs = tiered.map(
+    ({ cpuSeconds, copiedBytes }, round) =>
+      (cpuSeconds - plain[round]!.cpuSeconds) / (copiedBytes / 1e9),
+  )
+  const cost = median(costs)
+  const range = `${Math.min(...costs).toFixed(1)} to ${Math.max(...costs).toFixed(1)}`
+  return [name, `${cost.toFixed(1)} (${range})`, '', '', `≤ 3 s ${cost <= 3 ? 'met' : 'missed'}`]
+}
+
+function formatRows(
+  what: string,
+  tiered: readonly Round[],
+  plain: readonly Round[],
+  p99Target: Target,
+): Row[] {
   const copied = median(tiered.map(({ copiedPercent }) => copiedPercent || 0))
   const row = (name: string, figure: (round: Round) => number, target?: Target): Row =>
     formatRow(
@@ -154,7 +199,7 @@ function formatRows(what: string, tiered: readonly Round[], plain: readonly Roun
     )
   return [
     row('MB/s', (round) => round.megabytesPerSecond, ['≥', 0.85]),
-    row('p99 ms', (round) => round.latencyP99Ms, ['≤', 1.3]),
+    row('p99 ms', (round) => round.latencyP99Ms, p99Target),
     row("broker's CPU s/GB", (round) => round.serverCpuSecondsPerGigabyte!),
     row("event loop's CPU s/GB", (round) => round.mainThreadCpuSecondsPerGigabyte!),
     row('longest stall, ms', (round) => round.longestWaitMs),

@@ -17,7 +17,8 @@ const LONE_METADATA = ['replication.factor', 'min.isr'].map(
   (key) => `rlmm.config.remote.log.metadata.topic.${key}=1`,
 )
 
-export const STORE_NAMES = ['folder', 'S3'] as const
+/** `S3` is SeaweedFS, which checks only MD5. MinIO checks the cheaper CRC-32, as Amazon S3 does. */
+export const STORE_NAMES = ['folder', 'S3', 'MinIO'] as const
 export type StoreName = (typeof STORE_NAMES)[number]
 
 export interface Removable {
@@ -27,12 +28,12 @@ export interface Removable {
 interface Store extends Removable {
   /** The server properties that enable tiered storage on this store. */
   readonly settings: readonly string[]
-  readonly s3?: Peer<'s3'>
+  readonly s3?: Peer<'s3' | 'minio'>
 }
 
 export interface StoreNode extends Removable {
   readonly broker: ComparedBroker
-  readonly s3: Peer<'s3'> | undefined
+  readonly s3: Peer<'s3' | 'minio'> | undefined
   restart(): Promise<void>
   /** Returns the value of each series, by its name with its labels. */
   readMetrics(): Promise<ReadonlyMap<string, number>>
@@ -72,7 +73,7 @@ export async function openStore(name: StoreName): Promise<Store> {
     })
     return { ...folder, settings }
   }
-  const s3 = await startPeer('s3')
+  const s3 = await startPeer(name === 'S3' ? 's3' : 'minio')
   try {
     await requestS3(s3, [''], ['--request', 'PUT'])
     // SeaweedFS can fail the first writes, while it creates its volumes.
@@ -104,7 +105,7 @@ function settingsOf(storage: Readonly<Record<string, string>>): readonly string[
 
 /** Requests these paths of the bucket in turn. It uses curl, so that the baseline shares no code with Samsa. */
 export function requestS3(
-  { accessKey, region, secretKey, url }: Peer<'s3'>,
+  { accessKey, region, secretKey, url }: Peer<'s3' | 'minio'>,
   paths: readonly string[],
   flags: readonly string[] = [],
 ): Promise<string> {
