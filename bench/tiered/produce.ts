@@ -24,6 +24,8 @@ const LEAD_IN_SECONDS = 1
 /** Reading the metrics costs the broker CPU time, so it is done seldom. */
 const POLL_MS = 300
 const POLLS_MAX = 10
+/** Nothing expires here, and frequent checks of local retention would count as a cost of copying. */
+const DEFAULT_RETENTION_CHECK = 'log.retention.check.interval.ms=300000'
 const COPIED_METRIC = 'kafka_server_brokertopicmetrics_remotecopybytes_total'
 
 type Load = (node: StoreNode, topic: string, plan: TieredPlan) => Promise<ShapeResult>
@@ -62,7 +64,7 @@ async function compareStores(
   const rounds = names.map((): Round[] => [])
   await withCleanUp<StoreNode>(async (nodes) => {
     for (const store of [undefined, ...plan.stores])
-      nodes.push(await startNode(store, plan.profileDirectory))
+      nodes.push(await startNode(store, plan.profileDirectory, [DEFAULT_RETENTION_CHECK]))
     if (plan.warmUp.secondsMax > 0)
       for (const [side, node] of nodes.entries()) await runRound(node, side > 0, saturate, plan)
     for (let round = 0; round < plan.rounds; round++) {

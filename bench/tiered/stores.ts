@@ -121,6 +121,7 @@ export function requestS3(
 export async function startNode(
   storeName: StoreName | undefined,
   profileDirectory: string | undefined,
+  settings: readonly string[] = [],
 ): Promise<StoreNode> {
   const program = await samsaProgram()
   const [port, httpPort] = await freePorts(2)
@@ -131,6 +132,7 @@ export async function startNode(
   const overrides = [
     ...DELETE_SOON,
     ...(store === undefined ? SUSTAINED_SETTINGS : [...store.settings, ...LONE_METADATA]),
+    ...settings,
     `samsa.http.address=127.0.0.1:${httpPort}`,
   ].flatMap((one) => ['-o', one])
   const command = ['dev', '--port', String(port), '--data', data, ...overrides]
