@@ -127,7 +127,11 @@ class Folder implements Pick<ObjectStore, Operation> {
   async put(key: string, bytes: Uint8Array): Promise<void> {
     const { upload, file } = await this.#createFile(key)
     try {
-      await this.#write(file, bytes, 0).finally(() => this.#disk.close(file))
+      try {
+        await this.#write(file, bytes, 0)
+      } finally {
+        await this.#disk.close(file)
+      }
       await this.completeUpload(upload)
     } catch (error) {
       await this.abortUpload(upload).catch(() => undefined)

@@ -72,10 +72,12 @@ test.for<[string, string, S3Profile, { failsOnce: true }?]>([
   const store = open(mock.url)
   const upload = async (text: string): Promise<void> => {
     const id = await store.createUpload('k')
-    await store
-      .putPart(id, { number: 1, position: 0, bytes: Buffer.from(text) })
-      .then((tag) => store.completeUpload(id, [tag]))
-      .finally(() => store.abortUpload(id))
+    try {
+      const tag = await store.putPart(id, { number: 1, position: 0, bytes: Buffer.from(text) })
+      await store.completeUpload(id, [tag])
+    } finally {
+      await store.abortUpload(id)
+    }
   }
   expect(await upload('first').catch(() => ({ failsOnce: true }))).toEqual(outcome)
   await upload('intact')

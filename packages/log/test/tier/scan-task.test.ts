@@ -25,6 +25,8 @@ test('an intact segment passes in pieces of any size', () => {
 })
 
 test.for(PIECE_BYTES)('pieces of %i bytes show the batch that is changed or cut short', (size) => {
+  const found: ScanState[] = []
+  const expected: Partial<ScanState>[] = []
   let batchPosition = 0
   for (const [offsetMin, { length }] of batches.entries()) {
     const fault = { isCorrupt: true, batchPosition, offsetMin }
@@ -32,9 +34,11 @@ test.for(PIECE_BYTES)('pieces of %i bytes show the batch that is changed or cut 
       const position = batchPosition + at
       const changed = Uint8Array.from(segment).with(position, segment[position]! ^ 0x80)
       // Nothing in Kafka's format protects the leader epoch.
-      if (at < 12 || at >= 16) expect(scan(changed, size)).toMatchObject(fault)
-      if (at > 0) expect(scan(segment.subarray(0, position), size)).toMatchObject(fault)
+      if (at < 12 || at >= 16) found.push(scan(changed, size))
+      if (at > 0) found.push(scan(segment.subarray(0, position), size))
     }
+    while (expected.length < found.length) expected.push(fault)
     batchPosition += length
   }
+  expect(found).toMatchObject(expected)
 })
