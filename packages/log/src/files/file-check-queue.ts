@@ -1,7 +1,12 @@
 import type { Clock, Wheel } from '@samsa/base'
 
 export const FILE_CHECK_INTERVAL_MS = 1000
-/** Bounds the cost on a node that writes to thousands of partitions. Each is then checked less often. */
+/**
+ * A check takes three calls on the thread pool, so a round checks only this share of a busy node's logs, within these
+ * bounds. A removed log directory still fails the first check.
+ */
+const ROUND_SHARE = 1 / 5
+const ROUND_CHECKS_MIN = 20
 const ROUND_CHECKS_MAX = 250
 
 /** Runs a node's checks of recently written files in rounds. It has no timer while nothing is written. */
@@ -27,8 +32,9 @@ export class FileCheckQueue {
     this.#isScheduled = true
     this.#wheel.schedule(this.#clock.monotonicMs() + FILE_CHECK_INTERVAL_MS, () => {
       this.#isScheduled = false
+      const count = Math.max(ROUND_CHECKS_MIN, Math.ceil(this.#checks.length * ROUND_SHARE))
       // The next round does not wait for this one, because a check can hang on a failing disk.
-      runInOrder(this.#checks.splice(0, ROUND_CHECKS_MAX)).catch(() => undefined)
+      runInOrder(this.#checks.splice(0, Math.min(count, ROUND_CHECKS_MAX))).catch(() => undefined)
       this.#schedule()
     })
   }
