@@ -115,6 +115,18 @@ test('the connection is read again as soon as the queue has room, not only when 
   expect(node.partition('t').log.logEndOffset).toBe(5)
 })
 
+test('the connection is read again if the topic with the full queue is deleted', async () => {
+  const { node, disk } = await start()
+  await using _node = node
+  using client = node.client()
+  sendAll(client, 5, 1)
+  expect(client.socket.isPaused).toBe(true)
+  node.deleteTopic('t')
+  disk.release()
+  await until(() => client.connection.inFlight === 0, 'all requests have their responses')
+  expect(client.socket.isPaused).toBe(false)
+})
+
 test('batches still being validated count toward the queue limit', async () => {
   const validations: (() => void)[] = []
   const compute: Compute = {

@@ -155,6 +155,30 @@ test('an uncommitted write returns REQUEST_TIMED_OUT on timeout and NOT_LEADER_O
   expect((await left)[0]).toMatchObject({ errorCode: 6, baseOffset: 1 })
 })
 
+test('each partition of a request counts as committed only by the leadership that wrote it', async () => {
+  await using node = await TestNode.start({ followers: new HeldFollowers() })
+  const topics = ['committed', 'replaced', 'slow']
+  for (const topic of topics) await node.createTopic(topic, { isr: [1, 2] })
+  using two = new TestFollower(node, 2)
+  using client = node.client()
+  const produced = produceAll(
+    client,
+    topics.map((topic) => [topic, 0, batch(['a'])]),
+  )
+  await until(() => node.replicas.appends.waitingCount === 1, 'all are written')
+  await two.read('committed', 1)
+  for (const topic of ['committed', 'replaced'])
+    node.alterTopic(topic, () => ({ leader: nodeId(2), leaderEpoch: leaderEpoch(1) }))
+  node.alterTopic('replaced', () => ({
+    leader: nodeId(1),
+    leaderEpoch: leaderEpoch(2),
+    isr: [nodeId(1)],
+  }))
+  await until(() => node.partition('replaced').highWatermark === 1, 'the new leadership commits')
+  await two.read('slow', 1)
+  expect((await produced).map(({ errorCode }) => errorCode)).toEqual([0, 6, 0])
+})
+
 test('a duplicate batch returns NOT_ENOUGH_REPLICAS_AFTER_APPEND if the ISR becomes too small', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2], configs: { 'min.insync.replicas': '2' } })

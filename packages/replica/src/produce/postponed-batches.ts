@@ -1,5 +1,7 @@
 import type { Clock } from '@samsa/base'
 import type { AppendTable } from '@samsa/log'
+import { ATTRIBUTES_OFFSET, CODEC_NONE, codecOf, readInt16 } from '@samsa/protocol'
+import type { LocalPartition } from '../partition/local-partition.ts'
 
 /**
  * Bytes of a Produce request that are validated in the event loop turn in which it arrives. That takes 0.3 ms with
@@ -13,7 +15,8 @@ const TURN_BYTES_MAX = 262_144
  * event loop turn.
  */
 const BATCH_BYTES = 8_192
-const FIRST_TURN_BATCH_BYTES = 2_048
+/** The same for a batch in the first turn that is neither decompressed nor compressed. */
+const PLAIN_BATCH_BYTES = 1_024
 
 /** The validation of one batch, split into steps of at most 256 KiB. */
 export type BatchWork = Generator<void, void, void>
@@ -24,14 +27,21 @@ interface Postponed {
 }
 
 /** Returns how many leading batches of a Produce request are validated in the event loop turn in which it arrives. */
-export function countFirstTurn(table: AppendTable): number {
-  let count = 0
-  for (let bytes = 0; count < table.starts.length && bytes < FIRST_TURN_BYTES_MAX; count++) {
-    const sizeBytes = table.sizeOf(count)
+export function countFirstTurn(
+  table: AppendTable,
+  partitions: readonly (LocalPartition | undefined)[],
+): number {
+  let row = 0
+  for (let bytes = 0; row < partitions.length && bytes < FIRST_TURN_BYTES_MAX; row++) {
+    const config = partitions[row]?.hosted.config
+    if (config === undefined) continue
+    const sizeBytes = table.sizeOf(row)
     if (sizeBytes >= 2 * FIRST_TURN_BYTES_MAX) break
-    bytes += sizeBytes + FIRST_TURN_BATCH_BYTES
+    const attributes = readInt16(table.buffers[row]!.bytes, table.starts[row]! + ATTRIBUTES_OFFSET)
+    const isPlain = codecOf(attributes) === CODEC_NONE && config.compressionType === 'producer'
+    bytes += sizeBytes + (isPlain ? PLAIN_BATCH_BYTES : BATCH_BYTES)
   }
-  return count
+  return row
 }
 
 /** Whether a batch of this size needs several event loop turns to validate. */

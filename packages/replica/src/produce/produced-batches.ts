@@ -114,7 +114,7 @@ export class ProducedBatches implements AppendOwner {
   append(): void {
     const { partitions, table } = this
     const { checks, transaction } = this.#params
-    const count = countFirstTurn(table)
+    const count = countFirstTurn(table, partitions)
     this.#firstPostponed = count
     if (checks === undefined && this.#isOneBuffer && this.#buffer !== undefined) {
       const { checksum } = this.#appends.tools
