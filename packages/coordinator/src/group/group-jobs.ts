@@ -21,7 +21,11 @@ interface Deletion extends Pick<DeletedTopic, 'endOffset'> {
   readonly topics: readonly Omit<DeletedTopic, 'endOffset'>[]
 }
 
-type GroupVisitor = (groupId: string, nowMs: number) => CoordinatorRecord[]
+/** One step of the search for deleted topics: a group's offsets of one topic, or else its share state. */
+interface SearchStep {
+  readonly groupId: string
+  readonly topic: string | undefined
+}
 
 /**
  * Runs long jobs over all groups of a `__consumer_offsets` partition, in time slices. Each group
@@ -66,41 +70,37 @@ export class GroupJobs implements DeletedTopicsCleaner {
       )
     if (deleted.length === 0) return void this.#deleted.delete(shard)
     this.#deleted.set(shard, [])
-    const { groups, offsets, transactions } = shard
     const byName = Map.groupBy(deleted, ({ name }) => name)
     const topicIds = new Set(deleted.map(({ id }) => id))
-    const visit: GroupVisitor = (groupId) => {
-      const shareGroup = shard.shareGroup(groupId)
-      const records = shareGroup === undefined ? [] : forgetShareTopics(shard, shareGroup, topicIds)
-      const names = [...offsets.topicsOf(groupId), ...transactions.topicsOf(groupId)].filter(
-        (name) => byName.has(name),
+    const visit = ({ groupId, topic }: SearchStep): CoordinatorRecord[] => {
+      if (topic === undefined) {
+        const shareGroup = shard.shareGroup(groupId)
+        return shareGroup === undefined ? [] : forgetShareTopics(shard, shareGroup, topicIds)
+      }
+      return forgetTopic(shard, groupId, topic, ({ topicId, recordOffset }) =>
+        byName
+          .get(topic)!
+          .every(
+            ({ id, endOffset }) =>
+              isOtherTopic(topicId, id) || (topicId !== id && recordOffset >= endOffset),
+          ),
       )
-      if (names.length === 0) return records
-      const tombstones = [...new Set(names)].flatMap((name) =>
-        forgetTopic(shard, groupId, name, ({ topicId, recordOffset }) =>
-          byName
-            .get(name)!
-            .every(
-              ({ id, endOffset }) =>
-                isOtherTopic(topicId, id) || (topicId !== id && recordOffset >= endOffset),
-            ),
-        ),
-      )
-      return records.concat(tombstones)
     }
-    this.#run(shard, 'forgetTopics', groups.keys(), visit, () => this.#forgetDeleted(shard))
+    this.#run(shard, 'forgetTopics', listSearchSteps(shard, byName), visit, () =>
+      this.#forgetDeleted(shard),
+    )
   }
 
-  #run(
+  #run<Key>(
     { context }: GroupShard,
     name: string,
-    groupIds: Iterator<string>,
-    visit: GroupVisitor,
+    keys: Iterator<Key>,
+    visit: (key: Key, nowMs: number) => CoordinatorRecord[],
     onDone?: () => void,
   ): void {
     writeInSlices(this.#clock, context, {
       name,
-      keys: groupIds,
+      keys,
       visit,
       onDone: (records) => {
         const fields = { why: name, partition: context.partition, records }
@@ -108,5 +108,19 @@ export class GroupJobs implements DeletedTopicsCleaner {
         onDone?.()
       },
     })
+  }
+}
+
+/** Each topic is a step of its own, because one group can have offsets of thousands of deleted topics. */
+function* listSearchSteps(
+  { groups, offsets, transactions }: GroupShard,
+  deleted: ReadonlyMap<string, unknown>,
+): Generator<SearchStep> {
+  for (const groupId of groups.keys()) {
+    yield { groupId, topic: undefined }
+    const topics = [...offsets.topicsOf(groupId), ...transactions.topicsOf(groupId)].filter(
+      (topic) => deleted.has(topic),
+    )
+    if (topics.length > 0) for (const topic of new Set(topics)) yield { groupId, topic }
   }
 }

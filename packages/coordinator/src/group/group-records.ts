@@ -8,6 +8,7 @@ import {
   type Writer,
 } from '@samsa/protocol'
 import type { CoordinatorRecord } from '../runtime/operation.ts'
+import type { StatePartitions } from './share/state-partitions.ts'
 import type { Topology } from './streams/topology.ts'
 
 /** Record value versions that Apache Kafka 4.3 writes. */
@@ -18,6 +19,7 @@ const EXPIRING_OFFSET_VALUE_VERSION = 1
 
 /** A new record that is costly to decode also holds its contents for the replay. A loaded record has only its bytes. */
 export interface GroupRecord extends CoordinatorRecord {
+  readonly statePartitions?: StatePartitions
   readonly topology?: Topology
   readonly commit?:
     | {

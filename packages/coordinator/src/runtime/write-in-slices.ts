@@ -3,11 +3,11 @@ import { type Clock, TimeSlice } from '@samsa/base'
 import type { CoordinatorRecord, ShardContext, ShardState } from './operation.ts'
 
 /** A job that visits many keys of a coordinator partition, such as all its groups. */
-export interface SlicedWrite {
+export interface SlicedWrite<Key> {
   readonly name: string
-  readonly keys: Iterator<string>
+  readonly keys: Iterator<Key>
   /** Returns the records to write for a key, which may have been deleted since the job began. */
-  readonly visit: (key: string, nowMs: number) => readonly CoordinatorRecord[]
+  readonly visit: (key: Key, nowMs: number) => readonly CoordinatorRecord[]
   /** Is not called if the partition closes first. */
   readonly onDone?: (recordsCount: number) => void
   /** Called for each write that fails. The job continues. */
@@ -15,10 +15,10 @@ export interface SlicedWrite {
 }
 
 /** Runs a job as one write operation per time slice, so that each key's records follow from its latest state. */
-export function writeInSlices<State extends ShardState>(
+export function writeInSlices<State extends ShardState, Key>(
   clock: Clock,
   context: ShardContext<State>,
-  { name, keys, visit, onDone, onFailed }: SlicedWrite,
+  { name, keys, visit, onDone, onFailed }: SlicedWrite<Key>,
 ): void {
   const slice = new TimeSlice(clock)
   let key = keys.next()

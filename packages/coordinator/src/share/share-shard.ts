@@ -36,6 +36,11 @@ const GAP_PROBLEM =
   'replica as "samsa docs recovery/partitions#replace-a-corrupt-replica" describes, and delete lost-records in its log directory. If no replica ' +
   'has the records, only delete that file and run "samsa status"; share groups may then repeat or skip records.'
 
+/** A new update also holds its contents for the replay. A loaded record has only its bytes. */
+interface ShareRecord extends CoordinatorRecord {
+  readonly decoded?: { readonly key: string; readonly update: ShareUpdateValue }
+}
+
 export interface ShareShardOptions {
   readonly clock: Clock
   readonly writer: Writer
@@ -69,9 +74,6 @@ export class ShareShard implements ShardState {
   prunedOffset = -1
   readonly #context: ShardContext<ShareShard>
   readonly #options: ShareShardOptions
-  /** The last update that this coordinator encoded, which `replay` then need not decode. */
-  #encoded: { record: CoordinatorRecord; key: string; update: ShareUpdateValue } | undefined =
-    undefined
   #isActive = false
   #hasSkipped = false
 
@@ -81,10 +83,10 @@ export class ShareShard implements ShardState {
     this.#options = options
   }
 
-  replay(record: CoordinatorRecord, { offset }: CoordinatorRecordPosition): void {
+  replay(record: ShareRecord, { offset }: CoordinatorRecordPosition): void {
     if (this.#isActive) this.#scheduleMaintenance()
-    if (this.#encoded?.record === record) {
-      const { key, update } = this.#encoded
+    if (record.decoded !== undefined) {
+      const { key, update } = record.decoded
       return this.states.set(key, applyUpdate(this.states.get(key)!, update))
     }
     const decoded = shareRecords.decodeKey(record.key)
@@ -164,15 +166,13 @@ export class ShareShard implements ShardState {
     state: ShareState,
     update: ShareUpdateValue,
     nowMs: number,
-  ): CoordinatorRecord {
+  ): ShareRecord {
     const { updatesPerSnapshot, writer } = this.#options
     if (state.updatesCount >= updatesPerSnapshot) {
       return this.snapshotRecord(state.base.id, buildSnapshot(applyUpdate(state, update), nowMs))
     }
     const value = shareRecords.encodeValue(ShareUpdate, RECORD_VERSION, update, writer)
-    const record = { key: state.base.updateKey, value }
-    this.#encoded = { record, key, update }
-    return record
+    return { key: state.base.updateKey, value, decoded: { key, update } }
   }
 
   /** Returns a snapshot record, or a tombstone if the snapshot is null. */

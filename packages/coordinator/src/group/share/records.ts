@@ -10,6 +10,7 @@ import {
   shareGroupTargetAssignmentMetadataValue,
 } from '@samsa/protocol'
 import type { CoordinatorRecord } from '../../runtime/operation.ts'
+import type { GroupRecord } from '../group-records.ts'
 import {
   type Assignment,
   NO_PARTITIONS,
@@ -74,7 +75,8 @@ export class ShareRecords extends ModernRecords<Assignment> {
     return this.encode(CURRENT_KEY, { memberId }, value)
   }
 
-  statePartitions({ initializing, initialized, deleting }: StatePartitions): CoordinatorRecord {
+  statePartitions(statePartitions: StatePartitions): GroupRecord {
+    const { initializing, initialized, deleting } = statePartitions
     const value = shareGroupStatePartitionMetadataValue({
       initializingTopics: encodeTopics(initializing),
       initializedTopics: encodeTopics(initialized),
@@ -82,7 +84,7 @@ export class ShareRecords extends ModernRecords<Assignment> {
         shareGroupStatePartitionMetadataValueTopicInfo({ topicId, topicName }),
       ),
     })
-    return this.encode(STATE_PARTITIONS_KEY, {}, value)
+    return { ...this.encode(STATE_PARTITIONS_KEY, {}, value), statePartitions }
   }
 
   /** Returns the tombstones that delete a member. Apache Kafka cannot load the log if they come in another order. */
@@ -102,7 +104,7 @@ export class ShareRecords extends ModernRecords<Assignment> {
 export function replayShareRecord(
   group: ShareGroup,
   key: ShareGroupKey,
-  { value }: CoordinatorRecord,
+  { value, statePartitions }: GroupRecord,
 ): void {
   if (value === null) return replayTombstone(group, key)
   switch (key.type) {
@@ -135,6 +137,7 @@ export function replayShareRecord(
       })
     }
     case STATE_PARTITIONS_KEY: {
+      if (statePartitions !== undefined) return group.statePartitions.set(statePartitions)
       const stored = decodeGroupValue(key.type, value)
       return group.statePartitions.set({
         initializing: decodeTopics(stored.initializingTopics),
