@@ -1,4 +1,4 @@
-import type { Timer } from '@samsa/base'
+import { type Timer, TimeSlice } from '@samsa/base'
 import type { LogRead } from '@samsa/log'
 import { ErrorCode, type Records, type ShareFetchRequest } from '@samsa/protocol'
 import { MEMORY_RETRY_MS, waitEndMs } from '../fetch/fetch-limits.ts'
@@ -13,8 +13,6 @@ import type { ShareResult } from './share-services.ts'
 import type { SessionPartition, ShareSession } from './share-session.ts'
 
 const RECORD_LIMIT_MODE = 1
-/** How many of a session's partitions are opened in one event loop turn. */
-const TURN_PARTITIONS_MAX = 1000
 
 /** The outcome of a ShareFetch for one partition of its session. */
 export interface FetchedPartition {
@@ -82,15 +80,18 @@ export class ShareFetch implements ShareWaiter {
     if (this.#state === 'done') return onDone([])
     this.#onDone = onDone
     if (this.#session.isClosed) return this.#finish()
-    this.#open(group, [...this.#session.rotate()])
+    this.#open(group, [...this.#session.rotate()], new TimeSlice(this.#environment.clock))
   }
 
-  #open(group: LocalShareGroup, unopened: SessionPartition[]): void {
+  #open(group: LocalShareGroup, unopened: readonly SessionPartition[], slice: TimeSlice): void {
     if (this.#state === 'done') return
     // A request that wants no records loads no share partition, but still reports unknown and unauthorized topics.
     const wantsRecords = this.#recordsLeft > 0 && this.#bytesLeft > 0
     const leaders = new LeaderFinder(this.#environment.replicas, this.#requester)
-    for (const partition of unopened.splice(0, TURN_PARTITIONS_MAX)) {
+    for (let at = 0; at < unopened.length; at++) {
+      if (at > 0 && slice.isOver())
+        return slice.onNext(() => this.#open(group, unopened.slice(at), slice))
+      const partition = unopened[at]!
       const found = leaders.find(partition.topicId, partition.index)
       const isError = typeof found === 'number'
       if (!wantsRecords && (!isError || found === ErrorCode.NOT_LEADER_OR_FOLLOWER)) continue
@@ -100,8 +101,7 @@ export class ShareFetch implements ShareWaiter {
       const error = isError ? { errorCode: found, errorMessage: null } : undefined
       this.#partitions.push({ partition, share, error, delivery: undefined })
     }
-    if (unopened.length > 0) this.#environment.clock.afterIo(() => this.#open(group, unopened))
-    else if (wantsRecords) this.#readAll()
+    if (wantsRecords) this.#readAll()
     else this.#finish()
   }
 
