@@ -1,3 +1,4 @@
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Call, GroupBench } from './support/group-bench.ts'
@@ -165,6 +166,6 @@ test('a fetched or acknowledged offset survives every failover', async () => {
       bench.coordinator.close()
       expect(bench.wheel.count).toBe(0)
     }),
-    { numRuns: 500 },
+    { numRuns: countRuns(500) },
   )
 })

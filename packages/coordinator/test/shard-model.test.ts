@@ -1,4 +1,5 @@
 import { deepStrictEqual as same, ok } from 'node:assert/strict'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ErrorCode } from '@samsa/protocol'
@@ -292,7 +293,7 @@ test('a shard matches a naive model under any sequence of writes, lag, rejection
       }
       expect(world.answered).toEqual(world.expectedAnswers)
     }),
-    { numRuns: 2000 },
+    { numRuns: countRuns(2000) },
   )
 })
 

@@ -11,6 +11,7 @@ import {
   shareRecords,
 } from '@samsa/protocol'
 import { ManualClock, testUuid, turn, until } from '@samsa/testkit/by-hand'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { MaybeCompletion } from '../src/runtime/completions.ts'
@@ -172,7 +173,7 @@ test('merging state batches gives each offset its highest delivery count, and th
       const runs = model.filter((rank, at) => rank >= 0 && rank !== model[at - 1])
       expect(merged.map(rankOf)).toEqual(runs)
     }),
-    { numRuns: 500 },
+    { numRuns: countRuns(500) },
   )
 })
 

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileS
 import { offset, producerId } from '@samsa/base'
 import type { LogRead, OwnedPartitionLog, PartitionLog } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { withAbortedTransactions } from '../src/read/committed-read.ts'
@@ -48,7 +49,11 @@ test.each([
 ])('the transactions that a log reports match its batches, %s', async (_how, limits) => {
   const steps = fc.array(step, { minLength: 10, maxLength: 60 })
   const property = fc.asyncProperty(steps, (all) => play(all, { ...small, limits }))
-  const bounds = { numRuns: 25, interruptAfterTimeLimit: 150_000, markInterruptAsFailure: true }
+  const bounds = {
+    numRuns: countRuns(25),
+    interruptAfterTimeLimit: 150_000,
+    markInterruptAsFailure: true,
+  }
   await expect(fc.assert(property, bounds)).resolves.toBeUndefined()
 })
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { countRuns } from './count-runs.ts'
 
 import { syncFile, textOf, writeAt, writeOnce, writeText } from '../src/conformance/index.ts'
 import { type CrashMode, crashModes, type SimHost, Simulation } from '../src/index.ts'
@@ -224,7 +225,7 @@ describe('a crash', () => {
           expect(wrong).toEqual([])
         },
       ),
-      { numRuns: 60 },
+      { numRuns: countRuns(60) },
     )
   })
 })

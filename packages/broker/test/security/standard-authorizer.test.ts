@@ -21,6 +21,7 @@ import {
 import { type MetadataRecord, metadataRecord } from '@samsa/raft'
 import { Prng } from '@samsa/testkit'
 import { CountingRandom, ManualClock } from '@samsa/testkit/by-hand'
+import { countRuns } from '@samsa/testkit/count-runs'
 import { expect, test } from 'vitest'
 import { InnerConnection } from '../../src/quorum/inner-connection.ts'
 import type { Acl } from '../../src/security/acl/acl.ts'
@@ -146,10 +147,17 @@ const operations = [
 ] as const
 
 test.for([
-  { seed: 1, letters: 'ab', lengthMax: 4, size: 40, cases: 100_000, isOpen: false },
-  { seed: 2, letters: 'abc*', lengthMax: 3, size: 10, cases: 100_000, isOpen: true },
-  { seed: 3, letters: 'a', lengthMax: 12, size: 20, cases: 100_000, isOpen: false },
-  { seed: 4, letters: '\0\ufffe\uffff', lengthMax: 4, size: 30, cases: 100_000, isOpen: true },
+  { seed: 1, letters: 'ab', lengthMax: 4, size: 40, cases: countRuns(100_000), isOpen: false },
+  { seed: 2, letters: 'abc*', lengthMax: 3, size: 10, cases: countRuns(100_000), isOpen: true },
+  { seed: 3, letters: 'a', lengthMax: 12, size: 20, cases: countRuns(100_000), isOpen: false },
+  {
+    seed: 4,
+    letters: '\0\ufffe\uffff',
+    lengthMax: 4,
+    size: 30,
+    cases: countRuns(100_000),
+    isOpen: true,
+  },
   { seed: 5, letters: 'abcdefgh', lengthMax: 12, size: 5000, cases: 500, isOpen: false },
 ])(
   '$cases decisions among about $size changing ACLs match a naive matcher (CVE-2024-27309)',

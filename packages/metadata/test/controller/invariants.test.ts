@@ -12,6 +12,7 @@ import {
   createTopicsRequestTopicAssignment,
   electLeadersRequest,
 } from '@samsa/protocol'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { ControllerOperation } from '../../src/controller/controller.ts'
@@ -221,7 +222,7 @@ test.each([false, true])(
           }
         }
       }),
-      { numRuns: 150 },
+      { numRuns: countRuns(150) },
     )
   },
 )

@@ -1,4 +1,5 @@
 import type { MetadataRecord } from '@samsa/raft'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { MetadataDelta } from '../../src/image/delta.ts'
@@ -60,7 +61,7 @@ describe('for any sequence of records', () => {
         for (const record of records) model.apply(record)
         expect(plainImage(lastOf(replayed(records, sizes)))).toEqual(model.plain())
       }),
-      { numRuns: 200 },
+      { numRuns: countRuns(200) },
     )
   })
 
@@ -88,7 +89,7 @@ describe('for any sequence of records', () => {
         }
         for (const [image, text] of kept) expect(JSON.stringify(plainImage(image))).toBe(text)
       }),
-      { numRuns: 50 },
+      { numRuns: countRuns(50) },
     )
   })
 
@@ -126,7 +127,7 @@ describe('for any sequence of records', () => {
           expect(copied).toEqual([])
         }
       }),
-      { numRuns: 50 },
+      { numRuns: countRuns(50) },
     )
   })
 
@@ -157,6 +158,6 @@ test('sameImage detects any difference', () => {
         expect(sameImage(image, other)).toBe(isEqual)
       }
     }),
-    { numRuns: 50 },
+    { numRuns: countRuns(50) },
   )
 })

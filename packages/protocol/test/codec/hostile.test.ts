@@ -1,4 +1,5 @@
 import { measureLiveBytes } from '@samsa/testkit/live-bytes'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
@@ -27,7 +28,6 @@ import { checkHostile } from '../support/check-hostile.ts'
 import { goldenSamples } from '../support/corpus.ts'
 import { mutate, mutationKinds } from '../support/mutate.ts'
 import type { MessageCodec } from '../../src/index.ts'
-import { countRuns } from '../support/count-runs.ts'
 
 const samples = goldenSamples()
 
@@ -264,14 +264,15 @@ describe('memory', () => {
       (reader) => reader.tagSize(),
     ]
     const compact = Buffer.from('ffffffff0700', 'hex')
-    // Measure the memory growth of all these decoding attempts at once, because each measurement runs several full
-    // garbage collections.
-    const bytesMax = 65_536
-    const growth = leastGrowthBytes(bytesMax, () => [
-      ...reads.map((read) => catchDecodeError(() => read(new Reader(hostile)))),
-      ...compactReads.map((read) => catchDecodeError(() => read(new Reader(compact)))),
-    ])
-    expect(growth).toBeLessThan(bytesMax)
+    // The declared sizes are gigabytes, which show without the full garbage collections of an exact measurement.
+    const measure = (): number => {
+      const { heapUsed, arrayBuffers } = process.memoryUsage()
+      return heapUsed + arrayBuffers
+    }
+    const before = measure()
+    for (const read of reads) catchDecodeError(() => read(new Reader(hostile)))
+    for (const read of compactReads) catchDecodeError(() => read(new Reader(compact)))
+    expect(measure() - before).toBeLessThan(16 * 2 ** 20)
   })
 })
 

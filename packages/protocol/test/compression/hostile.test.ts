@@ -1,4 +1,5 @@
 import { gzipSync, zstdCompressSync } from 'node:zlib'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { xxh32 } from '../../src/checksum/index.ts'
@@ -19,7 +20,6 @@ import {
 } from '../../src/compression/index.ts'
 import { compressible, damage } from '../support/arbitrary-bytes.ts'
 import { lz4WasmBytes } from '../support/tools.ts'
-import { countRuns } from '../support/count-runs.ts'
 
 const codecs = [CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD]
 const fast = createCompression({

@@ -1,8 +1,8 @@
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { CorruptCompressedDataError } from '../../src/compression/errors.ts'
 import { Lz4BlockDecoders } from '../../src/compression/lz4-block.ts'
-import { countRuns } from '../support/count-runs.ts'
 
 const BLOCK_BYTES_MAX = 65_536
 const decoder = new Lz4BlockDecoders().take(BLOCK_BYTES_MAX)

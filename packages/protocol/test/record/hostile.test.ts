@@ -1,4 +1,5 @@
 import { BrokerError } from '@samsa/base'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
@@ -22,7 +23,6 @@ import {
 import { batchFields, newRecords } from '../support/arbitrary-batch.ts'
 import { damage } from '../support/arbitrary-bytes.ts'
 import { newTools } from '../support/tools.ts'
-import { countRuns } from '../support/count-runs.ts'
 
 const tools = newTools()
 const NOW_MS = 1_750_000_000_000

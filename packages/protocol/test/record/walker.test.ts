@@ -1,3 +1,4 @@
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { CODEC_LZ4 } from '../../src/compression/codec.ts'
@@ -7,7 +8,6 @@ import { ExactWalker, type WalkMode } from '../../src/record/exact-walker.ts'
 import { inspectRecords } from '../../src/record/validate/inspect.ts'
 import { exactNumber, writeVarlong } from '../../src/record/varint.ts'
 import { RecordWalk, walkRecords } from '../../src/record/walker.ts'
-import { countRuns } from '../support/count-runs.ts'
 
 function encodeVarint(value: number): Uint8Array {
   const bytes = new Uint8Array(10)

@@ -15,6 +15,7 @@ import {
   voteRequestTopic,
   voteRequestTopicPartition,
 } from '@samsa/protocol'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type {
@@ -73,7 +74,7 @@ describe.each(apis)('%s', (api) => {
         const { errorResponse, request: its } = wire.readRequest(message, wireContext)
         expect(errorResponse ?? its).toBeTypeOf('object')
       }),
-      { numRuns: 300 },
+      { numRuns: countRuns(300) },
     )
   })
 })
@@ -92,7 +93,7 @@ test('a response with arbitrary byte changes is either rejected or decoded', () 
       if (its === undefined) return
       expect(wire.readResponse(its, wireContext, anyRequest).api).toBe(response.api)
     }),
-    { numRuns: 1000 },
+    { numRuns: countRuns(1000) },
   )
 })
 

@@ -1,5 +1,6 @@
 import { offset, leaderEpoch, ZERO_UUID } from '@samsa/base'
 import { EncodeError } from '@samsa/protocol'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { RaftRequest, RaftResponse, ReplicaKey } from '../../src/core/index.ts'
@@ -79,7 +80,7 @@ test('a request round-trips in every version that can express it', () => {
         })
       }
     }),
-    { numRuns: 500 },
+    { numRuns: countRuns(500) },
   )
 })
 
@@ -93,7 +94,7 @@ test('a response round-trips in every version', () => {
         expect(its).toEqual(expressibleResponse(response, version))
       }
     }),
-    { numRuns: 500 },
+    { numRuns: countRuns(500) },
   )
 })
 

@@ -1,10 +1,11 @@
 import { assert } from '@samsa/base'
 import { crashModes, type KillMode, Prng } from '@samsa/testkit'
+import { countRuns } from '@samsa/testkit/count-runs'
 import { expect, test } from 'vitest'
 import { type Cluster, inCluster } from './support/cluster.ts'
 import type { TestBroker } from './support/test-broker.ts'
 
-const SEEDS = 40
+const SEEDS = countRuns(40)
 const REPLICAS = 3
 const STEPS = 30
 /**
@@ -142,5 +143,5 @@ test('records that all replicas have are never lost, whichever replica leads nex
     const content = new Set(await brokers[0]!.content())
     expect(committed.filter((line) => !content.has(line))).toEqual([])
   })
-  expect(count).toBeGreaterThan(100)
+  expect(count).toBeGreaterThan(2.5 * SEEDS)
 })

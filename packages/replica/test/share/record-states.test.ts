@@ -1,4 +1,5 @@
 import { ErrorCode } from '@samsa/protocol'
+import { countRuns } from '@samsa/testkit/count-runs'
 import fc from 'fast-check'
 import { assert, describe, expect, test } from 'vitest'
 import {
@@ -416,6 +417,6 @@ test('the ranges agree with a model that has one entry per offset, and every rec
       }
       expect(partition.ranges.startOffset).toBe(end)
     }),
-    { numRuns: 200 },
+    { numRuns: countRuns(200) },
   )
 })

@@ -50,16 +50,17 @@ export class Trace {
   }
 
   #mix(word: number): void {
+    // The halves stay signed, because V8 allocates an object for a larger integer.
     const high = Math.imul(this.#hashHigh ^ word, 0x85ebca6b)
-    this.#hashHigh = (high ^ (high >>> 13)) >>> 0
+    this.#hashHigh = high ^ (high >>> 13)
     const low = Math.imul(this.#hashLow ^ this.#hashHigh, 0xc2b2ae35)
-    this.#hashLow = (low ^ (low >>> 16)) >>> 0
+    this.#hashLow = low ^ (low >>> 16)
   }
 
   #wordOf(text: string): number {
     const known = this.#words.get(text)
     if (known !== undefined) return known
-    const word = checksumOfText(text)
+    const word = checksumOfText(text) | 0
     this.#words.set(text, word)
     return word
   }
@@ -100,5 +101,5 @@ export function checksumOfText(text: string): number {
 }
 
 function hex8(word: number): string {
-  return word.toString(16).padStart(8, '0')
+  return (word >>> 0).toString(16).padStart(8, '0')
 }
