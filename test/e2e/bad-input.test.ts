@@ -1,13 +1,14 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { inputConfigs, inputs, TargetBroker } from '../support/inputs/index.ts'
 import { leakKinds } from './support/measured-messages.ts'
 import { MeasuredNode } from './support/measured-node.ts'
+import { isThorough } from '../support/thorough.ts'
 
 let node: MeasuredNode
 let samsa: TargetBroker
 
 beforeAll(async () => {
-  node = await MeasuredNode.start(inputConfigs)
+  node = await MeasuredNode.start([...inputConfigs, 'offsets.topic.num.partitions=3'])
   samsa = new TargetBroker(node.address, node.controllerAddress)
   await samsa.coordinatorsReady()
   await samsa.shareCoordinatorReady()
@@ -20,6 +21,9 @@ afterAll(async () => {
 describe.for(Object.entries(inputs))('%s', ([, group]) => {
   // With one baseline for the file, the code that V8 compiles would add up to a leak, until V8 drops it much later.
   beforeAll(() => node.recordBaseline())
+  // A leak lasts, so one check finds it. A thorough run checks after every input, which shows the one that leaks.
+  const after = isThorough ? afterEach : afterAll
+  after(() => node.expectHealthyWithoutLeaks())
 
   test.for(group.map((input) => [input.name, input] as const))(
     '%s',
@@ -27,12 +31,11 @@ describe.for(Object.entries(inputs))('%s', ([, group]) => {
       const got = await send(samsa)
       task.meta.input = { sent, expected, got }
       expect(got).toBe(expected)
-      await node.expectHealthyWithoutLeaks()
     },
   )
 })
 
-describe('the leak check that runs after each input', () => {
+describe('the leak check', () => {
   test.for(leakKinds)('detects a leak: %s', async (plant) => {
     await node.recordBaseline()
     await node.plant(plant)

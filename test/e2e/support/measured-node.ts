@@ -137,8 +137,10 @@ export class MeasuredNode {
     const previous = this.#baseline?.timers ?? 0
     const deadlineMs = performance.now() + PERIODIC_TASK_MS_MAX
     let highest = counted
-    while (highest < previous && performance.now() < deadlineMs)
+    while (highest < previous && performance.now() < deadlineMs) {
+      await setTimeout(TIMER_SAMPLE_INTERVAL_MS)
       highest = Math.max(highest, (await this.#measure('holdings')).timers)
+    }
     return highest
   }
 

@@ -29,28 +29,28 @@ function measureUsage(): ResourceUsage {
   const { heapUsed, external, rss } = process.memoryUsage()
   const resources = process.getActiveResourcesInfo()
   const count = (kind: string): number => resources.filter((name) => name === kind).length
+  const links = listDescriptorLinks()
   return {
     heapBytes: heapUsed + external - samsa.memory.heldBytes,
     residentBytes: rss,
     leasedBytes: samsa.memory.leasedBytes,
-    sockets: process.platform === 'linux' ? countSockets() : count('TCPSocketWrap'),
+    // Descriptors also show the sockets of network threads, which Node.js does not list.
+    sockets: links?.filter((link) => link.startsWith('socket:')).length ?? count('TCPSocketWrap'),
     timers: count('Timeout'),
-    strayFiles: strayFiles(),
+    strayFiles: countStrayFiles(links ?? []),
   }
 }
 
-/** Counts descriptors, because Node.js does not list the sockets of network threads. */
-function countSockets(): number {
-  return readdirSync('/proc/self/fd').filter((each) => linkOf(each)?.startsWith('socket:')).length
+function listDescriptorLinks(): string[] | undefined {
+  if (process.platform !== 'linux') return undefined
+  return readdirSync('/proc/self/fd').flatMap((descriptor) => linkOf(descriptor) ?? [])
 }
 
-function strayFiles(): number {
-  if (process.platform !== 'linux') return 0
+function countStrayFiles(links: readonly string[]): number {
   const seen = new Set<string>()
   let strays = 0
-  for (const descriptor of readdirSync('/proc/self/fd')) {
-    const path = linkOf(descriptor)
-    if (!path?.startsWith(samsa.folder)) continue
+  for (const path of links) {
+    if (!path.startsWith(samsa.folder)) continue
     if (path.endsWith(' (deleted)') || seen.has(path)) strays++
     seen.add(path)
   }

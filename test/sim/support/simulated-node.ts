@@ -14,6 +14,13 @@ import type { SimHost } from '@samsa/testkit'
 export const PORT = 9092
 export const DATA = '/data'
 
+/** Saves the CPU time of creating 100 partitions, and of two metadata records for each second that a test waits. */
+const cheapConfigs: readonly string[] = [
+  'offsets.topic.num.partitions=3',
+  'transaction.state.log.num.partitions=3',
+  'metadata.max.idle.interval.ms=10000',
+]
+
 /** Creates checksum and compression tools without native code, so that a run is identical on every machine. */
 export function simulatedTools(): BatchTools {
   return {
@@ -23,7 +30,12 @@ export function simulatedTools(): BatchTools {
 }
 
 export function simulatedConfig(overrides: readonly string[] = []): StaticConfig {
-  return loneNodeConfig({ logDir: DATA, host: '', port: PORT, overrides })
+  return loneNodeConfig({
+    logDir: DATA,
+    host: '',
+    port: PORT,
+    overrides: [...cheapConfigs, ...overrides],
+  })
 }
 
 export async function formatHost(doors: Doors): Promise<void> {

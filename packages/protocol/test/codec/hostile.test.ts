@@ -105,17 +105,6 @@ function growthBytes(run: () => unknown): number {
   return after - before
 }
 
-/**
- * Measures memory growth until it is below `bytesMax`, at most four times, and returns the minimum, because JIT
- * compilation and GC inflate some measurements.
- */
-function leastGrowthBytes(bytesMax: number, run: () => unknown): number {
-  let least = Infinity
-  for (let left = 4; left > 0 && least >= bytesMax; left--)
-    least = Math.min(least, growthBytes(run))
-  return least
-}
-
 interface Blowup {
   readonly name: string
   readonly codec: MessageCodec<unknown>

@@ -4,7 +4,7 @@ import { CODEC_SNAPPY, createCompression } from '../../src/compression/index.ts'
 import { decompressSnappyBlock } from '../../src/compression/snappy-block.ts'
 import { WasmSnappyDecoder } from '../../src/compression/snappy-wasm.ts'
 import { damage } from '../support/arbitrary-bytes.ts'
-import { countRuns } from '../support/count-runs.ts'
+import { countRuns } from '@samsa/testkit/count-runs'
 
 const decoder = new WasmSnappyDecoder()
 
