@@ -7,8 +7,11 @@ export const THOROUGH_TAG = 'thorough'
 export const thoroughFiles: readonly string[] = [
   'bench/test/sink.test.ts',
   'packages/cli/test/kafka-tools-partitions.test.ts',
+  'packages/log/test/losses-and-moves.test.ts',
   'packages/log/test/transaction-crash.test.ts',
   'packages/raft/test/core/survival.test.ts',
+  'test/compat/read-committed.test.ts',
+  'test/e2e/damaged-indexes.test.ts',
   'test/e2e/disaster-recovery-page.test.ts',
   'test/e2e/kill-compaction.test.ts',
   'test/e2e/oauth-listeners.test.ts',
@@ -18,10 +21,16 @@ export const thoroughFiles: readonly string[] = [
   'test/e2e/rolling-security.test.ts',
   'test/e2e/security-page.test.ts',
   'test/sim/balancer/execution-crash.test.ts',
+  'test/sim/controller/restored-controller.test.ts',
+  'test/sim/damaged-files/metadata/metadata-files.test.ts',
   'test/sim/groups/group-faults.test.ts',
   'test/sim/mirror/exactly-once.test.ts',
+  'test/sim/mirror/rejected-batches.test.ts',
   'test/sim/storage/compaction-crash.test.ts',
   'test/sim/storage/corruption.test.ts',
+  'test/sim/storage/log-repair.test.ts',
+  'test/sim/storage/move-crash.test.ts',
+  'test/sim/tiered/restore.test.ts',
   // The two exceptions take milliseconds, and any change to the sources or the docs can break them.
   'test/tooling/!(mutants|shown-code).test.ts',
 ]

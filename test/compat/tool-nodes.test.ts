@@ -73,63 +73,69 @@ async function call(line: string): Promise<string> {
   return output
 }
 
-test('controllers that kafka-storage formatted are added, removed and unregistered', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-add-controller-'))
-  onTestFinished(() => rm(folder, { recursive: true }))
-  const first = await startSamsa(join(folder, 'one'), [])
-  onTestFinished(async () => void (await first.stop()))
-  const listener = `CONTROLLER://localhost:${await freePortPair()}`
-  const propertiesText = `node.id=2
+test(
+  'controllers that kafka-storage formatted are added, removed and unregistered',
+  { tags: 'thorough' },
+  async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'samsa-add-controller-'))
+    onTestFinished(() => rm(folder, { recursive: true }))
+    const first = await startSamsa(join(folder, 'one'), [])
+    onTestFinished(async () => void (await first.stop()))
+    const listener = `CONTROLLER://localhost:${await freePortPair()}`
+    const propertiesText = `node.id=2
 process.roles=controller
 listeners=${listener}
 controller.listener.names=CONTROLLER
 controller.quorum.bootstrap.servers=${first.controller}
 log.dirs=${folder}/two`
-  const file = join(folder, 'two.properties')
-  await writeFile(file, propertiesText)
-  const clusterId = (await call(`kafka-cluster cluster-id -b ${first.bootstrap}`))
-    .trim()
-    .split(' ')[2]!
-  await call(`kafka-storage format -N -c ${file} --cluster-id=${clusterId}`)
-  const config = loadStaticConfig({ propertiesText })
-  if (!config.ok) throw config.failure[0]!
-  let second = await startRealNode({ config: config.value, logger: silentLogger })
-  onTestFinished(() => second.stop())
+    const file = join(folder, 'two.properties')
+    await writeFile(file, propertiesText)
+    const clusterId = (await call(`kafka-cluster cluster-id -b ${first.bootstrap}`))
+      .trim()
+      .split(' ')[2]!
+    await call(`kafka-storage format -N -c ${file} --cluster-id=${clusterId}`)
+    const config = loadStaticConfig({ propertiesText })
+    if (!config.ok) throw config.failure[0]!
+    let second = await startRealNode({ config: config.value, logger: silentLogger })
+    onTestFinished(() => second.stop())
 
-  const quorum = `kafka-metadata-quorum --bootstrap-server ${first.bootstrap}`
-  const waitForRow = (status: string): Promise<string> =>
-    eventually(
-      `node 2 is in state ${status}`,
-      async () =>
-        new RegExp(`\\n2 +\\t(\\S+)\\t.*${status}`).exec(
-          await call(`${quorum} describe --replication`),
-        )?.[1],
-      START_MS_MAX,
+    const quorum = `kafka-metadata-quorum --bootstrap-server ${first.bootstrap}`
+    const waitForRow = (status: string): Promise<string> =>
+      eventually(
+        `node 2 is in state ${status}`,
+        async () =>
+          new RegExp(`\\n2 +\\t(\\S+)\\t.*${status}`).exec(
+            await call(`${quorum} describe --replication`),
+          )?.[1],
+        START_MS_MAX,
+      )
+    const id = await waitForRow('Observer')
+    expect(await call(`${quorum} --command-config ${file} add-controller`)).toBe(
+      `Added controller 2 with directory id ${id} and endpoints: ${listener}\n`,
     )
-  const id = await waitForRow('Observer')
-  expect(await call(`${quorum} --command-config ${file} add-controller`)).toBe(
-    `Added controller 2 with directory id ${id} and endpoints: ${listener}\n`,
-  )
-  expect(await call(`${quorum} describe --status`)).toContain(
-    `{"id": 2, "directoryId": "${id}", "endpoints": ["${listener}"]}]\nCurrentObservers`,
-  )
-  expect(await call(`${quorum} remove-controller -i 2 -d=${id}`)).toBe(
-    `Removed KRaft controller 2 with directory id ${id}\n`,
-  )
-  await waitForRow('Observer')
+    expect(await call(`${quorum} describe --status`)).toContain(
+      `{"id": 2, "directoryId": "${id}", "endpoints": ["${listener}"]}]\nCurrentObservers`,
+    )
+    expect(await call(`${quorum} remove-controller -i 2 -d=${id}`)).toBe(
+      `Removed KRaft controller 2 with directory id ${id}\n`,
+    )
+    await waitForRow('Observer')
 
-  await second.stop()
-  const unregister = `unregister-controller -b ${first.bootstrap} -i 2`
-  expect(await call(`kafka-cluster ${unregister}`)).toBe('Controller 2 is no longer registered.\n')
-  const repeated = await runSamsaTool('kafka-cluster', unregister.split(' '), '')
-  expect(repeated.errors).toContain('ControllerIdNotRegisteredException')
+    await second.stop()
+    const unregister = `unregister-controller -b ${first.bootstrap} -i 2`
+    expect(await call(`kafka-cluster ${unregister}`)).toBe(
+      'Controller 2 is no longer registered.\n',
+    )
+    const repeated = await runSamsaTool('kafka-cluster', unregister.split(' '), '')
+    expect(repeated.errors).toContain('ControllerIdNotRegisteredException')
 
-  second = await startRealNode({ config: config.value, logger: silentLogger })
-  await call(`${quorum} --command-config ${file} add-controller`)
-  await removeActiveController(first.controller)
-  // The broker's controlled shutdown needs the remaining voter.
-  await first.stop()
-})
+    second = await startRealNode({ config: config.value, logger: silentLogger })
+    await call(`${quorum} --command-config ${file} add-controller`)
+    await removeActiveController(first.controller)
+    // The broker's controlled shutdown needs the remaining voter.
+    await first.stop()
+  },
+)
 
 async function removeActiveController(address: string): Promise<void> {
   const quorum = `kafka-metadata-quorum --bootstrap-controller ${address}`

@@ -93,20 +93,24 @@ test('a git revision has its own imports in each format, and may lack the file',
   })
 })
 
-test('each of several files is compared with the revision, also after it has moved', async () => {
-  commitTree('moved', '/before')
-  git('moved', 'mv before after')
-  writeTree('moved/after', 'string')
-  git('moved', 'mv after/shop/order.avsc after/shop/renamed.avsc')
-  const files = ['shop/order.proto', 'shop/renamed.avsc', 'common/money.json']
-  const line = `schema check ${files.map((file) => `~/moved/after/${file}`).join(' ')}`
-  const { code, stdout } = await samsa(`${line} --against-revision main -I ~/moved/after/common`)
-  expect([code, stdout.match(/(?<=not compatible with main:\S+\/before\/)\S+/g)]).toEqual([
-    1,
-    ['shop/order.proto', 'shop/order.avsc', 'common/money.json'],
-  ])
-  expect((await samsa(`${line} --subject orders-value`)).stderr).toContain('one FILE')
-})
+test(
+  'each of several files is compared with the revision, also after it has moved',
+  { tags: 'thorough' },
+  async () => {
+    commitTree('moved', '/before')
+    git('moved', 'mv before after')
+    writeTree('moved/after', 'string')
+    git('moved', 'mv after/shop/order.avsc after/shop/renamed.avsc')
+    const files = ['shop/order.proto', 'shop/renamed.avsc', 'common/money.json']
+    const line = `schema check ${files.map((file) => `~/moved/after/${file}`).join(' ')}`
+    const { code, stdout } = await samsa(`${line} --against-revision main -I ~/moved/after/common`)
+    expect([code, stdout.match(/(?<=not compatible with main:\S+\/before\/)\S+/g)]).toEqual([
+      1,
+      ['shop/order.proto', 'shop/order.avsc', 'common/money.json'],
+    ])
+    expect((await samsa(`${line} --subject orders-value`)).stderr).toContain('one FILE')
+  },
+)
 
 test('a compatible change that alters values is a warning, which can fail the check', async () => {
   for (const scale of [2, 4])

@@ -14,6 +14,10 @@ const variants = new Set([
   'disk-replaced',
   'rolling-restart',
   'leaders-with-one-friend',
+  'leaders-killed-in-a-row',
+  'static-disks-replaced',
+  'even-numbers',
+  'everybody-stalls',
 ])
 const selected = scenarios.filter(({ name }) => isThorough || !variants.has(name))
 

@@ -240,7 +240,7 @@ describe('after all nodes were killed', () => {
   )
 })
 
-describe('after a clean stop, the last leader does not lead', () => {
+describe('after a clean stop, the last leader does not lead', { tags: 'thorough' }, () => {
   const damages: Record<string, (it: Outage) => Promise<void>> = {
     'on a new disk': (it) => it.wipe(3),
     'without its partition directory': (it) => removeRecursively(it.disk(3), PARTITION_DIRECTORY),
