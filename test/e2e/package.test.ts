@@ -13,6 +13,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  type Stats,
   statSync,
   symlinkSync,
   utimesSync,
@@ -169,6 +170,24 @@ test('the installed CLI serves, produces and consumes, and prints hints with npx
   ])
   expect(output).not.toContain('cannot load')
 })
+
+test(
+  'the first run that starts a node replaces the code cache of a run that only imported the library',
+  { tags: 'thorough' },
+  async () => {
+    const listCaches = (): string[] => globSync(installed('code/*/library.node'))
+    const statAfter = async (program: string): Promise<Stats> => {
+      await run(shell, [process.execPath, '-e', program])
+      return statSync(listCaches()[0]!)
+    }
+    const start = "require('samsa/testing').startKafka().then((kafka) => kafka.stop())"
+    for (const cache of listCaches()) rmSync(cache)
+    const imported = await statAfter("require('samsa/testing')")
+    const started = await statAfter(start)
+    expect(started.size).toBeGreaterThan(imported.size)
+    expect((await statAfter(start)).mtimeMs).toBe(started.mtimeMs)
+  },
+)
 
 function inNewDirectory(): Shell {
   return { ...shell, cwd: mkdtempSync(join(shell.cwd, 'node-')) }

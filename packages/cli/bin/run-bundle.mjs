@@ -1,3 +1,5 @@
+import { isAscii } from 'node:buffer'
+import { subscribe } from 'node:diagnostics_channel'
 import {
   closeSync,
   existsSync,
@@ -14,9 +16,17 @@ import v8 from 'node:v8'
 import { Script } from 'node:vm'
 import zlib from 'node:zlib'
 
-/** The V8 code cache is saved after this delay, which is long enough for a broker to finish starting. */
+/** A test may have replaced the global timers by the time that it starts a node. */
+const { setTimeout } = globalThis
+
+/** The V8 code cache is saved after this delay, which is usually long enough for a broker to finish starting. */
 const saveAfterMs = 2000
-const checksumBytes = 4
+/**
+ * A cache file starts with a checksum of four bytes, and a byte that is 1 if a node had started when the file was saved.
+ * The rest of the header is padding, because V8 copies code that is not aligned to eight bytes.
+ */
+const headerBytes = 8
+const nodeStartedPosition = 4
 /** An output buffer this many times as large as a compressed file holds all of it, which saves a copy. */
 const compressionRatioMax = 6
 
@@ -49,14 +59,37 @@ function compile(path, cacheDirectories, command) {
   const source = readPlainOrCompressed(path)
   const codeFile = join(`${v8.cachedDataVersionTag()}`, codeName(path, command))
   const codePaths = cacheDirectories.map((directory) => join(directory, codeFile))
+  const sourceCrc = zlib.crc32(source)
+  const cache = readCache(codePaths, sourceCrc)
+  // Node.js copies Latin-1 text without decoding it.
+  const text = source.toString(isAscii(source) ? 'latin1' : 'utf8')
   const script = new Script(
-    `(function (require, module, exports, __filename, __dirname) {${source.toString()}\n})`,
-    { filename: path, cachedData: readCachedCode(codePaths, source) },
+    `(function (require, module, exports, __filename, __dirname) {${text}\n})`,
+    { filename: path, cachedData: cache?.code },
   )
-  if (script.cachedDataRejected !== false) {
-    saveLater(() => codePaths.some((codePath) => saveCode(codePath, source, script)))
+  if (script.cachedDataRejected !== false || !cache.hasNodeStarted) {
+    updateCache(script, codePaths, sourceCrc)
   }
   return script
+}
+
+/**
+ * Saves a cache if there is none, and replaces one that lacks the code for starting a node once a node has started.
+ * Such a cache comes from a slow first start, or from a program that imported the library and started a node late or
+ * never.
+ */
+function updateCache(script, codePaths, sourceCrc) {
+  let hasNodeStarted = false
+  let isSavePending = script.cachedDataRejected !== false
+  const save = () => {
+    isSavePending = false
+    codePaths.some((codePath) => saveCode(codePath, sourceCrc, script, hasNodeStarted))
+  }
+  if (isSavePending) saveLater(save)
+  subscribe('samsa:node-started', () => {
+    if (!hasNodeStarted && !isSavePending) saveLater(save)
+    hasNodeStarted = true
+  })
 }
 
 /**
@@ -91,20 +124,19 @@ function codeName(path, command) {
   return bundle === 'samsa' ? command : `${command}.${bundle}`
 }
 
-function checksumOf(source, code) {
-  return zlib.crc32(code, zlib.crc32(source))
-}
-
-/** Returns the cached code for this bundle, or undefined if there is no valid cache. */
-function readCachedCode(codePaths, source) {
+/** Returns a valid cache for this bundle, preferably one that was saved after a node had started, or undefined. */
+function readCache(codePaths, sourceCrc) {
+  let cache
   for (const path of codePaths) {
     const cached = readIfExists(path)
     // The file is written without fsync, so a power loss can leave it empty.
-    if (cached === undefined || cached.length <= checksumBytes) continue
-    const code = cached.subarray(checksumBytes)
-    if (cached.readUInt32LE(0) === checksumOf(source, code)) return code
+    if (cached === undefined || cached.length <= headerBytes) continue
+    const code = cached.subarray(headerBytes)
+    if (cached.readUInt32LE(0) !== zlib.crc32(code, sourceCrc)) continue
+    cache = { code, hasNodeStarted: cached[nodeStartedPosition] === 1 }
+    if (cache.hasNodeStarted) break
   }
-  return undefined
+  return cache
 }
 
 /**
@@ -136,7 +168,7 @@ function readIfExists(path) {
  * Saves the V8 code cache. Returns false if the directory is not writable. Without a saved cache, the next start
  * compiles the code again.
  */
-function saveCode(codePath, source, script) {
+function saveCode(codePath, sourceCrc, script, hasNodeStarted) {
   const { threadId } = process.getBuiltinModule('node:worker_threads')
   const temporaryPath = `${codePath}.${process.pid}.${threadId}`
   const file = openTemporary(temporaryPath)
@@ -144,9 +176,10 @@ function saveCode(codePath, source, script) {
   try {
     // Creating the code cache takes 40 ms, so do it only once the file is known to be writable.
     const code = script.createCachedData()
-    const checksum = Buffer.alloc(checksumBytes)
-    checksum.writeUInt32LE(checksumOf(source, code))
-    writeSync(file, checksum)
+    const header = Buffer.alloc(headerBytes)
+    header.writeUInt32LE(zlib.crc32(code, sourceCrc))
+    header[nodeStartedPosition] = Number(hasNodeStarted)
+    writeSync(file, header)
     writeSync(file, code)
     renameSync(temporaryPath, codePath)
   } catch {

@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel'
 import {
   createMemoryPool,
   createMetrics,
@@ -124,6 +125,8 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     await assembly.abandon()
     throw error
   }
+  // packages/cli/bin/run-bundle.mjs can now save a V8 code cache that covers the whole start.
+  channel('samsa:node-started').publish(undefined)
   return assembly
 }
 
