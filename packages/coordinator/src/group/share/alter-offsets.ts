@@ -1,4 +1,4 @@
-import { ZERO_UUID } from '@samsa/base'
+import { TimeSlice, ZERO_UUID } from '@samsa/base'
 import type { TopicImage, TopicsImage } from '@samsa/metadata'
 import {
   type AlterShareGroupOffsetsRequest,
@@ -32,7 +32,10 @@ export async function alterShareOffsets(
   shard: GroupShard,
   { groupId, topics }: AlterShareGroupOffsetsRequest,
 ): Promise<AlterShareGroupOffsetsResponseTopic[] | Rejection> {
+  const slice = new TimeSlice(shard.clock)
   const { responses, changes } = listChanges(shard.environment.image.topics, topics)
+  // One record lists all partitions, so a large write needs a turn of its own.
+  if (slice.isOver()) await slice.next()
   const stateEpoch = await commitDraft(shard, groupId, 'alterShareOffsets', (draft) => {
     const rejection = draft.checkEmpty(true)
     if (rejection !== undefined) return rejection
