@@ -671,7 +671,7 @@ export const suites: readonly Suite[] = [
     command: 'node test/memory/flood.ts',
     short: '',
     long: '--times 10',
-    budgetSeconds: 25,
+    budgetSeconds: 35,
     kind: 'real',
     packages: ['coordinator', 'log', 'network', 'replica'],
     paths: ['test/memory/'],

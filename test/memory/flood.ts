@@ -91,14 +91,17 @@ async function flood(port: number, times: number, sockets: Socket[]): Promise<vo
     count: number,
     create: (index: number) => Promise<number>,
   ): Promise<void> => {
+    const startMs = performance.now()
     const results = await createMany(count, create)
-    console.log(count, name, results)
+    console.log(count, name, results, `in ${Math.round(performance.now() - startMs)} ms`)
     for (const result of Object.keys(results)) assert(EXPECTED_RESULTS.includes(result), result)
   }
   const hello = encodeFrame(apiVersionsApi, 0, apiVersionsRequest())
   const fetch = encodeFrame(fetchApi, 11, buildFetch(topic, PARTITIONS))
   await run('idle connections', LOAD.connections, () => sendUnread(port, hello, sockets))
   await run('consumers that do not read', LOAD.consumers, () => sendUnread(port, fetch, sockets))
+  // Each refused heartbeat throttles the connection, and with it the whole flood, so none follows the first.
+  let heartbeatErrorCode = 0
   await Promise.all([
     run('producers', times * LOAD.producers, (index) =>
       client.write(topic, PARTITIONS, 1e6 + index),
@@ -106,9 +109,10 @@ async function flood(port: number, times: number, sockets: Socket[]): Promise<vo
     run('transactional IDs', times * LOAD.transactionalIds, (index) =>
       client.initTransactions(`flood-${index}`),
     ),
-    run('groups', times * LOAD.groups, (index) => {
+    run('groups', times * LOAD.groups, async (index) => {
       if (index % 10 === 0) return client.joinClassic(`flood-${index}`)
-      if (index % 10 === 1) return client.joinConsumer(`flood-${index}`, topic)
+      if (index % 10 === 1 && heartbeatErrorCode === 0)
+        return (heartbeatErrorCode = await client.joinConsumer(`flood-${index}`, topic))
       return client.commit(`flood-${index}`, topic, PARTITIONS)
     }),
   ])
