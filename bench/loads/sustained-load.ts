@@ -156,6 +156,8 @@ export async function openWithEmptyLogs(open: () => Promise<LoadSide>): Promise<
     prepareLogs: async () => {
       await side.close()
       side = await open()
+      // The first writes to a new topic can take seconds, so they are not measured.
+      await side.run(FILL_SECONDS.min, 0)
     },
     run: (seconds, leadInSeconds) => side.run(seconds, leadInSeconds),
     close: () => side.close(),

@@ -13,7 +13,6 @@ import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
 import { describeCommand, readRuns, RECORD_HELP, recordRun } from '../record.ts'
 import { STALL_MS_MIN } from '../saturate/stall-probe.ts'
-import { TOOL_LOADS } from '../tools/tool-loads.ts'
 import { CLUSTER_WARM_UP_FACTOR, measureTargets, type TargetsPlan } from './measure-targets.ts'
 import { measureOperations } from './operations.ts'
 import { formatTargetRows, TABLE_HEAD } from './table.ts'
@@ -21,6 +20,7 @@ import { buildTargetRow, type TargetRow, TARGETS } from './targets.ts'
 
 /** Apache Kafka, two builds of Samsa and the bare sink each keep their logs during a load. */
 const SIDES_MAX = 4
+const LOADS_NOT_IN_MANUAL = /perf-test| c1 | p1$/
 const BRIEF_OPTIONS =
   '--one-variant --no-sink --rounds 3 --rounds-max 10 --seconds 2 --warm-seconds 3 --minutes 19'
 
@@ -31,8 +31,8 @@ bare sink that only reads, appends and responds. Takes about an hour. As root, a
   --load REGEX          run only the loads whose name matches: ${[...TARGETS.keys()].join(', ')}
   --against COMMIT      compare with this commit of Samsa, or a packed .tgz file, instead of Apache Kafka
   --before COMMIT       also measure this earlier commit of Samsa, or a packed .tgz file; implies --one-variant
-  --brief               aim at 20 minutes: start the rounds on empty logs and never extend them, leave out Kafka's
-                        tools, and with --record keep the recorded start time, memory, failover and topic creation.
+  --brief               aim at 20 minutes: start the rounds on empty logs and never extend them, run only the manual's
+                        loads unless --load is given, and keep the recorded start time, memory, failover and topic creation.
                         Implies ${BRIEF_OPTIONS}
   --rounds N            fewest interleaved rounds (5)
   --rounds-max N        most rounds, if a ratio has not converged (20, or --rounds if that is given)
@@ -107,9 +107,10 @@ function parseOptions(args: readonly string[]) {
 
 /** Validates the options, and then installs the brokers. */
 async function preparePlan(values: ReturnType<typeof parseOptions>): Promise<TargetsPlan> {
-  const all = [...TARGETS.keys()].filter((load) => !values.brief || !TOOL_LOADS.has(load))
-  const loads = selectLoads(all, values.load)
-  if (values.record && loads.length < all.length)
+  const all = [...TARGETS.keys()]
+  const usual = values.brief ? all.filter((load) => !LOADS_NOT_IN_MANUAL.test(load)) : all
+  const loads = values.load === '' ? usual : selectLoads(all, values.load)
+  if (values.record && usual.some((load) => !loads.includes(load)))
     throw new Error('--record needs every load, because the manual shows one run: remove --load')
   if (values.record && values.against !== undefined)
     throw new Error('--record needs Apache Kafka, with which the manual compares: remove --against')

@@ -133,10 +133,10 @@ test('a side with empty logs warms up on one topic, and is measured on another',
   const topics = ['a', 'b']
   const prepareLogs = () => Promise.reject(new Error('the logs were filled'))
   const side = await openWithEmptyLogs(() =>
-    Promise.resolve({ ...scriptedSide(topics.shift()!, [1, 1, 1], calls), prepareLogs }),
+    Promise.resolve({ ...scriptedSide(topics.shift()!, [1, 1, 1, 1], calls), prepareLogs }),
   )
   await measureInterleaved('load', [side], { ...plan, warmUp: { secondsMin: 1, secondsMax: 1 } })
-  expect(calls.join('')).toBe('aabbb')
+  expect(calls.join('')).toBe('aabbbb')
 })
 
 test('the remaining loads share the remaining time, and three nodes get a double share', () => {
