@@ -98,6 +98,8 @@ export class WheelSlots {
   /** Bitmap of the timing wheel's occupied slots, with two 32-bit words per level: slots 0–31 and 32–63. */
   readonly #occupied: Uint32Array
   readonly #due = new TimerList(-1, 0)
+  /** The timers that were due at the last `advance`, and have not been taken. */
+  readonly #ready = new TimerList(-1, 0)
   #tick = 0
   #count = 0
 
@@ -140,8 +142,7 @@ export class WheelSlots {
   }
 
   clear(): void {
-    for (let timer = this.#due.head; timer !== undefined; timer = this.#due.head) timer.cancel()
-    for (const lists of this.#levels) {
+    for (const lists of [[this.#ready, this.#due], ...this.#levels]) {
       for (const list of lists) {
         for (let timer = list.head; timer !== undefined; timer = list.head) timer.cancel()
       }
@@ -153,23 +154,25 @@ export class WheelSlots {
     return this.#nextTick() + this.#startMs
   }
 
-  /**
-   * Advances the timing wheel to the given time, then removes and returns the timers that are due. The caller runs
-   * them.
-   */
-  takeDue(nowMs: number): readonly WheelTimer[] {
+  /** Advances the timing wheel to the given time. `takeReady` then returns the timers that are due. */
+  advance(nowMs: number): void {
     const nowTick = Math.floor(nowMs - this.#startMs)
     for (let tick = this.#nextTick(); tick <= nowTick; tick = this.#nextOnLevels()) {
       if (tick > this.#tick) this.#tick = tick
       this.#enter()
     }
     if (nowTick > this.#tick) this.#tick = nowTick
-    const due: WheelTimer[] = []
     for (let timer = this.#due.head; timer !== undefined; timer = this.#due.head) {
       this.#due.remove(timer)
-      due.push(timer)
+      this.#ready.push(timer)
     }
-    return due
+  }
+
+  /** Removes and returns the next timer to run. One that was added after `advance` waits for the next call of it. */
+  takeReady(): WheelTimer | undefined {
+    const timer = this.#ready.head
+    if (timer !== undefined) this.#ready.remove(timer)
+    return timer
   }
 
   #place(timer: WheelTimer): void {
@@ -207,7 +210,7 @@ export class WheelSlots {
   }
 
   #nextTick(): number {
-    return this.#due.head === undefined ? this.#nextOnLevels() : this.#tick
+    return (this.#ready.head ?? this.#due.head) === undefined ? this.#nextOnLevels() : this.#tick
   }
 
   #nextOnLevels(): number {

@@ -37,7 +37,8 @@ export class Wheel {
    */
   #wakeForMs = Infinity
   #stallMs = 0
-  #isAwaitingIo = false
+  /** Whether timeouts are running, or will run after the next I/O. The underlying timer is set after that. */
+  #isExpiring = false
   #isClosed = false
 
   constructor(clock: Clock) {
@@ -83,7 +84,7 @@ export class Wheel {
 
   /** Resets the timing wheel's underlying timer if the next deadline is earlier than the one it is set for. */
   #sleep(): void {
-    if (this.#isAwaitingIo) return
+    if (this.#isExpiring) return
     const nextMs = this.#slots.nextMs()
     if (nextMs >= this.#wakeForMs) return
     this.#timer?.cancel()
@@ -108,23 +109,23 @@ export class Wheel {
   }
 
   #turnPassed(): void {
-    this.#isAwaitingIo = false
     if (!this.#isClosed) this.#expire()
   }
 
   #expire(): void {
     const nowMs = this.#clock.monotonicMs()
-    const due = this.#slots.takeDue(nowMs)
-    let next = 0
+    this.#slots.advance(nowMs)
+    this.#isExpiring = true
     let hasTime = true
     try {
-      while (next < due.length && hasTime) {
-        this.#run(due[next++], nowMs)
+      while (hasTime) {
+        const timer = this.#slots.takeReady()
+        if (timer === undefined) break
+        this.#run(timer, nowMs)
         hasTime = this.#clock.monotonicMs() - nowMs < EXPIRY_MS_MAX
       }
     } finally {
-      // Put back the timers that did not run, because a callback threw or the time budget ran out.
-      for (; next < due.length; next++) this.#putBack(due[next])
+      this.#isExpiring = false
       if (!hasTime) this.#goOnAfterIo()
       else if (!this.#isClosed) this.#sleep()
     }
@@ -132,17 +133,11 @@ export class Wheel {
 
   #goOnAfterIo(): void {
     if (this.#isClosed) return
-    this.#isAwaitingIo = true
+    this.#isExpiring = true
     this.#clock.afterIo(this.#onTurnPassed)
   }
 
-  #putBack(timer: WheelTimer | undefined): void {
-    if (timer !== undefined && !timer.isOver && !this.#isClosed)
-      this.#slots.put(timer, timer.deadlineMs)
-  }
-
-  #run(timer: WheelTimer | undefined, nowMs: number): void {
-    if (timer === undefined || timer.isOver || this.#isClosed) return
+  #run(timer: WheelTimer, nowMs: number): void {
     if (timer.isLiveness && this.#stallMs > 0) {
       this.#slots.put(timer, Math.max(timer.deadlineMs + this.#stallMs, nowMs))
       return
