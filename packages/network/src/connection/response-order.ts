@@ -32,12 +32,14 @@ export class ResponseOrder {
   push(): ResponseSlot {
     const slot: ResponseSlot = {
       state: 'waiting',
-      pieces: [],
+      pieces: NONE,
       sizeBytes: 0,
       sentFromMs: -1,
       onDone: undefined,
     }
-    this.#slots.push(slot)
+    // `push` would allocate room for 17, which every minor garbage collection copies while a Fetch is parked.
+    if (this.#slots.length === 0) this.#slots = [slot]
+    else this.#slots.push(slot)
     return slot
   }
 
@@ -91,4 +93,4 @@ export class ResponseOrder {
   }
 }
 
-const NONE: readonly ResponseSlot[] = Object.freeze([])
+const NONE: readonly never[] = Object.freeze([])
