@@ -1,5 +1,17 @@
-import { BrokerError, type LeaderEpoch, NO_OFFSET, type Offset } from '@samsa/base'
-import { type BatchView, BatchWalker, type Checksum, ensureValid, MAGIC_V2 } from '@samsa/protocol'
+import { BrokerError, type LeaderEpoch, NO_OFFSET, type Offset, offset } from '@samsa/base'
+import {
+  ATTRIBUTES_OFFSET,
+  BatchBuffer,
+  BatchHeader,
+  batchSizeAt,
+  BatchWalker,
+  type Checksum,
+  crc32cOfRanges,
+  ensureValid,
+  MAGIC_OFFSET,
+  MAGIC_V2,
+  RECORD_BATCH_OVERHEAD,
+} from '@samsa/protocol'
 import type { FollowerLog } from './truncation.ts'
 
 /** The most offsets that a log segment can span, counted from its base offset. */
@@ -44,42 +56,74 @@ export function checkFetched(
   let sizeBytes = 0
   let hasGap = false
   let fault = ''
-  const walker = new BatchWalker(bytes)
-  try {
-    while (walker.next()) {
-      const { batch } = walker
-      if (batch.magic === MAGIC_V2 && walker.position > verifiedBytes) ensureValid(batch, checksum)
-      const isFirstOfAll = isEmpty && sizeBytes === 0
-      const isReachingIn = batch.baseOffset < nextOffset && batch.lastOffset >= nextOffset
-      if (isFirstOfAll && (isReachingIn || batch.lastOffset > offsetMax)) {
-        restartOffset = batch.baseOffset
-        nextOffset = restartOffset
-        offsetMax = restartOffset + SEGMENT_OFFSETS_MAX
-      }
-      if (batch.lastOffset > offsetMax && sizeBytes > 0) break
-      fault = faultOf(batch, nextOffset, offsetMax, leaderEpoch)
-      if (fault !== '') break
-      hasGap ||= batch.nextOffset - nextOffset > batch.recordsCount
-      nextOffset = batch.nextOffset
-      sizeBytes += batch.sizeBytes
+  const ranges = listBatches(bytes)
+  const count = ranges.ends.length
+  const isVerified = (ranges.ends.at(-1) ?? 0) <= verifiedBytes
+  const crcs = isVerified
+    ? undefined
+    : crc32cOfRanges(checksum, bytes, ranges, count, ATTRIBUTES_OFFSET)
+  const buffer = new BatchBuffer(bytes)
+  const batch = new BatchHeader()
+  for (let index = 0; sizeBytes < bytes.length; index++) {
+    if (index < count) batch.read(buffer, sizeBytes)
+    if (index === count || (crcs !== undefined && crcs[index] !== (batch.crc | 0))) {
+      fault = describeUnreadable(bytes, sizeBytes, checksum)
+      break
     }
-  } catch (error) {
-    if (!(error instanceof BrokerError)) throw error
-    fault = error.message
+    const { baseOffset, lastOffset } = batch
+    const isReachingIn = baseOffset < nextOffset && lastOffset >= nextOffset
+    if (isEmpty && index === 0 && (isReachingIn || lastOffset > offsetMax)) {
+      restartOffset = baseOffset
+      nextOffset = restartOffset
+      offsetMax = restartOffset + SEGMENT_OFFSETS_MAX
+    }
+    if (lastOffset > offsetMax && index > 0) break
+    fault = faultOf(batch, nextOffset, offsetMax, leaderEpoch)
+    if (fault !== '') break
+    hasGap ||= lastOffset + 1 - nextOffset > batch.recordsCount
+    nextOffset = offset(lastOffset + 1)
+    sizeBytes += batch.sizeBytes
   }
   const accepted = sizeBytes === bytes.length ? bytes : bytes.subarray(0, sizeBytes)
   return { bytes: accepted, restartOffset, hasGap, fault }
 }
 
+/** Lists the whole batches with a magic 2 header, up to the first bytes that are something else. */
+function listBatches(bytes: Uint8Array): { starts: number[]; ends: number[] } {
+  const starts: number[] = []
+  const ends: number[] = []
+  for (let at = 0; ;) {
+    const sizeBytes = batchSizeAt(bytes, at, bytes.length)
+    if (sizeBytes < RECORD_BATCH_OVERHEAD || bytes[at + MAGIC_OFFSET] !== MAGIC_V2)
+      return { starts, ends }
+    starts.push(at)
+    at += sizeBytes
+    ends.push(at)
+  }
+}
+
+/** Says why there is no valid magic 2 batch at `position`, or returns '' if it is only incomplete. */
+function describeUnreadable(bytes: Uint8Array, position: number, checksum: Checksum): string {
+  const walker = new BatchWalker(bytes, position)
+  try {
+    if (!walker.next()) return ''
+    const { batch } = walker
+    if (batch.magic === MAGIC_V2) ensureValid(batch, checksum)
+    return `Batches with magic ${batch.magic} cannot be replicated.`
+  } catch (error) {
+    if (!(error instanceof BrokerError)) throw error
+    return error.message
+  }
+}
+
 function faultOf(
-  batch: BatchView,
+  batch: BatchHeader,
   nextOffset: Offset,
   offsetMax: number,
   leaderEpoch: LeaderEpoch,
 ): string {
-  if (batch.magic !== MAGIC_V2) return `Batches with magic ${batch.magic} cannot be replicated.`
   const { baseOffset, leaderEpoch: epoch } = batch
-  const isRange = batch.lastOffsetDelta >= 0 && Number.isSafeInteger(batch.nextOffset)
+  const isRange = batch.lastOffsetDelta >= 0 && Number.isSafeInteger(batch.lastOffset + 1)
   if (baseOffset < nextOffset || !isRange) {
     const range = `offsets ${baseOffset} to ${batch.lastOffset}`
     return `A batch with ${range} does not continue a log that ends at ${nextOffset}.`
