@@ -76,17 +76,17 @@ export class FetchOperation implements SessionPoll {
   readonly #sweep: FetchSweep
   readonly #onDeadline = (): void => this.#expire()
   readonly #onClose = (): void => this.#closed()
-  #state: 'idle' | 'sweeping' | 'parked'
-  #isFinal: boolean
-  #isQueued: boolean
-  #wantsSession: boolean
+  #state: 'idle' | 'sweeping' | 'parked' = 'idle'
+  #isFinal = false
+  #isQueued = false
+  #wantsSession = false
   #requester: Requester | undefined
   #params: RequestFetchParams | undefined
-  #partitions: FetchPartition[]
-  #bytesMax: number
-  #minBytes: number
-  #waitMs: number
-  #deadlineMs: number
+  #partitions: FetchPartition[] = NOTHING
+  #bytesMax = 0
+  #minBytes = 0
+  #waitMs = 0
+  #deadlineMs = 0
   /** When the fetch stops waiting for remote storage; 0 until it needs to, and −1 once its wait was extended. */
   #remoteDeadlineMs = 0
   #parkedBytes = 0
@@ -108,23 +108,6 @@ export class FetchOperation implements SessionPoll {
       (error) => this.#fail(error),
       () => this.#onRemoteReady(),
     )
-    this.#state = 'idle'
-    this.#isFinal = false
-    this.#isQueued = false
-    this.#wantsSession = false
-    this.#requester = undefined
-    this.#params = undefined
-    this.#partitions = NOTHING
-    this.#bytesMax = 0
-    this.#minBytes = 0
-    this.#waitMs = 0
-    this.#deadlineMs = 0
-    this.#timer = undefined
-    this.#throttleTimer = undefined
-    this.#syncResponse = undefined
-    this.#completion = undefined
-    this.#peer = undefined
-    this.#stopWatching = undefined
   }
 
   /** Whether this fetch operation is finished and can be reused for another Fetch request. */

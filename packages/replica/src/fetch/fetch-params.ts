@@ -44,12 +44,12 @@ export class RequestFetchParams implements FetchParams {
   readonly isReadToEnd: boolean
   readonly acceptsFollower: boolean
   readonly sendsHighWatermarkEagerly: boolean
-  isFirstAttempt: boolean
+  isFirstAttempt = true
   /** The consumer's rack; '' if the consumer cannot be redirected to another replica. */
   readonly #rack: string
   readonly #requester: Requester
   #topic: string | undefined
-  #mayRead: boolean
+  #mayRead = false
 
   constructor(
     request: FetchRequest,
@@ -66,11 +66,8 @@ export class RequestFetchParams implements FetchParams {
     this.isReadCommitted = request.isolationLevel === READ_COMMITTED && !this.isReadToEnd
     this.acceptsFollower = requester.version >= RACK_VERSION && !this.isReadToEnd
     this.sendsHighWatermarkEagerly = selectsByRack && this.follower !== undefined
-    this.isFirstAttempt = true
     this.#rack = selectsByRack && this.acceptsFollower ? request.rackId : ''
     this.#requester = requester
-    this.#topic = undefined
-    this.#mayRead = false
   }
 
   mayRead(topic: string): boolean {

@@ -31,58 +31,58 @@ export class FetchPartition extends Watcher {
   replica: LocalPartition | undefined
 
   /** The fetch offset, size limit and epochs from the client's latest request. An epoch of −1 means none. */
-  fetchOffset: Offset
-  maxBytes: number
-  currentLeaderEpoch: number
-  lastFetchedEpoch: number
+  fetchOffset: Offset = NO_OFFSET
+  maxBytes = 0
+  currentLeaderEpoch: number = NO_LEADER_EPOCH
+  lastFetchedEpoch: number = NO_LEADER_EPOCH
   /** Log start offset of the fetching follower; −1 for a consumer. */
-  replicaLogStart: Offset
+  replicaLogStart: Offset = NO_OFFSET
   /** Replica ID from the latest Fetch request that examined this partition; negative for a consumer. */
-  replicaId: number
-  acceptsFollower: boolean
+  replicaId: number = CONSUMER
+  acceptsFollower = false
 
   /** The high watermark and log start offset last sent to the client; −1 if never sent, or after an error. */
-  sentHighWatermark: Offset
-  sentLogStart: Offset
+  sentHighWatermark: Offset = NO_OFFSET
+  sentLogStart: Offset = NO_OFFSET
   /** The partition's position in the order in which its fetch session reads partitions, lowest first. */
-  order: number
-  isDirty: boolean
-  isForgotten: boolean
+  order = 0
+  isDirty = true
+  isForgotten = false
 
   /**
    * The error code for this partition's Fetch response. It and the fields below are recomputed each time a fetch
    * examines the partition.
    */
-  errorCode: number
+  errorCode: number = ErrorCode.NONE
   /** Whether the partition was rejected before its log was consulted, because it is unknown or not authorized. */
-  isErroneous: boolean
+  isErroneous = false
   /**
    * True until the current Fetch request has found this partition's log. After that, the request no longer rejects
    * the partition as unknown or unauthorized.
    */
-  isUnresolved: boolean
+  isUnresolved = true
   divergingEpoch: EpochEndOffset | undefined
   /** The preferred read replica for the client; −1 to keep reading from this broker. */
-  preferredReadReplica: NodeId
-  highWatermark: Offset
-  lastStableOffset: Offset
-  logStartOffset: Offset
+  preferredReadReplica: NodeId = NO_NODE_ID
+  highWatermark: Offset = NO_OFFSET
+  lastStableOffset: Offset = NO_OFFSET
+  logStartOffset: Offset = NO_OFFSET
   /** First offset that the client was not allowed to read when the partition was last checked. */
-  upTo: Offset
+  upTo: Offset = NO_OFFSET
   read: LogRead | undefined
   /** Whether the read is subject to the leader's replication throttle or, for a consumer, is waiting for memory. */
-  isThrottled: boolean
+  isThrottled = false
   /**
    * Bytes that the fetch could read from this partition at its last check. The next field is the total number of
    * bytes appended to the partition at that time.
    */
-  availableBytes: number
-  appendedBytesThen: number
+  availableBytes = 0
+  appendedBytesThen = 0
   /**
    * Whether the log may have had records that the client could not read yet when this partition was last checked.
    * True if the log extended beyond the readable offset, or if this broker was a follower.
    */
-  hadMore: boolean
+  hadMore = false
 
   constructor(
     owner: FetchOwner,
@@ -95,33 +95,6 @@ export class FetchPartition extends Watcher {
     this.topic = topic
     this.topicId = topicId
     this.index = requested.partition
-    this.replica = undefined
-    this.fetchOffset = NO_OFFSET
-    this.maxBytes = 0
-    this.currentLeaderEpoch = NO_LEADER_EPOCH
-    this.lastFetchedEpoch = NO_LEADER_EPOCH
-    this.replicaLogStart = NO_OFFSET
-    this.replicaId = CONSUMER
-    this.acceptsFollower = false
-    this.sentHighWatermark = NO_OFFSET
-    this.sentLogStart = NO_OFFSET
-    this.order = 0
-    this.isDirty = true
-    this.isForgotten = false
-    this.errorCode = ErrorCode.NONE
-    this.isErroneous = false
-    this.isUnresolved = true
-    this.divergingEpoch = undefined
-    this.preferredReadReplica = NO_NODE_ID
-    this.highWatermark = NO_OFFSET
-    this.lastStableOffset = NO_OFFSET
-    this.logStartOffset = NO_OFFSET
-    this.upTo = NO_OFFSET
-    this.read = undefined
-    this.isThrottled = false
-    this.availableBytes = 0
-    this.appendedBytesThen = 0
-    this.hadMore = false
     this.update(requested)
   }
 

@@ -33,8 +33,6 @@ export class FetchResponseBuilder {
     this.response = fetchResponseOf(ErrorCode.NONE, 0)
     this.#requester = requester
     this.#isReadCommitted = isReadCommitted
-    this.#topic = undefined
-    this.#reads = undefined
   }
 
   /**

@@ -41,22 +41,22 @@ export class FetchSweep {
    * Bytes that count toward the Fetch request's `minBytes`. A partition with more data than its size limit counts
    * as exactly that limit.
    */
-  countedBytes: number
+  countedBytes = 0
   /** Number of the fetch's partitions that got an error before their logs were read. */
-  erroneousCount: number
+  erroneousCount = 0
   /**
    * Whether the Fetch response must be sent without waiting for more data. That is the case for a log error, a
    * diverging epoch, a preferred read replica, a new high watermark to send, or records that the replication
    * throttle has just allowed.
    */
-  mustRespond: boolean
+  mustRespond = false
   /**
    * Time until the replication throttle or the memory budget allows a partition to be read again; Infinity if no partition was
    * throttled.
    */
-  throttleDelayMs: number
+  throttleDelayMs: number = Infinity
   /** How long the fetch may wait for remote storage; 0 unless a partition's remote records are not ready, or failed. */
-  remoteWaitMs: number
+  remoteWaitMs = 0
   /** The number of partitions whose remote records are being prepared. */
   remoteCount = 0
   readonly #clock: Clock
@@ -66,27 +66,27 @@ export class FetchSweep {
   readonly #onFailure: (error: Error) => void
   readonly #onRemoteReady: () => void
   readonly #onRead = (read: LogRead): void => this.#received(read)
-  readonly #options: SweepRead
-  #partitions: FetchPartition[]
+  readonly #options = new SweepRead()
+  #partitions: FetchPartition[] = []
   #params: FetchParams | undefined
-  #at: number
+  #at = 0
   /** Index of the partition at which the fetch may pause. */
-  #stepEnd: number
+  #stepEnd = 0
   #slice: TimeSlice | undefined = undefined
-  #isBetweenTurns: boolean
-  #bytesLeft: number
-  #memoryBytesLeft: number
+  #isBetweenTurns = false
+  #bytesLeft = 0
+  #memoryBytesLeft = 0
   /** The records in memory. They count against the budget here until the sweep ends, and then with the response. */
   #heldBytes = 0
   #grantedBytes = 0
   /** The bytes of the remote reads that are not ready. Together with the response, they stay within its size limit. */
-  #remoteBytes: number
+  #remoteBytes = 0
   /** Whether the current partition's error is from remote storage. It does not end the wait, or clients would spin. */
   #isErrorHeld = false
-  #hasData: boolean
-  #isRunning: boolean
-  #isReadInFlight: boolean
-  #isSuspended: boolean
+  #hasData = false
+  #isRunning = false
+  #isReadInFlight = false
+  #isSuspended = false
 
   constructor(
     clock: Clock,
@@ -95,29 +95,11 @@ export class FetchSweep {
     onFailure: (error: Error) => void,
     onRemoteReady: () => void,
   ) {
-    this.remoteWaitMs = 0
-    this.#remoteBytes = 0
     this.#onRemoteReady = onRemoteReady
-    this.countedBytes = 0
-    this.erroneousCount = 0
-    this.mustRespond = false
-    this.throttleDelayMs = Infinity
     this.#clock = clock
     this.#throttle = throttle
     this.#onSwept = onSwept
     this.#onFailure = onFailure
-    this.#options = new SweepRead()
-    this.#partitions = []
-    this.#params = undefined
-    this.#at = 0
-    this.#stepEnd = 0
-    this.#isBetweenTurns = false
-    this.#bytesLeft = 0
-    this.#memoryBytesLeft = 0
-    this.#hasData = false
-    this.#isRunning = false
-    this.#isReadInFlight = false
-    this.#isSuspended = false
   }
 
   /**

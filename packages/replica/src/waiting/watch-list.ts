@@ -10,12 +10,6 @@ export abstract class Watcher {
   previous: Watcher | undefined
   next: Watcher | undefined
 
-  constructor() {
-    this.list = undefined
-    this.previous = undefined
-    this.next = undefined
-  }
-
   /**
    * Called in the middle of a change to the watched partition. Its state is not consistent yet, so an
    * implementation must defer its work.
@@ -31,13 +25,7 @@ export abstract class Watcher {
 export class WatchList {
   #head: Watcher | undefined
   #tail: Watcher | undefined
-  #size: number
-
-  constructor() {
-    this.#head = undefined
-    this.#tail = undefined
-    this.#size = 0
-  }
+  #size = 0
 
   get size(): number {
     return this.#size
