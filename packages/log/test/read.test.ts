@@ -116,6 +116,16 @@ test('data written while a reader is at the log end is served from the tail cach
   expect(fixture.disk.count('.log').reads).toBe(0)
 })
 
+test('a consumer that has reached the high watermark gets later appends from the tail cache', async () => {
+  await using fixture = new LogFixture()
+  const log = await filledLog(fixture, 5)
+  await read(log, 0, { upTo: offset(8), isToBeSent: true })
+  await append(log, batchOf({ count: 2 }))
+  fixture.disk.reset()
+  expect(batchRanges((await read(log, 10)).bytes)).toEqual([[10, 11]])
+  expect(fixture.disk.count('.log').reads).toBe(0)
+})
+
 test('the tail cache returns the same bytes as the file', async () => {
   await using fixture = new LogFixture()
   const log = await fixture.open()

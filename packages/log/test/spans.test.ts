@@ -90,14 +90,15 @@ test('no span extends beyond upTo or starts after the requested offset', async (
   )
 })
 
-test('a span may exceed maxBytes up to spanBytesMax, and keeps to maxBytes if it would pass upTo', async () => {
+test('a span may exceed maxBytes up to spanBytesMax, and ends at upTo', async () => {
   await using fixture = new LogFixture({ config: { indexIntervalBytes: 300 }, limits: LIMITS })
   const log = await filledLog(fixture, 60)
   const sizes = { maxBytes: 1100, spanBytesMax: 100_000 }
   const whole = await readToSend(log, 0, sizes)
   const part = await readToSend(log, 0, { ...sizes, upTo: offset(60) })
   expect(whole.nextOffset).toBe(log.logEndOffset)
-  expect(part.span?.byteLength).toBeLessThanOrEqual(1100)
+  const copy = await read(log, 0, { maxBytes: 100_000, upTo: offset(60) })
+  expect([part.nextOffset, part.span?.byteLength]).toEqual([60, copy.bytes.length])
   whole.release()
   part.release()
 })

@@ -1,15 +1,17 @@
 import { DiskError, NO_OFFSET, type Offset } from '@samsa/base'
 import { ErrorCode, BatchView, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { CLOSED } from '../files/file-table.ts'
+import { positionOf } from '../segment/locate.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { ReadOptions } from '../types.ts'
 import type { LogCore } from '../core/log-core.ts'
 import { LogReadResult } from './log-read.ts'
+import { noteReadEnd } from './read-tail.ts'
 import { SegmentSpan } from './segment-span.ts'
 
 /**
  * Returns the file range of the batches from the given position on, without reading them. The range ends at the
- * segment's end or at an indexed batch boundary. Returns undefined if finding such a boundary would need a wait, or
+ * segment's end, at `upTo` or at an indexed batch. Returns undefined if finding such a boundary would need a wait, or
  * if the first batch exceeds the requested size. The caller must then read the bytes.
  */
 export function readSpan(
@@ -24,7 +26,7 @@ export function readSpan(
   const { maxBytes, spanBytesMax = maxBytes } = options
   const span = readSpanWithin(core, segment, position, startOffset, options, spanBytesMax)
   if (span !== undefined || spanBytesMax === maxBytes) return span
-  // The larger range may reach past the high watermark or into unverified batches, while a smaller one does not.
+  // The larger range may reach into unverified batches, while a smaller one does not.
   return readSpanWithin(core, segment, position, startOffset, options, maxBytes)
 }
 
@@ -44,10 +46,13 @@ function readSpanWithin(
     const first = headerAt(core, segment, position)
     if (first === undefined || first.lastOffset < startOffset) return undefined
     const { baseOffset } = first
-    const end =
+    let end =
       available <= maxBytes
         ? endOf(core, segment)
         : batchBelow(core, segment, position, position + maxBytes)
+    // The high watermark of a busy, replicated partition is always a little below its log end.
+    if (end !== undefined && end.nextOffset > options.upTo)
+      end = batchAt(core, segment, options.upTo, position + limits.spanBytesMin, end.position)
     if (end === undefined || end.nextOffset > options.upTo) return undefined
     // Use zero copy only for bytes whose CRCs have been verified. Other bytes need a normal read, which verifies
     // them.
@@ -59,9 +64,7 @@ function readSpanWithin(
     if (options.isForFollower !== true)
       segment.consumedTo = Math.max(segment.consumedTo, end.position)
     core.hints.note(startOffset, nextOffset, segment, end.position)
-    if (nextOffset === core.logEndOffset) {
-      core.lastTailReadMs = core.environment.clock.monotonicMs()
-    }
+    noteReadEnd(core, nextOffset, options)
     core.environment.metrics.readBytes.add(sizeBytes)
     const found = { pieces: [], sizeBytes, baseOffset, nextOffset, span }
     return new LogReadResult(core, ErrorCode.NONE, found, span, [])
@@ -85,6 +88,20 @@ function endOf(core: LogCore, segment: Segment): BatchBoundary {
     position: segment.sizeBytes,
     nextOffset: next?.baseOffset ?? core.logEndOffset,
   }
+}
+
+/** Returns the start of the batch that contains `at`, if its position is in the given range. */
+function batchAt(
+  core: LogCore,
+  segment: Segment,
+  at: Offset,
+  positionMin: number,
+  positionMax: number,
+): BatchBoundary | undefined {
+  const position = positionOf(core.environment, segment, at, core.config.indexIntervalBytes)
+  if (position < positionMin || position > positionMax) return undefined
+  const batch = headerAt(core, segment, position)
+  return batch && { position, nextOffset: batch.baseOffset }
 }
 
 /**

@@ -53,3 +53,15 @@ export function readTail(
   const found = { pieces, sizeBytes, baseOffset, nextOffset }
   return new LogReadResult(core, ErrorCode.NONE, found, undefined, blocks)
 }
+
+/**
+ * Has the log's next appends cached if a read has caught up. A consumer of a busy partition may never reach the log end
+ * itself, only the high watermark or last stable offset.
+ */
+export function noteReadEnd(core: LogCore, nextOffset: Offset, options: ReadOptions): void {
+  if (
+    nextOffset === core.logEndOffset ||
+    (options.isToBeSent === true && nextOffset >= options.upTo)
+  )
+    core.lastTailReadMs = core.environment.clock.monotonicMs()
+}

@@ -1,6 +1,6 @@
 import { type DiskError, type Lease, NO_OFFSET, offset, type Offset } from '@samsa/base'
 import { ErrorCode, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
-import { readTail } from './read-tail.ts'
+import { noteReadEnd, readTail } from './read-tail.ts'
 import { declaredNextOffset, offsetAfterCorruptBatch, verifyBatchRun } from './verify-batch-run.ts'
 import { CacheMiss } from '../files/cold-reads.ts'
 import { CLOSED } from '../files/file-table.ts'
@@ -33,20 +33,16 @@ export class LogReader {
     if (startOffset < core.localLogStartOffset || startOffset > core.logEndOffset) {
       return done(failedRead(core, ErrorCode.OFFSET_OUT_OF_RANGE, startOffset))
     }
-    if (startOffset === core.logEndOffset) this.#noteTailRead()
     if (startOffset >= options.upTo || startOffset === core.logEndOffset) {
+      noteReadEnd(core, startOffset, options)
       return done(emptyRead(core, startOffset))
     }
     const cached = readTail(core, startOffset, options)
     if (cached !== undefined) {
-      if (cached.nextOffset === core.logEndOffset) this.#noteTailRead()
+      noteReadEnd(core, cached.nextOffset, options)
       return done(cached)
     }
     this.#readFile(startOffset, options, done)
-  }
-
-  #noteTailRead(): void {
-    this.core.lastTailReadMs = this.core.environment.clock.monotonicMs()
   }
 
   #readFile(startOffset: Offset, options: ReadOptions, done: ReadDone): void {
@@ -286,9 +282,7 @@ class FileRead {
     const core = this.#core
     const sizeBytes = end - start
     core.hints.note(this.#startOffset, nextOffset, this.#segment, this.#position + end)
-    if (nextOffset === core.logEndOffset) {
-      core.lastTailReadMs = core.environment.clock.monotonicMs()
-    }
+    noteReadEnd(core, nextOffset, this.#options)
     core.environment.metrics.readBytes.add(sizeBytes)
     const span = {
       pieces: [this.#shrink(bytes.subarray(start, end))],
