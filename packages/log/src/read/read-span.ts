@@ -98,6 +98,8 @@ function batchAt(
   positionMin: number,
   positionMax: number,
 ): BatchBoundary | undefined {
+  // The search would scan a whole index interval on the event loop.
+  if (core.config.indexIntervalBytes > core.environment.headerScratch.length) return undefined
   const position = positionOf(core.environment, segment, at, core.config.indexIntervalBytes)
   if (position < positionMin || position > positionMax) return undefined
   const batch = headerAt(core, segment, position)

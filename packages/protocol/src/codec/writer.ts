@@ -337,7 +337,6 @@ export class Writer {
 
   /** Closes a tagged field by writing its size prefix. Shifts the value if the size needs more than one byte. */
   endTag(mark: number): void {
-    this.#openTags--
     const from = this.#start + mark
     const size = this.#position - from
     if (size > 127) {
@@ -351,6 +350,7 @@ export class Writer {
     } else {
       this.#chunk[from - 1] = size
     }
+    this.#openTags--
   }
 
   /**

@@ -38,3 +38,17 @@ test('the memory of released messages is used again', () => {
   }
   expect(buffers.size).toBe(3)
 })
+
+test('a long tagged field is the same wherever a chunk ends in it', () => {
+  const encodings = new Set<string>()
+  for (let roomBytes = 0; roomBytes < 180; roomBytes++) {
+    const writer = new Writer({ chunks: new WriterChunks() })
+    writer.encoded(new Uint8Array(65_536 - roomBytes))
+    writer.finish()
+    const mark = writer.beginTag(0)
+    for (let value = 0; value < 40; value++) writer.int32(value)
+    writer.endTag(mark)
+    encodings.add(Buffer.concat(writer.finish()).toString('hex'))
+  }
+  expect(encodings.size).toBe(1)
+})
