@@ -20,7 +20,7 @@ export interface Bucket {
 
 export async function startS3Bucket(
   name: 's3' | 'minio',
-  { hasObjectLock = false } = {},
+  { hasObjectLock = false }: { readonly hasObjectLock?: boolean } = {},
 ): Promise<Bucket> {
   const peer = await startPeer(name)
   const { accessKey: accessKeyId, secretKey: secretAccessKey, region, url } = peer
