@@ -160,13 +160,13 @@ test('offsets of a deleted topic are removed, but not those of a recreated topic
 })
 
 test('the search for deleted topics also pauses within one group', async () => {
-const bench = await GroupBench.start()
-const names = Array.from({ length: 50 }, (_, index) => `t${index}`)
-bench.publish(names.map((name, index) => [name, topicIdOf(index)]))
-for (const topic of names) bench.commit('g', { topic, topicId: ZERO_UUID })
-bench.publish([], names)
-expect(bench.offsets('g').now).toHaveProperty('t49-0')
-await until(() => Object.keys(bench.offsets('g').now).length === 0, 'the search has ended')
+  const bench = await GroupBench.start()
+  const names = Array.from({ length: 50 }, (_, index) => `t${index}`)
+  bench.publish(names.map((name, index) => [name, topicIdOf(index)]))
+  for (const topic of names) bench.commit('g', { topic, topicId: ZERO_UUID })
+  bench.publish([], names)
+  expect(bench.offsets('g').now).toHaveProperty('t49-0')
+  await until(() => Object.keys(bench.offsets('g').now).length === 0, 'the search has ended')
 })
 
 test('topics that are deleted one by one share a search of the groups, which pauses and spares later commits', async () => {
