@@ -5,7 +5,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
-import kafkajs, { type Message } from 'kafkajs'
+import kafkajs, { type Message, type Producer, type ProducerRecord } from 'kafkajs'
 import type { ClusterProcesses } from '../support/cluster-processes.ts'
 import { duration, parseCommandLine, print, text } from '../support/command-line.ts'
 import { freePorts } from '../support/free-ports.ts'
@@ -38,8 +38,24 @@ async function prepareTraffic(
       topics: [{ topic, numPartitions, configEntries: [{ name: 'cleanup.policy', value }] }],
     })
   await Promise.all([create('events', 24), create('state', 6, 'compact'), create('payments', 3)])
-  const producer = kafka.producer({ idempotent: true })
-  await producer.connect()
+  const connectProducer = async (): Promise<Producer> => {
+    const created = kafka.producer({ idempotent: true })
+    await created.connect()
+    return created
+  }
+  let producer = await connectProducer()
+  // KafkaJS takes back the sequences of a failed request, even of batches that were written, and never bumps its
+  // epoch. After a failover, all later sends of that producer can fail.
+  const send = async (record: ProducerRecord): Promise<void> => {
+    const used = producer
+    try {
+      await used.send(record)
+    } catch (error) {
+      if (producer === used) producer = await connectProducer()
+      await used.disconnect()
+      throw error
+    }
+  }
   const consume = async (groupId: string, topics: string[]): Promise<() => Promise<void>> => {
     const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 500 })
     await consumer.subscribe({ topics, fromBeginning: true })
@@ -68,11 +84,11 @@ async function prepareTraffic(
     (await fetch(`http://localhost:${port}/metrics`)).text()
   const compression = CompressionTypes.GZIP
   return [
-    ['produce', 500, () => producer.send({ topic: 'events', messages: createMessages(100, 1000) })],
+    ['produce', 500, () => send({ topic: 'events', messages: createMessages(100, 1000) })],
     [
       'compacted',
       2000,
-      () => producer.send({ topic: 'state', compression, messages: createMessages(50, 500) }),
+      () => send({ topic: 'state', compression, messages: createMessages(50, 500) }),
     ],
     ['transaction', 5000, transact],
     ['new group', 20_000, replaceGroup],
