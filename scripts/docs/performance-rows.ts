@@ -72,7 +72,6 @@ export const PRODUCT_ROWS: Readonly<Record<Product, readonly string[]>> = {
   tiered: [
     'Produce at saturation, folder: MB/s',
     'Produce at saturation, S3: MB/s',
-    'Produce at 40 MB/s, S3: p99 ms',
     'An empty broker joins the ISR of 20 GB: s',
   ],
   connect: [
