@@ -105,6 +105,17 @@ function growthBytes(run: () => unknown): number {
   return after - before
 }
 
+/**
+ * Measures memory growth until it is below `bytesMax`, at most four times, and returns the minimum, because JIT
+ * compilation and GC inflate some measurements.
+ */
+function leastGrowthBytes(bytesMax: number, run: () => unknown): number {
+  let least = Infinity
+  for (let left = 4; left > 0 && least >= bytesMax; left--)
+    least = Math.min(least, growthBytes(run))
+  return least
+}
+
 interface Blowup {
   readonly name: string
   readonly codec: MessageCodec<unknown>
@@ -253,15 +264,14 @@ describe('memory', () => {
       (reader) => reader.tagSize(),
     ]
     const compact = Buffer.from('ffffffff0700', 'hex')
-    // The declared sizes are gigabytes, which show without the full garbage collections of an exact measurement.
-    const measure = (): number => {
-      const { heapUsed, arrayBuffers } = process.memoryUsage()
-      return heapUsed + arrayBuffers
-    }
-    const before = measure()
-    for (const read of reads) catchDecodeError(() => read(new Reader(hostile)))
-    for (const read of compactReads) catchDecodeError(() => read(new Reader(compact)))
-    expect(measure() - before).toBeLessThan(16 * 2 ** 20)
+    // Measure the memory growth of all these decoding attempts at once, because each measurement runs several full
+    // garbage collections.
+    const bytesMax = 65_536
+    const growth = leastGrowthBytes(bytesMax, () => [
+      ...reads.map((read) => catchDecodeError(() => read(new Reader(hostile)))),
+      ...compactReads.map((read) => catchDecodeError(() => read(new Reader(compact)))),
+    ])
+    expect(growth).toBeLessThan(bytesMax)
   })
 })
 
