@@ -57,7 +57,7 @@ interface RowDetails {
  * | `#submit` | | earlier batches of the partition that are still being validated |
  * | `#enqueue` | leadership | the log, which checks sequences and writes |
  *
- * Only a batch that waits or fails before it reaches the log gets objects of its own.
+ * These steps allocate objects only for a batch that is transactional or compressed, waits or fails.
  */
 export class ProducedBatches implements AppendOwner {
   readonly table: AppendTable
