@@ -156,22 +156,6 @@ test('while threads are busy, small queued tasks may run inline, but large ones 
   expect((await where(100_000, 200)).has(threadId)).toBe(false)
 })
 
-test.each([100, 50_000])(
-  'the event loop runs queued tasks of %i bytes for a limited time in one turn',
-  async (length) => {
-    let nowMs = 0
-    using _ = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
-    const task = { name: 'test/millisecond', run: (_bytes: Uint8Array) => nowMs++ }
-    const compute = computeOf({ workerUrl })
-    const bytes = new Uint8Array(length)
-    for (let count = 0; count < 200; count++) void codeOf(compute.run(task, bytes))
-    // The tasks are distributed in a microtask.
-    await Promise.resolve()
-    await setImmediate()
-    expect(nowMs).toBe(3)
-  },
-)
-
 test('a full queue rejects tasks, and close rejects queued and later tasks', async () => {
   const compute = computeOf({ workerUrl, queuedTasksMax: 2 })
   const running = [1, 2].map(() => codeOf(compute.run(threadTask, null)))

@@ -16,7 +16,7 @@ import {
  */
 const GROUPS_IN_FLIGHT_MAX = 2
 /** Maximum input bytes in one message to a worker; a single larger input is sent alone. */
-export const GROUP_BYTES_MAX = 524_288
+export const GROUP_BYTES_MAX = 262_144
 /** Maximum number of tasks in one message to a worker. */
 export const GROUP_TASKS_MAX = 32
 

@@ -1,5 +1,3 @@
-import { performance } from 'node:perf_hooks'
-
 import { isInSharedMemory } from '../copy-bytes.ts'
 import { assert } from '../errors.ts'
 import { type Compute, ComputeError, type ComputeTask } from './compute.ts'
@@ -34,21 +32,16 @@ export interface NodeComputeOptions {
   readonly onThreadDeath?: (error: Error) => void
 }
 
-/** Maximum input bytes of a queued task that the event loop may run itself. */
+/** Maximum input bytes of the queued tasks that the event loop runs itself in one turn. */
 const INLINE_BYTES_MAX = 65_536
-/**
- * How long the event loop runs queued tasks in one turn. Batches that are validated in one turn are written together,
- * so a shorter time causes more and smaller writes.
- */
-const INLINE_MS_MAX = 3
 /** After this many consecutive worker threads fail to start, no more are started and tasks run on the main thread. */
 const START_FAILURES_MAX = 3
 
 /**
  * Runs tasks in worker threads. Input bytes are copied once, unless they are in shared memory; outputs that span
  * their whole buffer are transferred. Tasks submitted in one event loop turn are sent as one message, because a
- * round trip costs as much as a small task. While all threads are full, the event loop runs small queued tasks
- * itself, for a few milliseconds in each turn.
+ * round trip costs as much as a small task. While all threads are full, the event loop runs a few queued tasks
+ * itself in each turn.
  *
  * An error thrown in a thread arrives as a plain `Error` with the same name, message, code and stack. A task runs
  * inline if the thread does not know it or failed to start. If a thread dies, its running task is rejected and its
@@ -164,20 +157,23 @@ export class NodeCompute implements Compute {
    * unknown cost could block it, so they wait for a worker thread.
    */
   #scheduleInlineRun(): void {
-    if (this.#isInlineRunScheduled || !this.#mayRunInline()) return
+    if (this.#isInlineRunScheduled || !this.#mayRunInline(0)) return
     this.#isInlineRunScheduled = true
     setImmediate(() => {
       this.#isInlineRunScheduled = false
-      const endMs = performance.now() + INLINE_MS_MAX
-      while (this.#mayRunInline() && performance.now() < endMs) settle(this.#queue.shift()!)
+      for (let bytes = 0; this.#mayRunInline(bytes);) {
+        const job = this.#queue.shift()!
+        bytes += job.inputBytes
+        settle(job)
+      }
       this.#scheduleInlineRun()
     })
   }
 
-  #mayRunInline(): boolean {
+  #mayRunInline(bytesBefore: number): boolean {
     const first = this.#queue[0]
     if (first === undefined || first.inputBytes === 0) return false
-    return first.inputBytes <= INLINE_BYTES_MAX
+    return bytesBefore + first.inputBytes <= INLINE_BYTES_MAX
   }
 
   /**
