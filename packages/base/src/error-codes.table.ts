@@ -401,17 +401,28 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy: 'Upgrade the client or the broker, whichever is older.',
   },
 
+  QUEUE_COMPACTED: {
+    meaning: "A queue's topic is compacted, which deletes jobs that have not run.",
+    remedy: 'Use a topic with `cleanup.policy=delete`.',
+  },
+  QUEUE_DELAY_FAILED: {
+    meaning:
+      'A worker cannot move due jobs out of a delay topic, or trim that topic. No job is lost.',
+    remedy: "Check the worker's ACLs, and run `samsa status`.",
+  },
   QUEUE_JOB_FAILED: {
     meaning:
-      "The handler of a `samsa/queue` worker threw an exception, which is the error's `cause`.",
-    remedy:
-      "The job is retried until the group's delivery limit. Give the group a dead-letter topic to keep the jobs that reach it.",
+      "The handler of a `samsa/queue` worker threw an exception, which is the error's `cause`, or a job has crashed its workers.",
+    remedy: 'After its last attempt, the job is kept. `samsa queue retry` runs it again.',
   },
   QUEUE_JOB_REJECTED: {
     meaning:
       "A handler threw `RejectError`, or a job's record could not be decoded. The job is not retried.",
-    remedy:
-      'Fix the handler, the codec or the sender. `samsa group redrive` sends the job back from the dead-letter topic.',
+    remedy: 'Fix the handler, the codec or the sender. `samsa queue retry` runs the job again.',
+  },
+  QUEUE_JOB_TIMED_OUT: {
+    meaning: "A handler outlasted the worker's `timeoutMs`, so the attempt has failed.",
+    remedy: 'Find the call that hangs, or raise the timeout.',
   },
   QUEUE_LOCK_LOST: {
     meaning:
@@ -429,11 +440,20 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning: 'The topic of a queue does not exist.',
     remedy: 'Check the name, or create the topic.',
   },
+  QUEUE_NOT_DURABLE: {
+    meaning:
+      'A worker cannot store retries and failed jobs, so it may drop a job that is given up.',
+    remedy: 'Give the worker the ACLs that the message names.',
+  },
   QUEUE_RENEWAL_FAILED: {
     meaning:
       'The broker did not renew the lock of a job, so the job is aborted when the lock expires.',
     remedy:
       "Set the group's `share.renew.acknowledge.enable` to `true`, or raise its `share.record.lock.duration.ms`.",
+  },
+  QUEUE_RETRY_LATER: {
+    meaning: 'The code of `RetryLaterError`, with which a handler postpones its job.',
+    remedy: 'Let the error leave the handler.',
   },
   QUEUE_STOPPED: {
     meaning: 'A closed queue was used, or a job outlasted the timeout for stopping its worker.',

@@ -1,7 +1,11 @@
-import { RejectError as InternalRejectError } from '@samsa/client/queue'
+import {
+  RejectError as InternalRejectError,
+  RetryLaterError as InternalRetryLaterError,
+} from '@samsa/client/queue'
 import type * as api from '../types/queue.d.ts'
 import { openQueue } from './queue/open-queue.ts'
 
 const RejectError: typeof api.RejectError = InternalRejectError
+const RetryLaterError: typeof api.RetryLaterError = InternalRetryLaterError
 
-export { openQueue, RejectError }
+export { openQueue, RejectError, RetryLaterError }

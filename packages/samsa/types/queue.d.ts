@@ -57,6 +57,12 @@ export interface SendOptions {
   /** The record's key, which selects the partition. Jobs with the same key still run in any order. */
   readonly key?: string | undefined
   readonly headers?: Readonly<Record<string, string>> | undefined
+  /** The job does not start before this delay is over. At most 366 days. */
+  readonly delayMs?: number | undefined
+  /** The job does not start before this time. */
+  readonly at?: Date | undefined
+  /** Rejects if the job is not confirmed in this time. The job may still be stored afterwards. */
+  readonly timeoutMs?: number | undefined
 }
 
 /** The position of a job's record, which identifies the job within its topic. */
@@ -65,8 +71,15 @@ export interface Position {
   readonly offset: number
 }
 
-/** One delivery of a record. Key and headers are decoded as UTF-8. */
+/** A delayed job is not yet in the topic, so its partition and offset are -1. */
+export interface SentJob extends Position {
+  readonly id: string
+}
+
+/** One attempt at a job. Key and headers are decoded as UTF-8. */
 export interface Job<Data = unknown> extends Position {
+  /** The ID that `send` returned. It is the same whenever the job runs, and `samsa queue` shows it. */
+  readonly id: string
   readonly data: Data
   readonly key: string | null
   readonly headers: Readonly<Record<string, string>>
@@ -75,8 +88,8 @@ export interface Job<Data = unknown> extends Position {
   /** 1 on the first attempt. After a broker has failed, it may be too low. */
   readonly deliveryCount: number
   /**
-   * Aborted when the job's lock is lost, or the timeout for stopping the worker is over. The job may then run
-   * elsewhere, and the handler's result is ignored. The reason is a `QueueError`.
+   * Aborted when the job times out, its lock is lost, or the timeout for stopping the worker is over. The job may then
+   * run elsewhere, and the handler's result is ignored. The reason is a `QueueError`.
    */
   readonly signal: AbortSignal
 }
@@ -87,18 +100,30 @@ export interface WorkOptions<Data = unknown> {
   /** The most handlers that run at once. Defaults to 1. */
   readonly concurrency?: number | undefined
   /**
-   * How long a failed job waits for its next attempt, without counting against `concurrency`. Defaults to 1 second,
-   * doubled with each attempt up to 30 seconds. The delay ends early if the worker stops or loses the job's lock.
+   * How often a failing job runs. Defaults to 12, which take 34 minutes. If `retryDelayMs` or the group's
+   * `share.delivery.count.limit` is set, it defaults to that limit instead, which is normally 5.
+   */
+  readonly attempts?: number | undefined
+  /**
+   * How long a failed job waits for its next attempt, at most 366 days. The job is stored meanwhile, and outlasts the
+   * worker. Defaults to 1 second, doubled with each attempt up to an hour.
    */
   readonly retryDelayMs?: number | ((job: Job<Data>, error: unknown) => number) | undefined
+  /** After this time, the job's signal is aborted, the attempt has failed, and the next job may start. */
+  readonly timeoutMs?: number | undefined
+  /** This worker starts at most `max` jobs in any period of `perMs`. */
+  readonly rateLimit?: { readonly max: number; readonly perMs: number } | undefined
 }
 
 export interface StopOptions {
-  /** How long running handlers may take before their jobs are aborted and released. Defaults to 20,000 ms. */
+  /** How long running handlers may take before their jobs are aborted, which costs no attempt. Defaults to 20 s. */
   readonly timeoutMs?: number | undefined
 }
 
 export interface Worker {
+  /** Starts no further job until `resume`. It does not wait for the running jobs, so a handler may await it. */
+  pause(): Promise<void>
+  resume(): void
   /**
    * Takes no more jobs, waits for the running ones, and leaves the group. If the brokers do not respond, this takes
    * up to 5 seconds longer than the timeout.
@@ -112,7 +137,7 @@ export interface Queue<Data = unknown> {
    * Resolves once all in-sync replicas have the job. Concurrent calls share requests. An outage is retried for about
    * two minutes; after a timeout, the job may still have been stored.
    */
-  send(data: Data, options?: SendOptions): Promise<Position>
+  send(data: Data, options?: SendOptions): Promise<SentJob>
 
   /**
    * Starts a worker, which keeps the process alive until it is stopped. A new group starts with the topic's oldest job.
@@ -135,9 +160,15 @@ export interface Queue<Data = unknown> {
  */
 export declare function openQueue<Data = unknown>(options: QueueOptions<Data>): Promise<Queue<Data>>
 
-/** Throw this in a handler if another attempt cannot succeed. The job goes to the group's dead-letter topic, if any. */
+/** Throw this in a handler if another attempt cannot succeed. The job is kept as a failed job. */
 export declare class RejectError extends Error {
   constructor(message?: string, options?: { readonly cause?: unknown })
+}
+
+/** Throw this in a handler to run the job again after a delay, at no cost of an attempt. */
+export declare class RetryLaterError extends Error {
+  constructor(delayMs: number)
+  readonly delayMs: number
 }
 
 declare global {

@@ -1,6 +1,6 @@
 import type { BrokerError, Clock } from '@samsa/base'
-import { type Acl, Admin, type ProducerOptions, valueOf } from '@samsa/client'
-import { type Job, jsonCodec, Queue, RejectError } from '@samsa/client/queue'
+import { Admin, valueOf } from '@samsa/client'
+import { type Job, RejectError } from '@samsa/client/queue'
 import {
   describeShareGroupOffsetsApi,
   type DescribeShareGroupOffsetsResponse,
@@ -9,38 +9,19 @@ import { describe, expect, test } from 'vitest'
 import { inCluster, STATIC_VOTERS } from '../support/role-cluster.ts'
 import { simulatedTools } from '../support/simulated-node.ts'
 import { TamperingNet } from '../support/tampering-net.ts'
-import { GROUP, inShareWorld, LOCK_MS, type ShareWorld, textOf, TOPIC } from './share-world.ts'
+import {
+  allow,
+  AUTHORIZER as node,
+  denyQueueTopics,
+  inQueueWorld,
+  nameOf,
+  never,
+  open,
+} from './queue-world.ts'
+import { deadLetterHeaders, GROUP, LOCK_MS, textOf, TOPIC } from './share-world.ts'
 
 const group = GROUP
 const isNewGroup = true
-const never = (): Promise<never> => new Promise(() => {})
-
-interface Opened {
-  readonly queue: Queue<number>
-  readonly errors: BrokerError[]
-  codes(): string[]
-}
-
-async function open(options: ProducerOptions, topic: string = TOPIC): Promise<Opened> {
-  const errors: BrokerError[] = []
-  const onError = (error: BrokerError): void => void errors.push(error)
-  const queue = await Queue.open({ ...options, topic, codec: jsonCodec<number>(), onError })
-  return { queue, errors, codes: () => errors.map(({ code }) => code) }
-}
-
-function inQueueWorld(
-  setUp: Parameters<typeof inShareWorld>[0],
-  body: (world: ShareWorld, opened: Opened) => Promise<void>,
-): () => Promise<void> {
-  return () =>
-    inShareWorld(setUp, async (world) => {
-      const opened = await open(world.client.options())
-      await body(world, opened)
-      await opened.queue.close()
-    })
-}
-
-const nameOf = ({ data, deliveryCount }: Job<number>): string => `${data}x${deliveryCount}`
 const sleep = (clock: Clock, ms: number): Promise<void> =>
   new Promise((resolve) => void clock.setTimer(ms, resolve))
 
@@ -82,7 +63,7 @@ describe('a worker', () => {
   )
 
   test(
-    'delays retries beyond a lock without taking a slot, and gives up rejected, undecodable and exhausted jobs',
+    'sends dead letters for rejected, undecodable and exhausted jobs',
     inQueueWorld(
       {
         deadLetters: { 'errors.deadletterqueue.group.enable': 'true' },
@@ -97,16 +78,20 @@ describe('a worker', () => {
         const startMs = world.nowMs
         const runs: string[] = []
         const handler = (job: Job<number>): void => {
-          runs.push(`${nameOf(job)} at ${Math.floor((world.nowMs - startMs) / 10_000) * 10}`)
+          runs.push(`${nameOf(job)} at ${Math.floor((world.nowMs - startMs) / 3000) * 3}`)
           if (job.data === 0) throw new Error('busy')
           if (job.data === 1) throw new RejectError('invalid')
         }
-        await queue.work(handler, { group, retryDelayMs: (job) => job.deliveryCount * LOCK_MS })
-        await world.untilOffsets('4+0')
-        expect(world.nowMs - startMs).toBeLessThan(4 * LOCK_MS)
-        expect(runs).toEqual(['0x1 at 0', '1x1 at 0', '2x1 at 0', '0x2 at 30', '0x3 at 90'])
+        await queue.work(handler, { group, retryDelayMs: (job) => job.deliveryCount * 3000 })
+        await world.until('the last job is given up', () => errors.length === 5)
+        expect(runs).toEqual(['0x1 at 0', '1x1 at 0', '2x1 at 0', '0x2 at 3', '0x3 at 9'])
         const letters = (await world.deadLetters()).map(({ value }) => textOf(value))
         expect(letters).toEqual(['1', '0 is not JSON', '0'])
+        expect(deadLetterHeaders((await world.deadLetters())[2]!)).toMatchObject({
+          topic: TOPIC,
+          offset: '0',
+          'delivery.count': '3',
+        })
         expect(errors.map(({ message }) => message)).toEqual([
           'the job at offset 0 of jobs-0 failed on attempt 1 of 3: busy',
           'the job at offset 1 of jobs-0 was rejected: invalid',
@@ -125,8 +110,8 @@ describe('a worker', () => {
       const handler = (job: Job<number>) =>
         job.deliveryCount === 1 && Promise.reject(Object.create(null) as Error)
       await queue.work(handler, { group, retryDelayMs: () => NaN })
-      await world.untilOffsets('1+0')
-      expect(errors[1]!.message).toMatch(
+      await world.until('both errors are reported', () => errors.length === 2)
+      expect(errors[0]!.message).toMatch(
         /^retryDelayMs failed, so the job is retried after 1000 ms/,
       )
     }),
@@ -156,29 +141,34 @@ describe('a worker', () => {
   )
 
   test(
-    'starts no other job during a last attempt',
-    inQueueWorld({ group: { 'share.delivery.count.limit': '2' } }, async (world, { queue }) => {
-      await queue.send(0)
-      const events: string[] = []
-      const handler = async (job: Job<number>): Promise<void> => {
-        events.push(nameOf(job))
-        if (nameOf(job) === '0x1') throw new Error('busy')
-        if (job.data === 1) return
-        await queue.send(1)
-        await world.sleep(5000)
-        events.push('end')
-      }
-      await queue.work(handler, { group, concurrency: 5, retryDelayMs: 0 })
-      await world.untilOffsets('2+0')
-      expect(events).toEqual(['0x1', '0x2', 'end', '1x1'])
-    }),
+    'that cannot store jobs starts no other job during a last delivery',
+    inQueueWorld(
+      { node, group: { 'share.delivery.count.limit': '2' } },
+      async (world, { queue }) => {
+        await denyQueueTopics(world)
+        await queue.send(0)
+        const events: string[] = []
+        const handler = async (job: Job<number>): Promise<void> => {
+          events.push(nameOf(job))
+          if (nameOf(job) === '0x1') throw new Error('busy')
+          if (job.data === 1) return
+          await queue.send(1)
+          await world.sleep(5000)
+          events.push('end')
+        }
+        await queue.work(handler, { group, concurrency: 5, retryDelayMs: 0 })
+        await world.untilOffsets('2+0')
+        expect(events).toEqual(['0x1', '0x2', 'end', '1x1'])
+      },
+    ),
   )
 })
 
 describe('stopping', () => {
   test(
-    'waits for handlers until the timeout, and releases aborted and delayed jobs',
-    inQueueWorld({}, async (world, opened) => {
+    'waits for handlers until the timeout, and releases the jobs that it cannot store',
+    inQueueWorld({ node }, async (world, opened) => {
+      await denyQueueTopics(world)
       const { queue } = opened
       await world.produce(3)
       const jobs: Job<number>[] = []
@@ -194,7 +184,7 @@ describe('stopping', () => {
       await queue.close(5000)
       expect(Math.floor((world.nowMs - startMs) / 1000)).toBe(5)
       expect(jobs.map(({ signal }) => signal.aborted)).toEqual([false, true, false])
-      expect(opened.codes()).toEqual(['QUEUE_JOB_FAILED', 'QUEUE_STOPPED'])
+      expect(opened.codes()).toEqual(['QUEUE_NOT_DURABLE', 'QUEUE_JOB_FAILED', 'QUEUE_STOPPED'])
       await expect(queue.send(4)).rejects.toMatchObject({ code: 'QUEUE_STOPPED' })
       await using consumer = world.consumer()
       const left = (await consumer.poll(5000)).map((it) => `${it.offset}x${it.deliveryCount}`)
@@ -223,6 +213,7 @@ describe('stopping', () => {
       await world.sleep(50_000)
       expect(opened.codes()).toEqual(['CLIENT_TIMED_OUT', 'CLIENT_TIMED_OUT'])
       await expect(open(world.client.options())).rejects.toThrow('no broker responded in 10 s')
+      await expect(opened.queue.send(0, { timeoutMs: 50 })).rejects.toThrow('timed out after 50 ms')
       const [startMs, sent] = [world.nowMs, opened.queue.send(0).catch(() => 'failed')]
       await opened.queue.close(1000)
       expect([await sent, world.nowMs - startMs <= 11_100]).toEqual(['failed', true])
@@ -233,24 +224,12 @@ describe('stopping', () => {
 })
 
 describe('starting', () => {
-  const node = [
-    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'allow.everyone.if.no.acl.found=true',
-  ]
-
   test(
     'workers that start a new group together get earlier jobs once, with only Read on the group',
     inQueueWorld({ isNewGroup, node, partitions: 2 }, async (world, { queue, errors }) => {
-      const acl: Acl = {
-        ...{
-          resourceType: 'group',
-          resourceName: GROUP,
-          operation: 'read',
-          patternType: 'literal',
-        },
-        ...{ principal: 'User:ANONYMOUS', host: '*', permission: 'allow' },
-      }
-      valueOf((await world.client.admin.createAcls([acl]))[0]!)
+      await allow(world, { resourceType: 'group', resourceName: GROUP, patternType: 'literal' }, [
+        'read',
+      ])
       await Promise.all([world.produce(2, 0), world.produce(2, 1)])
       let runs = 0
       const workers = await Promise.all([0, 1, 2].map(() => queue.work(() => runs++, { group })))
@@ -270,8 +249,9 @@ describe('starting', () => {
         await world.produce(2)
         let runs = 0
         await queue.work(() => runs++, { group })
-        await world.untilOffsets('2+0')
-        expect(runs).toBe(0)
+        await queue.send(2)
+        await world.untilOffsets('3+0')
+        expect(runs).toBe(1)
       },
     ),
   )

@@ -2,11 +2,15 @@ import { BrokerError, type Clock, messageOf } from '@samsa/base'
 
 /** `docs/errors.md` explains the codes. */
 export type QueueFailure =
+  | 'QUEUE_COMPACTED'
+  | 'QUEUE_DELAY_FAILED'
   | 'QUEUE_JOB_FAILED'
   | 'QUEUE_JOB_REJECTED'
+  | 'QUEUE_JOB_TIMED_OUT'
   | 'QUEUE_LOCK_LOST'
   | 'QUEUE_NO_START_OFFSET'
   | 'QUEUE_NO_TOPIC'
+  | 'QUEUE_NOT_DURABLE'
   | 'QUEUE_RENEWAL_FAILED'
   | 'QUEUE_STOPPED'
   | 'QUEUE_UNSUPPORTED'
@@ -21,15 +25,13 @@ export class QueueError extends BrokerError {
   }
 }
 
-/** A handler throws this to give its job up without further attempts. */
-export class RejectError extends BrokerError {
-  override readonly name = 'RejectError'
-  readonly code = 'QUEUE_JOB_REJECTED'
+export function describeQueueAcls(operations: string, prefix: string): string {
+  return `It needs the ACLs ${operations} on topics with the prefix "${prefix}"`
 }
 
 /** Describes what a user's callback has thrown, which may be an object that cannot be converted to a string. */
 export function describeThrown(thrown: unknown): string {
-  if (thrown instanceof Error || typeof thrown !== 'object') return messageOf(thrown)
+  if (thrown instanceof Error || typeof thrown !== 'object') return `${messageOf(thrown)}`
   const message: unknown = thrown && Reflect.get(thrown, 'message')
   return typeof message === 'string' ? message : 'a value that is not an Error'
 }

@@ -1,5 +1,18 @@
 import { partitionNameOf } from '@samsa/base'
 import type { ShareRecord } from '../share/acquired-records.ts'
+import {
+  findHeader,
+  type JobState,
+  readJob,
+  readNewJob,
+  type StoredJob,
+  textOf,
+} from './job-record.ts'
+
+/** Marks a record of the retry topic that is no job, and only makes the group store a start offset. */
+export const PROBE_HEADER = 'samsa.job.probe'
+const REDRIVE_TOPIC_HEADER = '__dlq.redrive.topic'
+const REDRIVE_GROUP_HEADER = '__dlq.redrive.group'
 
 /** Converts between a job's data and a record's value. */
 export interface Codec<Data> {
@@ -7,8 +20,9 @@ export interface Codec<Data> {
   decode(value: Uint8Array): Data
 }
 
-/** One delivery of a record. `packages/samsa/types/queue.d.ts` documents the fields. */
+/** One attempt at a job. `packages/samsa/types/queue.d.ts` documents the fields. */
 export interface Job<Data> {
+  readonly id: string
   readonly data: Data
   readonly key: string | null
   readonly headers: Readonly<Record<string, string>>
@@ -17,6 +31,15 @@ export interface Job<Data> {
   readonly timestamp: number
   readonly deliveryCount: number
   readonly signal: AbortSignal
+}
+
+/** An acquired record, and its job. The state counts the record's earlier deliveries as attempts that crashed. */
+export interface DeliveredJob {
+  readonly record: ShareRecord
+  readonly mainTopic: string
+  readonly stored: StoredJob & {
+    readonly state: JobState & { readonly attempts: number; readonly crashes: number }
+  }
 }
 
 export function jsonCodec<Data>(): Codec<Data> {
@@ -34,15 +57,50 @@ export function jsonCodec<Data>(): Codec<Data> {
   }
 }
 
+/** False for a probe, and for a record that `samsa group redrive` has sent back for another group. */
+export function isJobFor(groupId: string, record: ShareRecord): boolean {
+  if (record.value === null && findHeader(record.headers, PROBE_HEADER) !== undefined) return false
+  return !isRedriven(record) || readHeader(record, REDRIVE_GROUP_HEADER) === groupId
+}
+
+/** The topic is compared, because programs that forward a record often copy its headers. */
+function isRedriven(record: ShareRecord): boolean {
+  return readHeader(record, REDRIVE_TOPIC_HEADER) === record.topic
+}
+
+function readHeader({ headers }: ShareRecord, name: string): string | undefined {
+  const value = findHeader(headers, name)?.value
+  return value ? textOf(value) : undefined
+}
+
+export function readDelivery(record: ShareRecord, mainTopic: string): DeliveredJob {
+  const {
+    key,
+    value,
+    headers: all,
+    state,
+  } = record.topic === mainTopic ? readNewJob(record) : readJob(record)
+  // A redrive gives the job all its attempts again. Without the header, the job's retries do not.
+  const isNew = isRedriven(record)
+  const headers = isNew ? all.filter((it) => textOf(it.key) !== REDRIVE_TOPIC_HEADER) : all
+  const attempts = (isNew ? 0 : (state.attempts ?? 0)) + record.deliveryCount - 1
+  const crashes = (isNew ? 0 : (state.crashes ?? 0)) + record.deliveryCount - 1
+  const { id, origin, dueMs, error } = state
+  const stored = { key, value, headers, state: { id, origin, dueMs, attempts, crashes, error } }
+  return { record, mainTopic, stored }
+}
+
 /** Throws if the record has no value, or the codec cannot decode it. */
 export function createJob<Data>(
-  record: ShareRecord,
+  { record, stored }: DeliveredJob,
   codec: Codec<Data>,
   signal: AbortSignal,
 ): Job<Data> {
-  const { key, value, headers, partition, offset, timestamp, deliveryCount } = record
+  const { key, value, headers, state } = stored
+  const { partition, offset, timestamp } = state.origin ?? record
   if (value === null) throw new Error('the record has no value')
   return {
+    id: state.id,
     // The copy keeps a handler from changing, or holding on to, the whole ShareFetch response.
     data: codec.decode(Buffer.from(value)),
     key: key && textOf(key),
@@ -52,16 +110,14 @@ export function createJob<Data>(
     partition,
     offset,
     timestamp,
-    deliveryCount,
+    deliveryCount: state.attempts + 1,
     signal,
   }
 }
 
-/** Names a job in a message. */
-export function describeJob(record: ShareRecord): string {
-  return `the job at offset ${record.offset} of ${partitionNameOf(record)}`
-}
-
-function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString()
+/** Names a job in a message, by the same position on every attempt. */
+export function describeJob({ record, stored, mainTopic }: DeliveredJob): string {
+  const { origin } = stored.state
+  const position = origin === undefined ? record : { ...origin, topic: mainTopic }
+  return `the job at offset ${position.offset} of ${partitionNameOf(position)}`
 }

@@ -16,17 +16,18 @@ const RENEWALS_FORBIDDEN = /locks is not enabled|does not allow renewals/
 export interface LockListener {
   /** The record is no longer kept, and may already have been delivered to another member. */
   onLost(record: ShareRecord, cause: ClientError | undefined): void
+  /** A renewal has ended, with or without success. */
+  onRenewed(): void
   /** The record stays locked until its lock expires. */
   onNotRenewed(error: ClientError): void
 }
 
-/** Renews the locks of records after half of their duration, and detects lost locks. */
+/** Renews the locks of records after a third of their duration, and detects lost locks. */
 export class LockKeeper {
   readonly #consumer: ShareConsumer
   readonly #clock: Clock
   readonly #listener: LockListener
-  /** Whether each record may be renewed: not during a renewal, and not after one has failed. */
-  readonly #records = new Map<ShareRecord, boolean>()
+  readonly #records = new Map<ShareRecord, 'held' | 'renewing' | 'unrenewable'>()
   #timer: Timer | undefined = undefined
 
   constructor(consumer: ShareConsumer, clock: Clock, listener: LockListener) {
@@ -36,12 +37,18 @@ export class LockKeeper {
   }
 
   add(record: ShareRecord): void {
-    this.#records.set(record, true)
-    this.#timer ??= this.#clock.setTimer(CHECK_MS, () => this.#check())
+    this.#records.set(record, 'held')
+    this.#timer ??= this.#scheduleCheck()
   }
 
   delete(record: ShareRecord): void {
     this.#records.delete(record)
+  }
+
+  /** Whether enough of the record's lock is left for a handler that blocks the event loop, or no more can be had. */
+  allowsStart(record: ShareRecord): boolean {
+    const neededMs = this.#records.get(record) === 'unrenewable' ? 0 : record.lockMs / 2
+    return this.#consumer.lockLeftMs(record) > neededMs
   }
 
   close(): void {
@@ -49,27 +56,36 @@ export class LockKeeper {
     this.#timer?.cancel()
   }
 
+  /** After the event loop was blocked, the response to a renewal may still be unread. */
+  #scheduleCheck(): Timer {
+    return this.#clock.setTimer(CHECK_MS, () => this.#clock.afterIo(() => this.#check()))
+  }
+
   #check(): void {
     const isIdle = this.#records.size === 0
-    this.#timer = isIdle ? undefined : this.#clock.setTimer(CHECK_MS, () => this.#check())
+    this.#timer = isIdle ? undefined : this.#scheduleCheck()
     const due: ShareRecord[] = []
-    for (const [record, isRenewable] of this.#records) {
+    for (const [record, state] of this.#records) {
       const leftMs = this.#consumer.lockLeftMs(record)
       if (leftMs === 0) this.#lose(record, undefined)
-      else if (isRenewable && leftMs <= record.lockMs / 2 + CHECK_MS) due.push(record)
+      else if (state === 'held' && leftMs <= (record.lockMs * 2) / 3 + CHECK_MS) due.push(record)
     }
     if (due.length > 0) void this.#renew(due)
   }
 
   async #renew(records: readonly ShareRecord[]): Promise<void> {
-    for (const record of records) this.#records.set(record, false)
+    for (const record of records) this.#records.set(record, 'renewing')
     for (const { record, error } of await this.#consumer.acknowledge(records, 'renew')) {
       if (!this.#records.has(record)) continue
-      if (error === undefined) this.#records.set(record, true)
+      if (error === undefined) this.#records.set(record, 'held')
       else if (isDropped(error) || this.#consumer.lockLeftMs(record) === 0)
         this.#lose(record, error)
-      else this.#listener.onNotRenewed(error)
+      else {
+        this.#records.set(record, 'unrenewable')
+        this.#listener.onNotRenewed(error)
+      }
     }
+    this.#listener.onRenewed()
   }
 
   #lose(record: ShareRecord, cause: ClientError | undefined): void {

@@ -15,14 +15,20 @@ import type { ClusterOptions } from '../cluster/options.ts'
 import { withRetries } from '../cluster/retry.ts'
 import { ClientError } from '../errors.ts'
 import { QueueError } from './errors.ts'
+import { cacheBriefly, QueueTopics } from './queue-topics.ts'
 
 const DELIVERY_LIMIT = 'share.delivery.count.limit'
 const OFFSET_RESET = 'share.auto.offset.reset'
+const ISOLATION_LEVEL = 'share.isolation.level'
+const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name'
+const COPIES_RECORDS = 'errors.deadletterqueue.copy.record.enable'
+const DELIVERY_LIMIT_DEFAULT = 5
 /** The first version of ShareFetch with `record_limit` and renewals. */
 const SHARE_FETCH_VERSION_MIN = 2
 const REFRESH_MS = 30_000
 const START_ATTEMPTS_MAX = 10
 const START_RETRY_MS = 300
+const CONFIG_RETRY_MS = 20
 
 /** Errors of AlterShareGroupOffsets while another worker starts the same group, or just after the topic's creation. */
 const raceErrors: readonly number[] = [
@@ -31,22 +37,45 @@ const raceErrors: readonly number[] = [
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ]
 
-/** A worker's share group: gives it start offsets, and follows its delivery limit and its topic. */
+export interface GroupConfigs {
+  readonly deliveryLimit: number | undefined
+  /** Whether the group or the broker has a limit other than by default. */
+  readonly isLimitSet: boolean
+  /** The group's own values. */
+  readonly offsetReset: string | undefined
+  readonly isolationLevel: string | undefined
+  readonly deadLetterTopic: string | undefined
+  readonly copiesDeadLetters: boolean
+}
+
+/** A worker's share group: gives it start offsets, and follows its configs and its topic. */
 export class QueueGroup {
-  /** Undefined without the right to describe the group's configs, and if the broker does not report the limit. */
-  deliveryLimit: number | undefined = undefined
+  readonly groupId: string
+  readonly topics: QueueTopics
+  /** Undefined without the right to describe the group's configs. */
+  configs: GroupConfigs | undefined = undefined
+  /** Updates `configs`, unless that has just been done. */
+  readonly readConfigs: () => Promise<GroupConfigs | undefined>
+  /** Whether the retry topic existed when the worker started. */
+  hadRetryTopic = false
   readonly #cluster: Cluster
   readonly #topic: string
-  readonly #groupId: string
-  /** The group's own `share.auto.offset.reset`; undefined if it has none, or if its configs cannot be read. */
-  #offsetReset: string | undefined = undefined
   #mayDescribeConfigs = true
   #isClosed = false
 
   constructor(options: ClusterOptions, topic: string, groupId: string) {
     this.#cluster = new Cluster({ ...options, allowsTopicCreation: false })
     this.#topic = topic
-    this.#groupId = groupId
+    this.groupId = groupId
+    this.topics = new QueueTopics(this.#cluster, topic, groupId)
+    this.readConfigs = cacheBriefly(
+      this.#cluster,
+      async () => (this.configs = await this.#describeConfigs()),
+    )
+  }
+
+  get deliveryLimit(): number {
+    return this.configs?.deliveryLimit ?? DELIVERY_LIMIT_DEFAULT
   }
 
   /** Resolves once a member can join without skipping records. Later problems go to `report`. */
@@ -57,11 +86,38 @@ export class QueueGroup {
     const version = connection.serves(shareFetchApi) ? connection.versionOf(shareFetchApi) : 0
     if (version < SHARE_FETCH_VERSION_MIN) throw unsupportedError()
     const topic = await this.#cluster.topic(this.#topic)
-    await this.#readConfigs()
-    const isNew = await this.#ensureStartOffsets(topic, report)
-    // This follows the start offsets, because other workers rely on the config before all leaders may have it.
-    if (isNew && this.#mayDescribeConfigs) void this.#setEarliest()
+    const { retry } = this.topics.names
+    const [topicConfigs, described] = await Promise.all([
+      this.topics.readMainConfigs(),
+      describeTopics(this.#cluster, [retry]),
+      this.readConfigs(),
+    ])
+    if (topicConfigs.get('cleanup.policy')?.includes('compact')) report(this.#compactedError())
+    const retryTopic = described.get(retry)!
+    this.hadRetryTopic = retryTopic.ok
+    if (await this.#ensureStartOffsets(topic, report)) {
+      // A deleted group may have left retries. If another worker has joined meanwhile, that one has set these offsets.
+      if (retryTopic.ok) await this.#setStartOffsets(retry, retryTopic.value.partitions, 'earliest')
+      // This follows the start offsets, because other workers rely on the configs before all leaders may have them.
+      await this.#setDefaults()
+    }
     void this.#watch(topic, report)
+  }
+
+  /** Lists the partitions of a topic in which the group could still skip records. */
+  async listUnstarted({ name, partitions }: KnownTopic): Promise<readonly number[]> {
+    await this.readConfigs()
+    if (this.configs?.offsetReset === 'earliest') return []
+    const started = (await this.#listOffsets()).filter(
+      (it) => it.topic === name && it.startOffset !== null,
+    )
+    const numbers = new Set(started.map(({ partition }) => partition))
+    return partitions.map(({ partition }) => partition).filter((it) => !numbers.has(it))
+  }
+
+  /** Resolves early if the group is closed. */
+  pause(pauseMs: number): Promise<void> {
+    return this.#cluster.settings.timers.pause(pauseMs)
   }
 
   close(): void {
@@ -71,103 +127,128 @@ export class QueueGroup {
 
   /**
    * Without a start offset, a group starts at the end of a partition. Unlike a change of `share.auto.offset.reset`,
-   * setting start offsets needs only the Read rights that every member has. Returns whether this call has given the
-   * group its first start offsets.
+   * setting start offsets needs only the Read rights that every member has. With `latest`, they are set too,
+   * because the broker would choose them only after `work` has resolved. Returns whether the group is new.
    */
   async #ensureStartOffsets(
     topic: KnownTopic,
     report: (error: BrokerError) => void,
   ): Promise<boolean> {
-    const cluster = this.#cluster
+    const reset = this.configs?.offsetReset
     for (let attempt = 1; ; attempt++) {
       const ofAllTopics = await this.#listOffsets()
-      if (this.#offsetReset !== undefined) return false
+      if (reset !== undefined && reset !== 'latest') return ofAllTopics.length === 0
       const listed = ofAllTopics.filter((it) => it.topic === topic.name)
       // A listed partition has state. Its start offset is also null if that state cannot be read just now, and setting
       // it would then repeat all of its jobs.
       if (
         attempt === 1 &&
+        reset === undefined &&
         listed.some((it) => it.startOffset === null && it.failure === undefined)
       ) {
-        const message = `group ${this.#groupId} reports no start offset for a partition of topic ${this.#topic}. Unless its share coordinator is down, another client created the group, and it skips the jobs that were sent until now.`
+        const message = `group ${this.groupId} reports no start offset for a partition of topic ${this.#topic}. Unless its share coordinator is down, another client created the group, and it skips the jobs that were sent until now.`
         report(new QueueError('QUEUE_NO_START_OFFSET', message))
       }
       const numbers = new Set(listed.map(({ partition }) => partition))
-      const missing = topic.partitions
-        .filter(({ partition }) => !numbers.has(partition))
-        .map(({ partition }) => ({ topic: topic.name, partition }))
+      const missing = topic.partitions.filter(({ partition }) => !numbers.has(partition))
       if (missing.length === 0) return false
-      const queries = missing.map((partition) => ({ ...partition, at: 'earliest' as const }))
-      const found = await listOffsets(cluster, queries)
-      const offsets = missing.map((it, index) => ({ ...it, offset: valueOf(found[index]!).offset }))
-      const outcomes = await alterShareGroupOffsets(cluster, this.#groupId, offsets)
-      const error = outcomes.find((outcome) => !outcome.ok)?.failure
+      const at = reset === 'latest' && listed.length === 0 ? 'latest' : 'earliest'
+      const error = await this.#setStartOffsets(topic.name, missing, at)
       if (error === undefined) return ofAllTopics.length === 0
       const hasMembers = error.errorCode === ErrorCode.NON_EMPTY_GROUP
       // The coordinator starts partitions that were added to a topic of the group at offset 0.
       if (hasMembers && missing.length < topic.partitions.length) return false
+      if (hasMembers && reset === 'latest') return false
       if (attempt === START_ATTEMPTS_MAX || !raceErrors.includes(error.errorCode)) {
         throw hasMembers ? this.#noStartOffsetError(error) : error
       }
-      await cluster.settings.timers.pause(START_RETRY_MS)
+      await this.pause(START_RETRY_MS)
     }
   }
 
+  /** Resolves with the coordinator's first error. */
+  async #setStartOffsets(
+    topic: string,
+    partitions: KnownTopic['partitions'],
+    at: 'earliest' | 'latest',
+  ): Promise<ClientError | undefined> {
+    const queries = partitions.map(({ partition }) => ({ topic, partition, at }))
+    const found = await listOffsets(this.#cluster, queries)
+    const offsets = queries.map((it, index) => ({ ...it, offset: valueOf(found[index]!).offset }))
+    const outcomes = await alterShareGroupOffsets(this.#cluster, this.groupId, offsets)
+    return outcomes.find((outcome) => !outcome.ok)?.failure
+  }
+
   async #listOffsets(): Promise<readonly ShareGroupOffset[]> {
-    const outcome = (await listShareGroupOffsets(this.#cluster, [this.#groupId])).get(
-      this.#groupId,
-    )!
+    const outcome = (await listShareGroupOffsets(this.#cluster, [this.groupId])).get(this.groupId)!
     if (!outcome.ok && outcome.failure.errorCode === ErrorCode.UNSUPPORTED_VERSION) {
       throw unsupportedError()
     }
     return valueOf(outcome)
   }
 
-  /** Makes the group start a recreated topic at its first job. A worker may lack the right, and then warns instead. */
-  async #setEarliest(): Promise<void> {
-    const set = { [OFFSET_RESET]: 'earliest' }
-    try {
-      valueOf(
-        (await alterConfigs(this.#cluster, [{ type: 'group', name: this.#groupId, set }]))[0]!,
-      )
-      this.#offsetReset = 'earliest'
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error
+  /**
+   * Makes a new group start a recreated topic at its first job, and skip the jobs of aborted transactions. A worker may
+   * lack the right.
+   */
+  async #setDefaults(): Promise<void> {
+    if (this.configs === undefined) return
+    const { offsetReset = 'earliest', isolationLevel = 'read_committed' } = this.configs
+    const set = { [OFFSET_RESET]: offsetReset, [ISOLATION_LEVEL]: isolationLevel }
+    const [outcome] = await alterConfigs(this.#cluster, [
+      { type: 'group', name: this.groupId, set },
+    ])
+    if (!outcome!.ok) return
+    // The controller responds before the brokers have the change.
+    for (let attempt = 1; attempt <= START_ATTEMPTS_MAX; attempt++) {
+      this.configs = await this.#describeConfigs()
+      if (this.configs?.isolationLevel !== undefined) return
+      await this.pause(attempt * CONFIG_RETRY_MS)
     }
   }
 
-  async #readConfigs(): Promise<void> {
-    if (!this.#mayDescribeConfigs) return
-    const keys = [DELIVERY_LIMIT, OFFSET_RESET]
-    const outcomes = await describeConfigs(this.#cluster, [
-      { type: 'group', name: this.#groupId, keys },
-    ])
-    const outcome = outcomes[0]!
+  async #describeConfigs(): Promise<GroupConfigs | undefined> {
+    if (!this.#mayDescribeConfigs) return undefined
+    const keys = [DELIVERY_LIMIT, OFFSET_RESET, ISOLATION_LEVEL, DEAD_LETTER_TOPIC, COPIES_RECORDS]
+    const outcome = (
+      await describeConfigs(this.#cluster, [{ type: 'group', name: this.groupId, keys }])
+    )[0]!
     // A worker can do without the configs, whether an ACL or a hosted cluster withholds them.
     if (!outcome.ok && outcome.failure.code === 'CLIENT_REFUSED') {
       this.#mayDescribeConfigs = false
-      return
+      return undefined
     }
     const entries = new Map(valueOf(outcome).map((entry) => [entry.name, entry]))
-    this.deliveryLimit = Number(entries.get(DELIVERY_LIMIT)?.value) || undefined
-    const reset = entries.get(OFFSET_RESET)
-    this.#offsetReset = reset?.source === 'DYNAMIC_GROUP_CONFIG' ? (reset.value ?? '') : undefined
+    const own = (key: string): string | undefined =>
+      (entries.get(key)?.source === 'DYNAMIC_GROUP_CONFIG' && entries.get(key)!.value) || undefined
+    const deliveryLimit = Number(entries.get(DELIVERY_LIMIT)?.value) || undefined
+    return {
+      deliveryLimit,
+      isLimitSet:
+        own(DELIVERY_LIMIT) !== undefined ||
+        (deliveryLimit ?? DELIVERY_LIMIT_DEFAULT) !== DELIVERY_LIMIT_DEFAULT,
+      offsetReset: own(OFFSET_RESET),
+      isolationLevel: own(ISOLATION_LEVEL),
+      deadLetterTopic: own(DEAD_LETTER_TOPIC),
+      copiesDeadLetters: own(COPIES_RECORDS)?.toLowerCase() === 'true',
+    }
   }
 
   /** A member whose topic is deleted gets no error, only an empty assignment. */
   async #watch({ name, topicId }: KnownTopic, report: (error: BrokerError) => void): Promise<void> {
     for (;;) {
-      await this.#cluster.settings.timers.pause(REFRESH_MS)
+      await this.pause(REFRESH_MS)
       if (this.#isClosed) return
       try {
-        const wasEarliest = this.#offsetReset === 'earliest'
-        await this.#readConfigs()
+        const wasEarliest = this.configs?.offsetReset === 'earliest'
+        await this.readConfigs()
         const outcome = (await describeTopics(this.#cluster, [name])).get(name)!
         if (!outcome.ok && outcome.failure.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
           report(new QueueError('QUEUE_NO_TOPIC', `topic ${name} was deleted.`))
         } else if (valueOf(outcome).topicId !== topicId) {
           topicId = valueOf(outcome).topicId
-          if (!wasEarliest || this.#offsetReset !== 'earliest') report(this.#recreatedError())
+          if (!wasEarliest || this.configs?.offsetReset !== 'earliest')
+            report(this.#recreatedError())
         }
       } catch (error) {
         if (!(error instanceof ClientError)) throw error
@@ -176,8 +257,13 @@ export class QueueGroup {
     }
   }
 
+  #compactedError(): QueueError {
+    const message = `topic ${this.#topic} is compacted, so a job is deleted without running if a later job has the same key. Use a topic with cleanup.policy=delete.`
+    return new QueueError('QUEUE_COMPACTED', message)
+  }
+
   #recreatedError(): QueueError {
-    const [group, topic] = [this.#groupId, this.#topic]
+    const [group, topic] = [this.groupId, this.#topic]
     const problem = `topic ${topic} was deleted and created again, and group ${group} may have skipped its first jobs.`
     const remedy = `To run all of its jobs, including finished ones, stop the workers and run "samsa group reset ${group} --topic ${topic} --to-earliest --execute".`
     const prevention = `To prevent this, run "samsa config alter --group ${group} ${OFFSET_RESET}=earliest".`
@@ -185,7 +271,7 @@ export class QueueGroup {
   }
 
   #noStartOffsetError(cause: ClientError): QueueError {
-    const problem = `group ${this.#groupId} would skip the jobs in topic ${this.#topic}: it has no start offsets there, and they cannot be set while it has members.`
+    const problem = `group ${this.groupId} would skip the jobs in topic ${this.#topic}: it has no start offsets there, and they cannot be set while it has members.`
     const remedy = `Use one group per topic, or stop the other members; one that has crashed leaves after 45 seconds. Or set the group's ${OFFSET_RESET}, and allow this client DescribeConfigs on the group.`
     return new QueueError('QUEUE_NO_START_OFFSET', `${problem} ${remedy}`, { cause })
   }

@@ -1,27 +1,31 @@
-import { type BrokerError, messageOf } from '@samsa/base'
+import { type BrokerError, messageOf, waitAtMost } from '@samsa/base'
 import { type BatchTools, ErrorCode } from '@samsa/protocol'
 import { requiredMechanisms } from '../admin/required-login.ts'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/options.ts'
 import type { Stall } from '../cluster/stall-monitor.ts'
 import { ClientError } from '../errors.ts'
-import type { RecordPosition } from '../producer/delivery.ts'
+import type { ProducerOptions } from '../producer/options.ts'
 import type { ProducerRecord } from '../producer/producer-record.ts'
-import { Producer } from '../producer/producer.ts'
 import { ShareConsumer } from '../share/share-consumer.ts'
 import { limitRepeats, QueueError } from './errors.ts'
+import { JobSender, type SentJob } from './job-sender.ts'
+import { JobStore } from './job-store.ts'
 import type { Codec, Job } from './job.ts'
 import { QueueGroup } from './queue-group.ts'
+import { defaultGroupOf } from './queue-topics.ts'
 import { CLOSE_MS_MAX, Worker, type WorkerOptions } from './worker.ts'
 
 /** How long `open` waits for a broker, and for a topic that the broker may be creating. */
 const OPEN_MS_MAX = 10_000
 /** A request that is retried for this long is reported. An ordinary failover takes less. */
 const STALL_MS_MIN = 5000
-/** A ShareFetch for one record returns that record's whole batch, so small batches save workers' traffic. */
-const BATCH_BYTES_MAX = 16_384
-/** How soon a sender uses partitions that were added, or that have a leader again. */
-const METADATA_MS_MAX = 30_000
+
+export interface SendOptions extends Pick<ProducerRecord, 'key' | 'headers'> {
+  /** When the job may run, in whole milliseconds since 1970. */
+  readonly dueMs?: number | undefined
+  readonly timeoutMs?: number | undefined
+}
 
 export interface QueueOptions<Data> extends ClusterOptions {
   readonly tools: BatchTools
@@ -34,8 +38,10 @@ export interface QueueOptions<Data> extends ClusterOptions {
 /** A topic as a job queue. `samsa/queue` validates the arguments, and publishes this class. */
 export class Queue<Data> {
   readonly #options: QueueOptions<Data>
+  /** The options of all clients of the queue. */
+  readonly #client: ProducerOptions
   readonly #report: (error: BrokerError) => void
-  readonly #producer: Producer
+  readonly #sender: JobSender
   /** The groups of the workers that are still starting. */
   readonly #starting = new Set<QueueGroup>()
   readonly #workers = new Set<Worker<Data>>()
@@ -45,16 +51,9 @@ export class Queue<Data> {
   private constructor(options: QueueOptions<Data>) {
     const { clock, onError } = options
     this.#report = limitRepeats(clock, (error) => onError(error, undefined))
-    this.#options = { ...options, onStall: (stall) => this.#onStall(stall) }
-    this.#producer = new Producer({
-      ...this.#options,
-      codec: 'none',
-      lingerMs: 0,
-      batchBytesMax: BATCH_BYTES_MAX,
-      // A worker gets only the jobs of its assigned partitions, so a full batch for one would leave the others idle.
-      isRoundRobin: true,
-      metadataMsMax: METADATA_MS_MAX,
-    })
+    this.#options = options
+    this.#client = { ...options, codec: 'none', onStall: (stall) => this.#onStall(stall) }
+    this.#sender = new JobSender(this.#client, options.topic)
   }
 
   /** Checks the connection, the credentials and the topic, which the broker may create. */
@@ -72,17 +71,21 @@ export class Queue<Data> {
   }
 
   /** Handlers may still send while the queue waits for them to end. */
-  async send(
-    data: Data,
-    record: Pick<ProducerRecord, 'key' | 'headers'> = {},
-  ): Promise<RecordPosition> {
-    const { topic, codec } = this.#options
+  async send(data: Data, { key, headers, dueMs, timeoutMs }: SendOptions = {}): Promise<SentJob> {
+    const { topic, codec, clock } = this.#options
     if (this.#state === 'closed') throw this.#closedError()
     const value = codec.encode(data)
     if (typeof value !== 'string' && !(value instanceof Uint8Array)) {
       throw new TypeError('send: codec.encode must return a string or bytes.')
     }
-    return this.#producer.send({ ...record, topic, value })
+    const record = { topic, key, value, headers }
+    const isDelayed = dueMs !== undefined && dueMs > clock.wallMs()
+    const sent = isDelayed ? this.#sender.sendDelayed(record, dueMs) : this.#sender.send(record)
+    if (timeoutMs === undefined) return sent
+    return waitAtMost(clock, timeoutMs, sent, () => {
+      const message = `send to topic ${topic} timed out after ${timeoutMs} ms. The job may still be stored.`
+      throw new ClientError('CLIENT_TIMED_OUT', message)
+    })
   }
 
   async work(
@@ -90,22 +93,30 @@ export class Queue<Data> {
     options: WorkerOptions<Data> = {},
   ): Promise<Worker<Data>> {
     const { topic, clock, codec, onError } = this.#options
-    const groupId = options.group ?? `${topic}-workers`
+    const groupId = options.group ?? defaultGroupOf(topic)
     const group = await this.#prepareGroup(groupId)
     // The queue may have been closed since the group's last response.
     this.#starting.delete(group)
     if (this.#state !== 'open') throw this.#closedError()
     const consumer = new ShareConsumer({
-      ...this.#options,
+      ...this.#client,
       groupId,
       acquireMode: 'record_limit',
       allowsTopicCreation: false,
     })
     consumer.subscribe([topic])
+    const store = new JobStore({
+      client: this.#client,
+      group,
+      consumer,
+      report: this.#report,
+      reportAlways: (error) => onError(error, undefined),
+    })
     const onStopped = (): void => void this.#workers.delete(worker)
     const environment = {
       consumer,
       group,
+      store,
       clock,
       codec,
       report: this.#report,
@@ -123,12 +134,12 @@ export class Queue<Data> {
     for (const group of this.#starting) group.close()
     await Promise.all([...this.#workers].map((worker) => worker.stop(timeoutMs)))
     this.#state = 'closed'
-    await (this.#flushed ??= this.#closeProducer())
+    await (this.#flushed ??= this.#sender.close(CLOSE_MS_MAX))
   }
 
   async #prepareGroup(groupId: string): Promise<QueueGroup> {
     if (this.#state !== 'open') throw this.#closedError()
-    const group = new QueueGroup(this.#options, this.#options.topic, groupId)
+    const group = new QueueGroup(this.#client, this.#options.topic, groupId)
     this.#starting.add(group)
     try {
       await group.prepare(this.#report)
@@ -138,12 +149,6 @@ export class Queue<Data> {
       this.#starting.delete(group)
       throw this.#state === 'open' ? error : this.#closedError()
     }
-  }
-
-  async #closeProducer(): Promise<void> {
-    const timer = this.#options.clock.setTimer(CLOSE_MS_MAX, () => this.#producer.abort())
-    await this.#producer.close()
-    timer.cancel()
   }
 
   #onStall({ operation, error, forMs }: Stall): void {

@@ -4,57 +4,64 @@
  *
  * | state | ends with |
  * | --- | --- |
- * | waiting | a free slot. Rare, because the worker acquires records only for free slots |
- * | running | the handler's result: accept, reject, release, or delayed |
- * | delayed | a release, when the retry delay is over or the worker stops. Takes no slot |
+ * | waiting | its start. That is soon, because the worker acquires records only for free slots |
+ * | running | the handler's result or the job's timeout |
+ * | storing | the write of an unfinished job (`job-results.ts`). It keeps its slot, so an outage stops new jobs |
  *
- * A record that is released on its last delivery is given up, also by a crash or a closed share session. So while a
- * last attempt runs, no other job starts that could crash the process, and a worker that stops still runs the records
- * of its last ShareFetch.
+ * The broker drops a record that is still unfinished after its last delivery. So a job that has been delivered a few
+ * times is stored as a new record, before any handler starts that could crash the process again.
  */
-import { backoffMs, type BrokerError, type Clock, type Timer } from '@samsa/base'
+import { type BrokerError, sleep, type Timer, waitAtMost } from '@samsa/base'
 import { ClientError } from '../errors.ts'
 import type { ShareRecord } from '../share/acquired-records.ts'
-import type { ShareConsumer } from '../share/share-consumer.ts'
-import { describeThrown, QueueError, RejectError } from './errors.ts'
-import { type Codec, createJob, describeJob, type Job } from './job.ts'
+import { QueueError } from './errors.ts'
+import { JobResults, type ResultsEnvironment, type RetryOptions } from './job-results.ts'
+import {
+  type Codec,
+  createJob,
+  type DeliveredJob,
+  describeJob,
+  isJobFor,
+  type Job,
+  readDelivery,
+} from './job.ts'
 import { LockKeeper } from './lock-keeper.ts'
-import type { QueueGroup } from './queue-group.ts'
+import { type RateLimit, RateLimiter } from './rate-limiter.ts'
+import { Wakeup } from './wakeup.ts'
 
-/** The longest delay that a timer supports. */
-export const DELAY_MS_MAX: number = 2 ** 31 - 1
 /** Below the 30 seconds that Kubernetes gives a pod to stop, even with `CLOSE_MS_MAX` added. */
 const STOP_MS_DEFAULT = 20_000
 /** How long a client that closes waits for the brokers. */
 export const CLOSE_MS_MAX = 5000
-/** Kafka's default of `share.delivery.count.limit`. */
-const DELIVERY_LIMIT_DEFAULT = 5
+/** How long a worker waits for its writes before it starts other jobs, or closes. */
+const STORE_MS_MAX = 4000
 /** The wait of one poll, and so the time that an idle worker needs to stop. Also the pause after a failed poll. */
 const POLL_MS = 500
-/** Lets the ShareFetch for the slot that a job has freed carry the job's acknowledgement. */
-const ACKNOWLEDGE_DELAY_MS = 1
+/** A job is stored as a new record from this delivery on. A second delivery is normal after a failover. */
+const STORED_FROM_DELIVERY = 3
+/** Once handlers have blocked the event loop for this long, acknowledgements and renewals get a turn. */
+const BLOCKED_MS_MAX = 200
+const SUSPECT_DELAY_MS = 250
 
-export interface WorkerOptions<Data> {
+export interface WorkerOptions<Data> extends RetryOptions<Data> {
   readonly group?: string | undefined
   readonly concurrency?: number | undefined
-  readonly retryDelayMs?: number | ((job: Job<Data>, error: unknown) => number) | undefined
+  readonly timeoutMs?: number | undefined
+  readonly rateLimit?: RateLimit | undefined
 }
 
-export interface WorkerEnvironment<Data> {
-  readonly consumer: ShareConsumer
-  readonly group: QueueGroup
-  readonly clock: Clock
+export interface WorkerEnvironment<Data> extends ResultsEnvironment<Data> {
   readonly codec: Codec<Data>
-  /** Reports what has happened to one job. Must not throw. */
-  readonly reportJob: (error: BrokerError, job: Job<Data> | undefined) => void
   /** Reports a problem that may repeat. Must not throw. */
   readonly report: (error: BrokerError) => void
   readonly onStopped: () => void
 }
 
 interface Running<Data> {
+  readonly delivered: DeliveredJob
   readonly job: Job<Data>
   readonly controller: AbortController
+  readonly timeout: Timer | undefined
 }
 
 export class Worker<Data> {
@@ -62,252 +69,304 @@ export class Worker<Data> {
   readonly #handler: (job: Job<Data>) => unknown
   readonly #options: WorkerOptions<Data>
   readonly #locks: LockKeeper
-  readonly #waiting = new Set<ShareRecord>()
-  /** A job whose lock is lost keeps its slot until its handler returns. */
+  readonly #results: JobResults<Data>
+  readonly #limiter: RateLimiter | undefined
+  readonly #wakeup: Wakeup
+  readonly #waiting = new Map<ShareRecord, DeliveredJob>()
+  /** A job whose lock is lost keeps its slot until its handler returns or times out. */
   readonly #running = new Map<ShareRecord, Running<Data>>()
-  readonly #delayed = new Map<ShareRecord, Timer>()
+  readonly #storing = new Set<Promise<unknown>>()
+  /** The waiting jobs that could not be stored, and have to run here. */
+  readonly #unstored = new WeakSet<DeliveredJob>()
+  readonly #worked: Promise<void>
   readonly #stopped = Promise.withResolvers<void>()
-  #state: 'working' | 'stopping' | 'closed' = 'working'
-  /** Whether a last attempt is running, or its acknowledgement is not yet confirmed. */
-  #hasLastAttempt = false
-  #wake: (() => void) | undefined = undefined
+  #state: 'working' | 'paused' | 'stopping' | 'closed' = 'working'
+  /** Resolves when a paused worker has no ShareFetch in flight. */
+  #pausing: PromiseWithResolvers<void> | undefined = undefined
+  /** The record of a job that one more crash would give up. It is one at a time, so that only the guilty job fails. */
+  #suspect: ShareRecord | undefined = undefined
+  /** A running record that could not be stored before its last delivery. No job starts that could crash it. */
+  #lastDelivery: ShareRecord | undefined = undefined
 
   constructor(
     environment: WorkerEnvironment<Data>,
     handler: (job: Job<Data>) => unknown,
     options: WorkerOptions<Data>,
   ) {
+    const { consumer, clock, report } = environment
     this.#environment = environment
     this.#handler = handler
     this.#options = options
-    this.#locks = new LockKeeper(environment.consumer, environment.clock, {
+    this.#limiter = options.rateLimit && new RateLimiter(clock, options.rateLimit)
+    this.#wakeup = new Wakeup(clock)
+    this.#locks = new LockKeeper(consumer, clock, {
       onLost: (record, cause) => this.#onLockLost(record, cause),
+      onRenewed: () => this.#wakeup.wake(),
       onNotRenewed: (cause) => {
-        const message = `cannot renew locks, so no job or retry delay can outlast share.record.lock.duration.ms; ${cause.message}`
-        environment.report(new QueueError('QUEUE_RENEWAL_FAILED', message, { cause }))
+        const message = `cannot renew locks, so no job can outlast share.record.lock.duration.ms; ${cause.message}`
+        report(new QueueError('QUEUE_RENEWAL_FAILED', message, { cause }))
       },
     })
-    void this.#acquireUntilStopped()
+    this.#results = new JobResults(environment, this.#locks, options)
+    this.#worked = this.#workUntilStopped()
+  }
+
+  /** Starts no further job. Resolves when the worker no longer acquires any. */
+  async pause(): Promise<void> {
+    if (this.#state !== 'working' && this.#state !== 'paused') return
+    this.#setState('paused')
+    await (this.#pausing ??= Promise.withResolvers()).promise
+  }
+
+  resume(): void {
+    if (this.#state === 'paused') this.#setState('working')
   }
 
   /** Acquires no more records, waits up to `timeoutMs` for the handlers, and leaves the group. Never rejects. */
   async stop(timeoutMs: number = STOP_MS_DEFAULT): Promise<void> {
-    if (this.#state === 'working') this.#state = 'stopping'
-    this.#wake?.()
+    if (!this.#isClosed) this.#setState('stopping')
     const timer = this.#environment.clock.setTimer(timeoutMs, () => void this.#close())
     await this.#stopped.promise
     timer.cancel()
   }
 
-  get #freeSlots(): number {
-    if (this.#hasLastAttempt) return 0
-    return (this.#options.concurrency ?? 1) - this.#running.size
-  }
-
-  get #wantsRecords(): boolean {
-    return this.#state === 'working' && this.#freeSlots > 0
+  #setState(state: 'working' | 'paused' | 'stopping' | 'closed'): void {
+    this.#state = state
+    this.#wakeup.wake()
+    if (state === 'paused') return
+    this.#pausing?.resolve()
+    this.#pausing = undefined
   }
 
   get #isClosed(): boolean {
     return this.#state === 'closed'
   }
 
-  async #acquireUntilStopped(): Promise<void> {
+  #countFreeSlots(): number {
+    if (this.#state === 'paused' || this.#isClosed || this.#lastDelivery !== undefined) return 0
+    const free = (this.#options.concurrency ?? 1) - this.#running.size - this.#storing.size
+    return Math.min(free, this.#limiter?.countAvailable() ?? Infinity)
+  }
+
+  #countWanted(): number {
+    return this.#state === 'working' && this.#waiting.size === 0 ? this.#countFreeSlots() : 0
+  }
+
+  async #workUntilStopped(): Promise<void> {
     const { consumer, report } = this.#environment
     while (!this.#isClosed) {
-      const isFetching = this.#wantsRecords
-      let records: readonly ShareRecord[]
+      const wanted = this.#countWanted()
+      let records: readonly ShareRecord[] = []
       try {
-        records = await (isFetching
-          ? consumer.poll(POLL_MS, this.#freeSlots)
-          : consumer.pollPending())
+        records = await (wanted > 0 ? consumer.poll(POLL_MS, wanted) : consumer.pollPending())
       } catch (error) {
         if (!(error instanceof ClientError)) throw error
         if (this.#isClosed) return
         report(error)
-        await this.#pause()
-        continue
+        await this.#wakeup.wait(POLL_MS)
       }
-      if (this.#isClosed) return
-      for (const record of records) {
-        this.#locks.add(record)
-        this.#waiting.add(record)
-      }
-      this.#startWaiting()
-      if (isFetching || records.length > 0 || this.#wantsRecords) continue
-      const isIdle = this.#running.size === 0 && !this.#hasLastAttempt
-      await (isIdle ? this.#close() : this.#pause())
+      await this.#admit(records)
+      await this.#startWaiting()
+      if (this.#state === 'paused') this.#putWaitingBack()
+      if (wanted > 0 || records.length > 0 || this.#countWanted() > 0) continue
+      this.#pausing?.resolve()
+      const jobsCount = this.#waiting.size + this.#running.size + this.#storing.size
+      if (this.#state === 'stopping' && jobsCount === 0) return void this.#close()
+      await this.#wakeup.wait(Math.min(POLL_MS, this.#limiter?.findWaitMs() ?? Infinity))
     }
   }
 
-  /** Waits until a job has ended or the worker stops, but no longer than a poll. */
-  #pause(): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#environment.clock.setTimer(POLL_MS, resolve)
-      this.#wake = () => {
-        timer.cancel()
-        resolve()
-      }
-    })
-  }
-
-  #startWaiting(): void {
-    if (this.#waiting.size === 0) return
-    const limit = this.#environment.group.deliveryLimit ?? DELIVERY_LIMIT_DEFAULT
-    const records = [...this.#waiting].sort((one, other) => other.deliveryCount - one.deliveryCount)
+  /** Sorts out new records, and waits for the writes that a crash in one of their handlers must not interrupt. */
+  async #admit(records: readonly ShareRecord[]): Promise<void> {
+    const { group, store, clock } = this.#environment
+    const limit = group.deliveryLimit
+    const writes: Promise<unknown>[] = []
+    let hasMovedJob = false
     for (const record of records) {
-      if (this.#freeSlots <= 0) return
-      this.#waiting.delete(record)
-      void this.#run(record, record.deliveryCount >= limit)
+      const delivered = readDelivery(record, group.topics.main)
+      const { crashes, dueMs } = delivered.stored.state
+      hasMovedJob ||= dueMs !== undefined
+      this.#locks.add(record)
+      if (!isJobFor(group.groupId, record)) this.#results.accept(delivered)
+      // A record with more deliveries than the limit shows that the group's real limit is higher.
+      else if (crashes >= limit && record.deliveryCount <= limit)
+        writes.push(this.#track(this.#results.onCrashed(delivered)))
+      else if (record.deliveryCount >= Math.min(STORED_FROM_DELIVERY, limit))
+        writes.push(this.#putBack(delivered, 0))
+      else if (crashes === limit - 1 && !this.#trySuspect(record))
+        writes.push(this.#putBack(delivered, SUSPECT_DELAY_MS))
+      else this.#waiting.set(record, delivered)
+    }
+    if (writes.length === 0 && !hasMovedJob) return
+    // A job that crashed its worker before its own move had ended would be moved, and so copied, again and again.
+    const written = Promise.all([...writes, store.awaitMoves()])
+    const accepted = writes.length === 0 ? written : written.then(() => this.#results.acknowledged)
+    await waitAtMost<unknown>(
+      clock,
+      writes.length === 0 ? POLL_MS : STORE_MS_MAX,
+      accepted,
+      () => {},
+    )
+  }
+
+  #trySuspect(record: ShareRecord): boolean {
+    const other = this.#suspect
+    if (other !== undefined && (this.#waiting.has(other) || this.#running.has(other))) return false
+    this.#suspect = record
+    return true
+  }
+
+  #putWaitingBack(): void {
+    for (const delivered of this.#waiting.values())
+      if (!this.#unstored.has(delivered)) void this.#putBack(delivered, 0)
+  }
+
+  /** Hands a job back to the group at no cost of an attempt. If it cannot be stored, it waits here. */
+  #putBack(delivered: DeliveredJob, delayMs: number): Promise<void> {
+    const { record } = delivered
+    this.#waiting.delete(record)
+    const write = async (): Promise<void> => {
+      if (await this.#results.postpone(delivered, delayMs)) return
+      this.#unstored.add(delivered)
+      if (this.#environment.consumer.lockLeftMs(record) > 0) this.#waiting.set(record, delivered)
+    }
+    return this.#track(write())
+  }
+
+  async #track(write: Promise<void>): Promise<void> {
+    this.#storing.add(write)
+    await write
+    this.#storing.delete(write)
+    this.#wakeup.wake()
+  }
+
+  async #startWaiting(): Promise<void> {
+    const { clock } = this.#environment
+    let sinceMs = clock.monotonicMs()
+    const byDeliveries = [...this.#waiting.values()].sort(
+      (one, other) => other.record.deliveryCount - one.record.deliveryCount,
+    )
+    for (const delivered of byDeliveries) {
+      if (this.#countFreeSlots() <= 0) return
+      if (!this.#locks.allowsStart(delivered.record) || !this.#waiting.delete(delivered.record))
+        continue
+      void this.#run(delivered)
+      // This also measures a handler that blocks just after its first `await`.
+      await Promise.resolve()
+      if (clock.monotonicMs() - sinceMs < BLOCKED_MS_MAX) continue
+      await sleep(clock, 1)
+      await waitAtMost(clock, POLL_MS, this.#results.acknowledged, () => {})
+      sinceMs = clock.monotonicMs()
     }
   }
 
-  async #run(record: ShareRecord, isLastAttempt: boolean): Promise<void> {
-    if (isLastAttempt) this.#hasLastAttempt = true
-    const running = this.#decode(record)
-    let acknowledged: Promise<void> | undefined
-    if (running === undefined) acknowledged = this.#complete(record, 'reject', undefined)
-    else {
-      const { job } = running
-      this.#running.set(record, running)
-      const failure = await this.#handle(job)
-      this.#running.delete(record)
-      // An aborted job has been reported, and its record is no longer held.
-      if (!job.signal.aborted) acknowledged = this.#finish(record, job, failure)
-    }
-    // Without a handler to wait for, this also returns to `startWaiting` before it is entered again.
-    await (isLastAttempt ? acknowledged : undefined)
-    if (isLastAttempt) this.#hasLastAttempt = false
-    this.#startWaiting()
-    this.#wake?.()
-  }
-
-  #decode(record: ShareRecord): Running<Data> | undefined {
+  async #run(delivered: DeliveredJob): Promise<void> {
+    const { clock, codec, group } = this.#environment
+    const [handler, { timeoutMs }, { record }] = [this.#handler, this.#options, delivered]
     const controller = new AbortController()
+    let job: Job<Data>
     try {
-      return { job: createJob(record, this.#environment.codec, controller.signal), controller }
+      job = createJob(delivered, codec, controller.signal)
     } catch (cause) {
-      const message = `${describeJob(record)} cannot be decoded, and is given up: ${describeThrown(cause)}`
-      this.#environment.reportJob(
-        new QueueError('QUEUE_JOB_REJECTED', message, { cause }),
-        undefined,
+      return this.#track(
+        this.#results.reject(delivered, 'cannot be decoded, and is given up', cause),
       )
-      return undefined
     }
-  }
-
-  async #handle(job: Job<Data>): Promise<{ readonly cause: unknown } | undefined> {
-    const handler = this.#handler
+    const timeout =
+      timeoutMs === undefined
+        ? undefined
+        : clock.setTimer(timeoutMs, () => this.#onTimeout(running))
+    const running: Running<Data> = { delivered, job, controller, timeout }
+    if (record.deliveryCount >= group.deliveryLimit) this.#lastDelivery = record
+    this.#running.set(record, running)
+    this.#limiter?.recordStart()
     try {
       await handler(job)
-      return undefined
     } catch (cause) {
-      return { cause }
+      return this.#end(running, { cause })
     }
+    return this.#end(running, undefined)
   }
 
-  #finish(
-    record: ShareRecord,
-    job: Job<Data>,
+  #end(
+    { delivered, job, timeout }: Running<Data>,
     failure: { readonly cause: unknown } | undefined,
-  ): Promise<void> | undefined {
-    if (failure === undefined) return this.#complete(record, 'accept', job)
-    const { clock, group, reportJob } = this.#environment
-    const [name, reason] = [describeJob(record), describeThrown(failure.cause)]
-    if (failure.cause instanceof RejectError) {
-      reportJob(
-        new QueueError('QUEUE_JOB_REJECTED', `${name} was rejected: ${reason}`, failure),
-        job,
-      )
-      return this.#complete(record, 'reject', job)
+  ): void {
+    if (!this.#running.delete(delivered.record)) return
+    timeout?.cancel()
+    this.#wakeup.wake()
+    // An aborted job has been reported, and its record is no longer held.
+    if (!job.signal.aborted) {
+      if (failure === undefined) this.#results.accept(delivered, job)
+      else void this.#track(this.#results.onThrown(delivered, job, failure.cause))
     }
-    const isGivenUp = record.deliveryCount >= (group.deliveryLimit ?? Infinity)
-    const ofLimit = group.deliveryLimit === undefined ? '' : ` of ${group.deliveryLimit}`
-    const attempt = `attempt ${record.deliveryCount}${ofLimit}${isGivenUp ? ', and is given up' : ''}`
-    const message = `${name} failed on ${attempt}: ${reason}`
-    reportJob(new QueueError('QUEUE_JOB_FAILED', message, failure), job)
-    const delayMs = isGivenUp ? 0 : this.#retryDelayMs(job, failure.cause)
-    if (delayMs === 0 || this.#isClosed) this.#release(record)
-    else
-      this.#delayed.set(
-        record,
-        clock.setTimer(delayMs, () => this.#release(record)),
-      )
-    return undefined
+    if (this.#lastDelivery !== delivered.record) return
+    void this.#track(this.#results.acknowledged.then(() => (this.#lastDelivery = undefined)))
   }
 
-  #retryDelayMs(job: Job<Data>, error: unknown): number {
-    const defaultMs = backoffMs(job.deliveryCount, 1000, 30_000)
-    const { retryDelayMs = defaultMs } = this.#options
-    try {
-      const delayMs = typeof retryDelayMs === 'number' ? retryDelayMs : retryDelayMs(job, error)
-      if (typeof delayMs === 'number' && delayMs >= 0 && delayMs <= DELAY_MS_MAX) return delayMs
-      throw new TypeError(`expected a number from 0 to ${DELAY_MS_MAX}, got ${String(delayMs)}`)
-    } catch (cause) {
-      const message = `retryDelayMs failed, so the job is retried after ${defaultMs} ms: ${describeThrown(cause)}`
-      this.#environment.reportJob(new QueueError('QUEUE_JOB_FAILED', message, { cause }), job)
-      return defaultMs
-    }
-  }
-
-  async #complete(
-    record: ShareRecord,
-    type: 'accept' | 'reject',
-    job: Job<Data> | undefined,
-  ): Promise<void> {
-    const { consumer, reportJob } = this.#environment
-    this.#locks.delete(record)
-    const cause = (await consumer.acknowledge([record], type, ACKNOWLEDGE_DELAY_MS))[0]!.error
-    if (cause === undefined) return
-    const message = `${describeJob(record)} has ended, but may run again; ${cause.message}`
-    reportJob(new QueueError('QUEUE_LOCK_LOST', message, { cause }), job)
-  }
-
-  /** A release that fails needs no report: the record is delivered again when its lock ends. */
-  #release(record: ShareRecord): void {
-    this.#forget(record)
-    void this.#environment.consumer.acknowledge([record], 'release', ACKNOWLEDGE_DELAY_MS)
-  }
-
-  #forget(record: ShareRecord): void {
-    this.#locks.delete(record)
-    this.#waiting.delete(record)
-    this.#delayed.get(record)?.cancel()
-    this.#delayed.delete(record)
+  /** Frees the slot even if the handler ignores its signal, because it may never return. */
+  #onTimeout(running: Running<Data>): void {
+    const cause = new QueueError(
+      'QUEUE_JOB_TIMED_OUT',
+      `timed out after ${this.#options.timeoutMs} ms`,
+    )
+    this.#end(running, { cause })
+    running.controller.abort(cause)
   }
 
   #onLockLost(record: ShareRecord, cause: ClientError | undefined): void {
-    this.#forget(record)
-    const reason =
-      cause?.message ?? 'The lock has expired, or the connection to its leader was lost.'
-    const message = `${describeJob(record)} has lost its lock, and may run again elsewhere. ${reason}`
-    this.#abort(record, new QueueError('QUEUE_LOCK_LOST', message, cause && { cause }))
-  }
-
-  #abort(record: ShareRecord, reason: QueueError): void {
+    this.#results.forget(record)
+    this.#waiting.delete(record)
+    this.#wakeup.wake()
     const running = this.#running.get(record)
     if (running === undefined || running.job.signal.aborted) return
-    running.controller.abort(reason)
-    this.#environment.reportJob(reason, running.job)
+    const reason =
+      cause?.message ?? 'The lock has expired, or the connection to its leader was lost.'
+    const message = `${describeJob(running.delivered)} has lost its lock, and may run again elsewhere. ${reason}`
+    this.#abort(running, new QueueError('QUEUE_LOCK_LOST', message, cause && { cause }))
   }
 
-  /** Closing the consumer sends the pending acknowledgements, and releases all other records. */
+  #abort({ controller, job }: Running<Data>, reason: QueueError): void {
+    controller.abort(reason)
+    this.#environment.reportJob(reason, job)
+  }
+
+  /** Closing the consumer sends the pending acknowledgements, and releases the records that could not be stored. */
   async #close(): Promise<void> {
     if (this.#isClosed) return
-    const { consumer, group, onStopped } = this.#environment
-    this.#state = 'closed'
-    // Released any earlier, a delayed record could be acquired again by the worker's last ShareFetch.
-    for (const record of this.#delayed.keys()) this.#release(record)
-    this.#locks.close()
-    this.#waiting.clear()
-    this.#wake?.()
-    for (const record of this.#running.keys()) {
-      const message = `${describeJob(record)} was aborted, because it outlasted the timeout for stopping its worker.`
-      this.#abort(record, new QueueError('QUEUE_STOPPED', message))
+    const { consumer, group, store, clock, onStopped } = this.#environment
+    const endMs = clock.monotonicMs() + CLOSE_MS_MAX
+    this.#setState('closed')
+    store.stopMovers()
+    for (const running of this.#running.values()) {
+      running.timeout?.cancel()
+      if (running.job.signal.aborted) continue
+      const message = `${describeJob(running.delivered)} was aborted, because it outlasted the timeout for stopping its worker.`
+      this.#abort(running, new QueueError('QUEUE_STOPPED', message))
+      void this.#putBack(running.delivered, 0)
     }
+    await waitAtMost(clock, STORE_MS_MAX, this.#storeRemaining(), () => {})
+    this.#results.close()
+    this.#locks.close()
+    store.close()
     group.close()
-    await consumer.close(CLOSE_MS_MAX)
+    await consumer.close(Math.max(POLL_MS, Math.floor(endMs - clock.monotonicMs())))
     onStopped()
     this.#stopped.resolve()
+  }
+
+  /** Also stores the records of a ShareFetch that is still in flight. */
+  async #storeRemaining(): Promise<void> {
+    const { consumer, store } = this.#environment
+    this.#putWaitingBack()
+    await this.#worked
+    try {
+      for (let records; (records = await consumer.pollPending()).length > 0;)
+        await this.#admit(records)
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error
+    }
+    this.#putWaitingBack()
+    await Promise.all([...this.#storing, store.awaitMoves()])
   }
 }

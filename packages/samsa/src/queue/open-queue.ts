@@ -1,14 +1,25 @@
 import process from 'node:process'
-import type { Address } from '@samsa/base'
+import { types } from 'node:util'
+import type { Address, Clock } from '@samsa/base'
 import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
 import { parseHostPort } from '@samsa/base/settings'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/client/node'
-import { DELAY_MS_MAX, describeThrown, jsonCodec, Queue, type Worker } from '@samsa/client/queue'
+import {
+  DELAY_MS_MAX,
+  describeThrown,
+  jsonCodec,
+  Queue,
+  STATE_HEADER,
+  TIMEOUT_MS_MAX,
+  type Worker,
+} from '@samsa/client/queue'
 import type * as api from '../../types/queue.d.ts'
 import { checkFunction, checkInteger, checkText, rejectUnknownOptions } from '../options.ts'
 import { readSecurity } from './security.ts'
 
 const queueOptions = ['brokers', 'topic', 'clientId', 'ssl', 'sasl', 'codec', 'onError']
+const sendOptions = ['key', 'headers', 'delayMs', 'at', 'timeoutMs']
+const workOptions = ['group', 'concurrency', 'attempts', 'retryDelayMs', 'timeoutMs', 'rateLimit']
 /** Kafka's protocol gives a name at most 32,767 bytes, and a character takes up to 3. */
 const NAME_LENGTH_MAX = 10_000
 const CONCURRENCY_MAX = 1_000_000
@@ -42,29 +53,23 @@ export const openQueue: typeof api.openQueue = async <Data>(options: api.QueueOp
     codec,
     onError: (error, job) => void callOnError(onError, error, job),
   })
-  return publishQueue(queue)
+  return publishQueue(queue, clock)
 }
 
-function publishQueue<Data>(queue: Queue<Data>): api.Queue<Data> {
+function publishQueue<Data>(queue: Queue<Data>, clock: Clock): api.Queue<Data> {
   return {
     async send(data, options = {}) {
-      rejectUnknownOptions('send', options, ['key', 'headers'])
-      const { key, headers = {} } = options
+      rejectUnknownOptions('send', options, sendOptions)
+      const { key, headers = {}, timeoutMs } = options
       if (key !== undefined && typeof key !== 'string') checkText('send', 'key', key)
-      const { partition, offset } = await queue.send(data, { key, headers: parseHeaders(headers) })
-      return { partition, offset }
+      if (timeoutMs !== undefined) checkInteger('send', 'timeoutMs', timeoutMs, 1, TIMEOUT_MS_MAX)
+      const dueMs = parseDueTime(options, clock)
+      return queue.send(data, { key, headers: parseHeaders(headers), dueMs, timeoutMs })
     },
     async work(handler, options = {}) {
       checkFunction('work', 'the handler', handler)
-      rejectUnknownOptions('work', options, ['group', 'concurrency', 'retryDelayMs'])
-      const { group, concurrency, retryDelayMs } = options
-      if (group !== undefined) checkName('work', 'group', group)
-      if (concurrency !== undefined)
-        checkInteger('work', 'concurrency', concurrency, 1, CONCURRENCY_MAX)
-      if (retryDelayMs !== undefined && typeof retryDelayMs !== 'function') {
-        checkInteger('work', 'retryDelayMs', retryDelayMs, 0, DELAY_MS_MAX)
-      }
-      return publishWorker(await queue.work(handler, { group, concurrency, retryDelayMs }))
+      checkWorkOptions(options)
+      return publishWorker(await queue.work(handler, { ...options }))
     },
     close: async (options) => queue.close(parseTimeout('close', options)),
     [Symbol.asyncDispose]: () => queue.close(),
@@ -73,9 +78,46 @@ function publishQueue<Data>(queue: Queue<Data>): api.Queue<Data> {
 
 function publishWorker<Data>(worker: Worker<Data>): api.Worker {
   return {
+    pause: () => worker.pause(),
+    resume: () => worker.resume(),
     stop: async (options) => worker.stop(parseTimeout('stop', options)),
     [Symbol.asyncDispose]: () => worker.stop(),
   }
+}
+
+function checkWorkOptions<Data>(options: api.WorkOptions<Data>): void {
+  rejectUnknownOptions('work', options, workOptions)
+  const { group, concurrency, attempts, retryDelayMs, timeoutMs, rateLimit } = options
+  if (group !== undefined) checkName('work', 'group', group)
+  if (concurrency !== undefined)
+    checkInteger('work', 'concurrency', concurrency, 1, CONCURRENCY_MAX)
+  if (attempts !== undefined) checkInteger('work', 'attempts', attempts, 1)
+  if (retryDelayMs !== undefined && typeof retryDelayMs !== 'function')
+    checkInteger('work', 'retryDelayMs', retryDelayMs, 0, DELAY_MS_MAX)
+  if (timeoutMs !== undefined) checkInteger('work', 'timeoutMs', timeoutMs, 1, TIMEOUT_MS_MAX)
+  if (rateLimit === undefined) return
+  rejectUnknownOptions('work: rateLimit', rateLimit, ['max', 'perMs'])
+  checkInteger('work', 'rateLimit.max', rateLimit.max, 1, CONCURRENCY_MAX)
+  checkInteger('work', 'rateLimit.perMs', rateLimit.perMs, 1, DELAY_MS_MAX)
+}
+
+/** A time in the past is allowed, because programs compute delays from times that may just have passed. */
+function parseDueTime({ delayMs, at }: api.SendOptions, clock: Clock): number | undefined {
+  if (delayMs === undefined && at === undefined) return undefined
+  if (delayMs !== undefined && at !== undefined)
+    throw new TypeError('send: give delayMs or at, not both.')
+  const nowMs = clock.wallMs()
+  // Unlike `instanceof`, this accepts a Date from another context, as in Jest.
+  const waitMs = at === undefined ? delayMs : types.isDate(at) ? at.getTime() - nowMs : NaN
+  if (typeof waitMs !== 'number' || Number.isNaN(waitMs))
+    throw new TypeError(
+      `send: ${at === undefined ? 'delayMs must be a number' : 'at must be a valid Date'}.`,
+    )
+  if (waitMs <= DELAY_MS_MAX) return nowMs + Math.ceil(waitMs)
+  const [days, daysMax] = [waitMs, DELAY_MS_MAX].map((ms) => Math.ceil(ms / 86_400_000))
+  throw new TypeError(
+    `send: the job would be due in ${days} days, but the longest delay is ${daysMax} days.`,
+  )
 }
 
 function parseBrokers(brokers: readonly string[]): readonly Address[] {
@@ -99,6 +141,7 @@ function parseHeaders(headers: Readonly<Record<string, string>>): { key: string;
   if (!isRecord || Object.values(headers).some((value) => typeof value !== 'string')) {
     throw new TypeError('send: headers must be an object whose values are strings.')
   }
+  if (STATE_HEADER in headers) throw new TypeError(`send: the header ${STATE_HEADER} is reserved.`)
   return Object.entries(headers).map(([key, value]) => ({ key, value }))
 }
 
@@ -109,7 +152,7 @@ function parseTimeout(called: string, options: api.StopOptions | string = {}): n
     throw new TypeError(`${called} expects an object with timeoutMs.`)
   rejectUnknownOptions(called, options, ['timeoutMs'])
   if (options.timeoutMs !== undefined)
-    checkInteger(called, 'timeoutMs', options.timeoutMs, 0, DELAY_MS_MAX)
+    checkInteger(called, 'timeoutMs', options.timeoutMs, 0, TIMEOUT_MS_MAX)
   return options.timeoutMs
 }
 

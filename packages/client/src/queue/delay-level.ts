@@ -1,0 +1,87 @@
+import type { Clock } from '@samsa/base'
+import type { ConsumedRecord } from '../consumer/fetched-records.ts'
+import type { PartitionReader } from '../consumer/partition-reader.ts'
+import { type DelayTopic, fetchPage, LEVEL_WAITS_MS } from './delay-topic.ts'
+import { readJob, type StoredJob } from './job-record.ts'
+
+const POLL_MS_MAX = 5000
+
+export interface DelayedJob {
+  readonly record: ConsumedRecord
+  readonly job: StoredJob
+}
+
+/** The oldest records of one level of a delay topic. It keeps one Fetch response, however many jobs wait. */
+export class DelayLevel {
+  readonly #clock: Clock
+  readonly #partition: number
+  readonly #waitMs: number
+  #records: ConsumedRecord[] = []
+  #nextOffset = 0
+  #fetchAtMs = -Infinity
+  /** The records below `endOffset` were stored by the monotonic time `atMs`, whatever their timestamps say. */
+  #seen = { endOffset: 0, atMs: 0 }
+
+  constructor(clock: Clock, partition: number) {
+    this.#clock = clock
+    this.#partition = partition
+    this.#waitMs = LEVEL_WAITS_MS[partition]!
+  }
+
+  /** The time until the oldest record is to be moved; negative if it is overdue. */
+  get readyInMs(): number {
+    const [record] = this.#records
+    return record === undefined ? Infinity : this.#readyInMs(record, readJob(record))
+  }
+
+  get fetchInMs(): number {
+    return this.#records.length > 0 ? Infinity : this.#fetchAtMs - this.#clock.monotonicMs()
+  }
+
+  /** Whether all fetched records have been moved, and more are known to follow. */
+  get hasBacklog(): boolean {
+    return this.#records.length === 0 && this.#nextOffset < this.#seen.endOffset
+  }
+
+  /** Forgets the records that any worker has moved. */
+  skipTo(position: number): void {
+    const index = this.#records.findIndex(({ offset }) => offset >= position)
+    this.#records.splice(0, index < 0 ? Infinity : index)
+    this.#nextOffset = Math.max(this.#nextOffset, position)
+  }
+
+  fetchSoon(): void {
+    this.#fetchAtMs = -Infinity
+  }
+
+  async fetch(reader: PartitionReader, topic: DelayTopic): Promise<void> {
+    // A record that arrives in an empty level has its wait ahead of it, so long levels are polled rarely.
+    const pollMs = Math.max(LEVEL_WAITS_MS[0]!, Math.min(this.#waitMs / 2, POLL_MS_MAX))
+    this.#fetchAtMs = this.#clock.monotonicMs() + pollMs
+    const page = await fetchPage(reader, topic, this.#partition, this.#nextOffset)
+    if (page.nextOffset > this.#nextOffset) this.fetchSoon()
+    if (page.nextOffset > this.#seen.endOffset)
+      this.#seen = { endOffset: page.endOffset, atMs: this.#clock.monotonicMs() }
+    this.#records = page.records
+    this.#nextOffset = page.nextOffset
+  }
+
+  /** Returns the oldest records, up to the first that has to wait. */
+  listReady(): readonly DelayedJob[] {
+    const ready: DelayedJob[] = []
+    for (const record of this.#records) {
+      const job = readJob(record)
+      if (this.#readyInMs(record, job) > 0) break
+      ready.push({ record, job })
+    }
+    return ready
+  }
+
+  /** A malformed record has no due time, and is ready at once. */
+  #readyInMs({ timestamp }: ConsumedRecord, { state }: StoredJob): number {
+    return Math.min(
+      Math.min(state.dueMs ?? 0, timestamp + this.#waitMs) - this.#clock.wallMs(),
+      this.#seen.atMs + this.#waitMs - this.#clock.monotonicMs(),
+    )
+  }
+}

@@ -1,0 +1,223 @@
+import { backoffMs, type BrokerError, partitionNameOf } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
+import { isRetriable } from '../cluster/retry.ts'
+import { ClientError } from '../errors.ts'
+import type { ProducerOptions } from '../producer/options.ts'
+import type { Producer } from '../producer/producer.ts'
+import type { ShareRecord } from '../share/acquired-records.ts'
+import type { ShareConsumer } from '../share/share-consumer.ts'
+import type { DelayedJob } from './delay-level.ts'
+import { DelayMover } from './delay-mover.ts'
+import { toDelayedRecord } from './delay-topic.ts'
+import { describeQueueAcls, QueueError } from './errors.ts'
+import { type StoredJob, toFailedRecord } from './job-record.ts'
+import { createJobProducer } from './job-sender.ts'
+import { PROBE_HEADER } from './job.ts'
+import type { QueueGroup } from './queue-group.ts'
+import { queueTopicPrefix } from './queue-topics.ts'
+
+/** How long a worker does without a topic that the broker has refused, before it tries again. */
+const REFUSED_MS = 30_000
+const RETRY_MS = 250
+const PROBE_MS_MAX = 5000
+
+/** Apache Kafka's values of the header `__dlq.errors.message`. */
+const deadLetterMessages = {
+  rejected: 'Offset rejected by client.',
+  'delivery-limit': 'Offset delivery count exceeded the threshold.',
+} as const
+
+export type FailureKind = keyof typeof deadLetterMessages
+
+export interface JobStoreOptions {
+  readonly client: ProducerOptions
+  readonly group: QueueGroup
+  readonly consumer: ShareConsumer
+  /** Reports a problem that may repeat. */
+  readonly report: (error: BrokerError) => void
+  readonly reportAlways: (error: BrokerError) => void
+}
+
+/**
+ * Stores a worker's unfinished jobs in the queue's topics, and runs the movers that bring them back. A write resolves
+ * with false if the broker refuses it, or the record's lock is lost first.
+ */
+export class JobStore {
+  readonly #options: JobStoreOptions
+  readonly #producer: Producer
+  readonly #delayed: DelayMover
+  readonly #backoff: DelayMover
+  readonly #refusedUntilMs = { backoff: -Infinity, failed: -Infinity }
+  #hasWarned = false
+  #isSubscribed = false
+  /** The ID of the retry topic, once the group is known to get every record that is written there. */
+  #readyTopicId: string | undefined = undefined
+  #probes = { count: 0, nextMs: -Infinity }
+
+  constructor(options: JobStoreOptions) {
+    const { client, group, report } = options
+    const { main, names } = group.topics
+    this.#options = options
+    this.#producer = createJobProducer(client, false)
+    const common = {
+      client,
+      report,
+      producer: this.#producer,
+      setAside: (delayed: DelayedJob, reason: string) => this.#setAside(delayed, reason),
+      onDenied: (error: ClientError) => this.#warnOnce(error),
+    }
+    this.#delayed = new DelayMover({ ...common, topic: names.delayed, destination: main })
+    this.#backoff = new DelayMover({
+      ...common,
+      topic: names.backoff,
+      destination: names.retry,
+      onOpen: () => group.topics.ensure('retry').then(() => this.#subscribe()),
+      canMove: () => this.#prepareRetryTopic(),
+    })
+    if (group.hadRetryTopic) this.#subscribe()
+  }
+
+  /** Resolves when the current moves have stored their positions. */
+  awaitMoves(): Promise<unknown> {
+    return Promise.all([this.#delayed.moving, this.#backoff.moving])
+  }
+
+  /** Stores a job for another delivery to this group. */
+  postpone(record: ShareRecord, job: StoredJob, delayMs: number): Promise<boolean> {
+    const { client, group } = this.#options
+    const dueMs = client.clock.wallMs() + Math.ceil(delayMs)
+    return this.#write('backoff', record, async () => {
+      await group.topics.ensure('retry')
+      const { name } = await group.topics.ensure('backoff')
+      const sent = await this.#producer.send(
+        toDelayedRecord(name, job, dueMs, client.clock.wallMs()),
+      )
+      this.#backoff.onWritten(sent.partition)
+    })
+  }
+
+  keepFailed(record: ShareRecord, job: StoredJob): Promise<boolean> {
+    return this.#write('failed', record, async () => {
+      const { name } = await this.#options.group.topics.ensure('failed')
+      await this.#producer.send(toFailedRecord(name, job, record))
+    })
+  }
+
+  /**
+   * Gives a group with a dead-letter topic (KIP-1191) the letter for the job's record in the main topic, which the broker
+   * cannot write once that record is accepted. Resolves with false if a letter may be needed and is left to the broker.
+   */
+  async sendDeadLetter(record: ShareRecord, job: StoredJob, kind: FailureKind): Promise<boolean> {
+    const { group } = this.#options
+    const { origin, attempts = 0 } = job.state
+    try {
+      const configs = await group.readConfigs()
+      const topic = configs?.deadLetterTopic
+      if (topic === undefined) return configs !== undefined
+      if (kind === 'rejected' && record.topic === group.topics.main) return false
+      if (origin === undefined || (await group.topics.find(topic)) === undefined) return false
+      const headers = Object.entries({
+        topic: group.topics.main,
+        partition: origin.partition,
+        offset: origin.offset,
+        group: group.groupId,
+        'delivery.count': attempts,
+        message: deadLetterMessages[kind],
+      }).map(([name, value]) => ({ key: `__dlq.errors.${name}`, value: String(value) }))
+      const { key, value } = configs!.copiesDeadLetters ? job : { key: null, value: null }
+      await this.#producer.send({ topic, key, value, headers })
+      return true
+    } catch (error) {
+      if (error instanceof ClientError) return false
+      throw error
+    }
+  }
+
+  stopMovers(): void {
+    this.#delayed.stop()
+    this.#backoff.stop()
+  }
+
+  close(): void {
+    this.#producer.abort()
+  }
+
+  async #write(
+    kind: 'backoff' | 'failed',
+    record: ShareRecord,
+    write: () => Promise<void>,
+  ): Promise<boolean> {
+    const { client, consumer, group, reportAlways } = this.#options
+    if (client.clock.monotonicMs() < this.#refusedUntilMs[kind]) return false
+    while (consumer.lockLeftMs(record) > 0) {
+      try {
+        await write()
+        return true
+      } catch (cause) {
+        if (isRetriable(cause)) {
+          await group.pause(RETRY_MS)
+          continue
+        }
+        if (!(cause instanceof ClientError)) throw cause
+        if (cause.errorCode === ErrorCode.MESSAGE_TOO_LARGE) {
+          const message = `a job is too large for topic ${group.topics.names[kind]}. Raise max.message.bytes of the topics with the prefix ${queueTopicPrefix(group.topics.main)}`
+          reportAlways(new QueueError('QUEUE_NOT_DURABLE', message, { cause }))
+        } else if (cause.code !== 'CLIENT_CLOSED') {
+          this.#refusedUntilMs[kind] = client.clock.monotonicMs() + REFUSED_MS
+          this.#warnOnce(cause)
+        }
+        break
+      }
+    }
+    return false
+  }
+
+  #warnOnce(cause: ClientError): void {
+    if (this.#hasWarned) return
+    this.#hasWarned = true
+    const { main } = this.#options.group.topics
+    const problem = `the worker cannot use the topics for delayed and failed jobs, so retries wait in memory, and jobs that are given up are dropped unless the group has a dead-letter topic.`
+    const acls = describeQueueAcls('Create, Read, Write and Delete', queueTopicPrefix(main))
+    const isDenied = cause.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+    const detail = isDenied
+      ? `${acls}, and for delayed jobs Write on topic ${main}.`
+      : cause.message
+    this.#options.reportAlways(
+      new QueueError('QUEUE_NOT_DURABLE', `${problem} ${detail}`, { cause }),
+    )
+  }
+
+  async #setAside({ record, job }: DelayedJob, reason: string): Promise<void> {
+    const { name } = await this.#options.group.topics.ensure('failed')
+    const message = `the record at offset ${record.offset} of ${partitionNameOf(record)} cannot be delivered, and is kept as a failed job: ${reason}`
+    const state = { ...job.state, error: { name: 'QueueError', message } }
+    await this.#producer.send(toFailedRecord(name, { ...job, state }, record))
+    this.#options.reportAlways(new QueueError('QUEUE_JOB_REJECTED', message))
+  }
+
+  #subscribe(): void {
+    const { consumer, group } = this.#options
+    if (!this.#isSubscribed) consumer.subscribe([group.topics.main, group.topics.names.retry])
+    this.#isSubscribed = true
+  }
+
+  /**
+   * A group starts a new topic at its end, and start offsets cannot be set while it has members. So retries wait until
+   * the group has stored start offsets. Apache Kafka stores one only after an acknowledgement, which a probe causes.
+   */
+  async #prepareRetryTopic(): Promise<boolean> {
+    const { client, group } = this.#options
+    const topic = await group.topics.ensure('retry')
+    if (topic.topicId === this.#readyTopicId) return true
+    const missing = await group.listUnstarted(topic)
+    const nowMs = client.clock.monotonicMs()
+    if (missing.length === 0) this.#readyTopicId = topic.topicId
+    else if (this.#probes.nextMs <= nowMs) {
+      const count = this.#probes.count + 1
+      this.#probes = { count, nextMs: nowMs + backoffMs(count, RETRY_MS, PROBE_MS_MAX) }
+      const probe = { topic: topic.name, value: null, headers: [{ key: PROBE_HEADER, value: '' }] }
+      await this.#producer.sendAll(missing.map((partition) => ({ ...probe, partition })))
+    }
+    return missing.length === 0
+  }
+}
