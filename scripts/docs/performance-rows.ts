@@ -72,7 +72,9 @@ export const PRODUCT_ROWS: Readonly<Record<Product, readonly string[]>> = {
   tiered: [
     'Produce at saturation, folder: MB/s',
     'Produce at saturation, S3: MB/s',
-    'An empty broker joins the ISR of 20 GB: s',
+    'Produce at 40 MB/s, folder: p99 ms',
+    'Produce at 40 MB/s, S3: p99 ms',
+    'An empty broker joins the ISR of 4 GB: s',
   ],
   connect: [
     'Idle memory (RSS), MB',
