@@ -1,7 +1,6 @@
 import type { BrokerError } from '@samsa/base'
 import { type Acl, type ProducerOptions, valueOf } from '@samsa/client'
-import { type Job, jsonCodec, Queue } from '@samsa/client/queue'
-import { readFailedJob, type StoredJob } from '../../../packages/client/src/queue/job-record.ts'
+import { type Job, jsonCodec, Queue, readFailedJob, type StoredJob } from '@samsa/client/queue'
 import { readAllRecords } from '../support/client-world.ts'
 import { inShareWorld, type ShareSetUp, type ShareWorld, TOPIC } from './share-world.ts'
 

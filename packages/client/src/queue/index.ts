@@ -1,7 +1,7 @@
 export { DELAY_MS_MAX } from './delay-topic.ts'
 export { describeThrown } from './errors.ts'
 export { RejectError, RetryLaterError } from './handler-errors.ts'
-export { STATE_HEADER } from './job-record.ts'
+export { readFailedJob, STATE_HEADER, type StoredJob } from './job-record.ts'
 export { TIMEOUT_MS_MAX } from './job-results.ts'
 export { type Codec, type Job, jsonCodec } from './job.ts'
 export { Queue, type QueueOptions } from './queue.ts'
