@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@samsa/base'
+import { setResponseTimer } from '../connection/response-timer.ts'
 import type { ThrottleTime } from '../connection/throttle-time.ts'
 import type { ClientError } from '../errors.ts'
 
@@ -76,7 +77,7 @@ export class StallMonitor {
       },
     )
     this.#operations.add(progress)
-    this.#timer ??= this.#clock.setTimer(STALL_MS, () => this.#check())
+    this.#timer ??= setResponseTimer(this.#clock, this.#clock, STALL_MS, () => this.#check())
     return progress
   }
 
@@ -90,7 +91,7 @@ export class StallMonitor {
    * usually have the same cause.
    */
   #check(): void {
-    this.#timer = this.#clock.setTimer(STALL_MS, () => this.#check())
+    this.#timer = setResponseTimer(this.#clock, this.#clock, STALL_MS, () => this.#check())
     let worst: Stall | undefined
     for (const progress of this.#operations) {
       const stall = progress.stall(this.#throttle.sinceMs())

@@ -29,6 +29,7 @@ import type { ClientSecurity, SaslLogin } from '@samsa/security'
 import { ClientError } from '../errors.ts'
 import { logIn } from './log-in.ts'
 import { ResponseFrames, type TakeBuffer } from './response-frames.ts'
+import { setResponseTimer } from './response-timer.ts'
 import { ThrottledWrites } from './throttled-writes.ts'
 import type { Traffic } from './traffic.ts'
 
@@ -169,6 +170,11 @@ export class ClientConnection {
 
   get inFlight(): number {
     return this.#inFlight.length + (this.#held?.length ?? 0)
+  }
+
+  /** How long the next request is held back, because the broker has throttled the connection. */
+  get throttleLeftMs(): number {
+    return this.#writes.time.leftMs()
   }
 
   /** The feature levels in the last ApiVersions response. */
@@ -373,7 +379,7 @@ export class ClientConnection {
     const limitMs = Math.min(responseMsMax, requestMsMax)
     if (limitMs === Infinity) return undefined
     const time = responseMsMax === Infinity ? this.#writes.time : clock
-    return time.setTimer(limitMs, () => {
+    return setResponseTimer(clock, time, limitMs, () => {
       const what = `${apiName} to ${this.#name}: no response within ${limitMs} ms.`
       this.#end(new ClientError('CLIENT_TIMED_OUT', what))
     })
