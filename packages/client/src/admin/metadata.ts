@@ -16,6 +16,6 @@ export async function fetchMetadata(
   const topics = names === 'all' ? null : names.map((name) => metadataRequestTopic({ name }))
   const request = metadataRequest({ topics, allowAutoTopicCreation: false })
   const response = await connection.send(metadataApi, version, request)
-  cluster.metadata.apply(response)
+  cluster.applyMetadata(response)
   return response
 }

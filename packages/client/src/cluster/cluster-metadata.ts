@@ -61,6 +61,26 @@ export class ClusterMetadata {
     for (const topic of response.topics) this.#applyTopic(topic)
   }
 
+  /** Lists the cached topics for which the response has an older leader epoch. */
+  topicsAheadOf({ topics }: MetadataResponse): readonly KnownTopic[] {
+    return topics.flatMap((topic) => {
+      const known = this.#topics.get(topic.name ?? '')
+      return known !== undefined && listOlderPartitions(topic, known).length > 0 ? known : []
+    })
+  }
+
+  /** Replaces a topic if one of its partitions has an older leader epoch in all responses than it had `before` them. */
+  rewind(before: KnownTopic, responses: readonly MetadataResponse[]): void {
+    const topics = responses.flatMap(
+      (it) => it.topics.find(({ name }) => name === before.name) ?? [],
+    )
+    if (topics.length < responses.length) return
+    const [first = [], ...others] = topics.map((topic) => listOlderPartitions(topic, before))
+    const isRewound = first.some((partition) => others.every((older) => older.includes(partition)))
+    if (isRewound && this.#topics.delete(before.name))
+      for (const topic of topics) this.#applyTopic(topic)
+  }
+
   #applyTopic(topic: MetadataResponseTopic): void {
     const name = topic.name ?? ''
     if (topic.errorCode !== ErrorCode.NONE) {
@@ -88,4 +108,11 @@ export class ClusterMetadata {
     }
     this.#topics.set(name, { name, topicId: topic.topicId, partitions })
   }
+}
+
+function listOlderPartitions(topic: MetadataResponseTopic, known: KnownTopic): readonly number[] {
+  if (topic.topicId !== known.topicId) return []
+  return topic.partitions
+    .filter((it) => it.leaderEpoch < (known.partitions[it.partitionIndex]?.leaderEpoch ?? -1))
+    .map(({ partitionIndex }) => partitionIndex)
 }

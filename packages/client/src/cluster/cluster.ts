@@ -27,6 +27,7 @@ export class Cluster {
   readonly #tracked = new Set<string>()
   #onTopics: ((names: readonly string[]) => void) | undefined = undefined
   #isCreationSuspended = false
+  #isCheckingRestore = false
   #refreshing: Promise<void> | undefined = undefined
   /** When the cached metadata expires, on the monotonic clock. */
   #freshUntilMs = 0
@@ -101,6 +102,13 @@ export class Cluster {
   suspendTopicCreation(isSuspended: boolean): void {
     if (this.#isCreationSuspended && !isSuspended) this.#forgetMissingTopics()
     this.#isCreationSuspended = isSuspended
+  }
+
+  applyMetadata(response: MetadataResponse): void {
+    this.metadata.apply(response)
+    if (!this.settings.followsRestores || this.#isCheckingRestore) return
+    const ahead = this.metadata.topicsAheadOf(response)
+    if (ahead.length > 0) void this.#checkRestore(ahead)
   }
 
   forget(name: string): void {
@@ -186,7 +194,7 @@ export class Cluster {
    */
   #applyTrackedTopics(response: MetadataResponse): void {
     const topics = response.topics.filter(({ name }) => this.#tracked.has(name ?? ''))
-    this.metadata.apply({ ...response, topics })
+    this.applyMetadata({ ...response, topics })
   }
 
   /**
@@ -199,8 +207,31 @@ export class Cluster {
     const topics = [...this.#tracked].map(
       (name) => byName.get(name) ?? metadataResponseTopic({ name, errorCode }),
     )
-    this.metadata.apply({ ...response, topics })
+    this.applyMetadata({ ...response, topics })
     this.#onTopics?.(response.topics.filter((it) => !it.isInternal).map(({ name }) => name ?? ''))
+  }
+
+  /**
+   * One broker with older leader epochs may lag, or be cut off from the controller. If all brokers have them, the
+   * cluster was restored, and the cached leaders would stay wrong until its epochs had caught up.
+   */
+  async #checkRestore(ahead: readonly KnownTopic[]): Promise<void> {
+    const topics = ahead.map(({ name }) => metadataRequestTopic({ name }))
+    const request = metadataRequest({ topics, allowAutoTopicCreation: false })
+    const fetchFrom = async (nodeId: number): Promise<MetadataResponse> => {
+      const connection = await this.broker(nodeId)
+      return connection.send(metadataApi, connection.versionOf(metadataApi, 12), request)
+    }
+    this.#isCheckingRestore = true
+    try {
+      const responses = await Promise.all([...this.metadata.brokers.keys()].map(fetchFrom))
+      for (const topic of ahead) this.metadata.rewind(topic, responses)
+    } catch (error) {
+      // The next response with older leader epochs repeats the check.
+      if (!(error instanceof ClientError)) throw error
+    } finally {
+      this.#isCheckingRestore = false
+    }
   }
 
   #ageMsMax(): number {

@@ -46,6 +46,11 @@ export interface ClusterOptions {
   /** Whether a metadata request may auto-create a topic, if the broker allows it. */
   readonly allowsTopicCreation?: boolean
   /**
+   * Whether the client accepts older leader epochs if all brokers report them, as after a restore from a backup. On by
+   * default for share consumers and for producers without transactions, which remember no offsets.
+   */
+  readonly followsRestores?: boolean
+  /**
    * Called once a second while an operation has made no progress for a second or more, for example because a broker
    * is down or a topic is missing. The operation keeps retrying.
    */
@@ -86,6 +91,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     operationMsMax: options.operationMsMax ?? 60_000,
     metadataMsMax: options.metadataMsMax ?? 300_000,
     allowsTopicCreation: options.allowsTopicCreation ?? true,
+    followsRestores: options.followsRestores ?? false,
     takeFetchBuffer: options.takeFetchBuffer,
     observer: options.observer,
     throttle,
