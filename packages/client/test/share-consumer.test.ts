@@ -78,11 +78,14 @@ describe('acquired records', () => {
 })
 
 describe('held records', () => {
+  const at = (ms: number) => ({ monotonicMs: ms, wallMs: ms })
+  const until = (ms: number) => ({ earliestEnd: at(ms), latestEndMs: ms })
+
   function holding(...deliveries: (readonly [first: number, last: number, endMs: number])[]) {
     const held = new HeldPartition(id)
     const records = deliveries.flatMap(([first, last, endMs]) => {
       const acquired = read([batch(0, 10)], [first, last])
-      held.add(acquired, endMs)
+      held.add(acquired, until(endMs))
       return acquired.records
     })
     const results: string[] = []
@@ -112,8 +115,8 @@ describe('held records', () => {
   test('an acknowledgement of an expired lock or an earlier delivery is not sent', () => {
     const { held, results, acknowledge, take } = holding([0, 0, 1000], [1, 2, 2000])
     for (const index of [0, 1, 2]) acknowledge(index)
-    held.add(read([batch(0, 10)], [1, 1, 2]), 3000)
-    held.expire(1000)
+    held.add(read([batch(0, 10)], [1, 1, 2]), until(3000))
+    held.expire(at(1000))
     expect(take().ranges).toEqual(['2-2:1'])
     expect(results).toEqual([0, 1].map((index) => `${index}:${ErrorCode.INVALID_RECORD_STATE}`))
   })
@@ -124,7 +127,7 @@ describe('held records', () => {
     for (const index of [0, 1, 2]) acknowledge(index)
     held.fail(take().sent, error)
     held.fail(take().sent, error)
-    held.confirm(take().sent, 0)
+    held.confirm(take().sent, until(0))
     expect(results).toEqual([`0:${ErrorCode.INVALID_RECORD_STATE}`, '1:0', '2:0'])
     expect(held.isEmpty).toBe(true)
   })
@@ -136,6 +139,7 @@ describe('the fetch plan', () => {
     reservedRecords: 0,
     hasBacklog: false,
     holdsRecords: false,
+    mayRetryPartition: false,
     hasPendingAcknowledgements: false,
     lastFetchMs: 0,
   }

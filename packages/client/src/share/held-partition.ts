@@ -18,6 +18,7 @@ import type {
   SharePartitionId,
   ShareRecord,
 } from './acquired-records.ts'
+import { type Instant, leftMsOf, type LockTerm } from './lock-term.ts'
 
 /**
  * `accept` completes a record. `release` makes it available for another delivery, and `reject` ends its deliveries.
@@ -30,8 +31,7 @@ const typeCodes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as cons
 interface Lock extends OffsetRange {
   /** Undefined for offsets that the consumer acknowledges by itself. */
   readonly record: ShareRecord | undefined
-  /** On the monotonic clock. Counted from the response, so the leader's lock ends slightly earlier. */
-  endMs: number
+  term: LockTerm
   /** Whether the application has accepted, released or rejected the record. */
   isAcknowledged: boolean
 }
@@ -67,24 +67,24 @@ export class HeldPartition {
   }
 
   /** Adds locks. A new delivery of an offset replaces the earlier one, which can no longer be acknowledged. */
-  add({ records, gaps, unread }: AcquiredRecords, endMs: number): void {
+  add({ records, gaps, unread }: AcquiredRecords, term: LockTerm): void {
     for (const record of records) {
       const { offset } = record
-      const lock = { firstOffset: offset, lastOffset: offset, record, endMs, isAcknowledged: false }
+      const lock = { firstOffset: offset, lastOffset: offset, record, term, isAcknowledged: false }
       this.#locks.delete(offset)
       this.#locks.set(offset, lock)
     }
-    for (const range of gaps) this.#acknowledgeRange(range, 'gap', endMs)
-    for (const range of unread) this.#acknowledgeRange(range, 'release', endMs)
+    for (const range of gaps) this.#acknowledgeRange(range, 'gap', term)
+    for (const range of unread) this.#acknowledgeRange(range, 'release', term)
   }
 
-  /** When the record's lock ends; -Infinity if this delivery of it is not held, or has been acknowledged. */
-  lockEndMs(record: ShareRecord): number {
+  /** Undefined if this delivery of the record is not held, or has been acknowledged. */
+  termOf(record: ShareRecord): LockTerm | undefined {
     const lock = this.#locks.get(record.offset)
-    return lock?.record === record && !lock.isAcknowledged ? lock.endMs : -Infinity
+    return lock?.record === record && !lock.isAcknowledged ? lock.term : undefined
   }
 
-  /** Queues the acknowledgement of a record whose lock has not ended. */
+  /** Queues the acknowledgement of a held record. */
   acknowledge(record: ShareRecord, type: AcknowledgeType, settle: Acknowledgement['settle']): void {
     const lock = this.#locks.get(record.offset)!
     lock.isAcknowledged = type !== 'renew'
@@ -92,15 +92,18 @@ export class HeldPartition {
   }
 
   /** Forgets the locks that have ended, and fails the pending acknowledgements that have lost their lock. */
-  expire(nowMs: number): void {
-    for (const [offset, { endMs }] of this.#locks) {
-      if (endMs > nowMs) break
+  expire(now: Instant): void {
+    for (const [offset, { term }] of this.#locks) {
+      if (term.latestEndMs > now.monotonicMs) break
       this.#locks.delete(offset)
     }
-    this.#pending = this.#pending.filter(({ lock, settle }) => {
-      const { record } = lock
-      if (record === undefined) return lock.endMs > nowMs
-      const isHeld = lock.endMs > nowMs && this.#locks.get(record.offset) === lock
+    this.#pending = this.#pending.filter(({ lock, type, settle }) => {
+      const { record, term } = lock
+      // A late renewal proves nothing: leaders confirm it for a record that another member has completed meanwhile.
+      const isInTime =
+        type === 'renew' ? leftMsOf(term, now) > 0 : term.latestEndMs > now.monotonicMs
+      if (record === undefined) return isInTime
+      const isHeld = isInTime && this.#locks.get(record.offset) === lock
       if (!isHeld) settle(notHeldError(record))
       return isHeld
     })
@@ -119,12 +122,12 @@ export class HeldPartition {
     return [...taken.values()].sort((one, other) => one.lock.firstOffset - other.lock.firstOffset)
   }
 
-  /** Applies a successful response. `renewedEndMs` is when the renewed locks end. */
-  confirm(sent: readonly Acknowledgement[], renewedEndMs: number): void {
+  /** Applies a successful response. `renewedTerm` is when the renewed locks end. */
+  confirm(sent: readonly Acknowledgement[], renewedTerm: LockTerm): void {
     for (const { lock, type, settle } of sent) {
       this.#remove(lock)
       if (type === 'renew') {
-        lock.endMs = renewedEndMs
+        lock.term = renewedTerm
         this.#locks.set(lock.firstOffset, lock)
       }
       settle(undefined)
@@ -157,8 +160,8 @@ export class HeldPartition {
     for (const { settle } of this.#pending.splice(0)) settle(error)
   }
 
-  #acknowledgeRange(range: OffsetRange, type: 'gap' | 'release', endMs: number): void {
-    const lock = { ...range, record: undefined, endMs, isAcknowledged: true }
+  #acknowledgeRange(range: OffsetRange, type: 'gap' | 'release', term: LockTerm): void {
+    const lock = { ...range, record: undefined, term, isAcknowledged: true }
     this.#pending.push({ lock, type, settle: () => {}, isSeparate: false })
   }
 
@@ -168,7 +171,7 @@ export class HeldPartition {
 }
 
 function failTogether(one: Acknowledgement, other: Acknowledgement): boolean {
-  return one.lock.endMs === other.lock.endMs && (one.type === 'renew') === (other.type === 'renew')
+  return one.lock.term === other.lock.term && (one.type === 'renew') === (other.type === 'renew')
 }
 
 /** Merges neighbouring acknowledgements of one type. They must be in offset order. */

@@ -15,6 +15,11 @@ export interface ShareConsumerOptions extends ClusterOptions {
   readonly groupId: string
   /** Defaults to `batch_optimized`. `record_limit` needs Kafka 4.2 or later. */
   readonly acquireMode?: AcquireMode
+  /**
+   * Whether the member fetches from every partition of its topics, whatever its assignment, so that no record waits
+   * for a member that is busy or hangs. Leaders do not check assignments. This takes a share session on each leader.
+   */
+  readonly fetchesAllPartitions?: boolean
   /** Kafka's `client.rack`. */
   readonly rack?: string
   /** The most records that one `poll` returns, unless the call has its own limit. */
@@ -44,6 +49,7 @@ export function shareConsumerSettings(options: ShareConsumerOptions): ShareConsu
     tools: options.tools,
     groupId: options.groupId,
     acquireMode: options.acquireMode ?? 'batch_optimized',
+    fetchesAllPartitions: options.fetchesAllPartitions ?? false,
     rack: options.rack ?? '',
     pollRecordsMax: validateRecordsMax(options.pollRecordsMax ?? 500),
     fetchWaitMsMax,

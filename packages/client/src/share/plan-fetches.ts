@@ -9,6 +9,7 @@
  * | it carries acknowledgements, whose result comes with its response | none |
  * | leaders share the limit, and one of them has a backlog | none |
  * | leaders share the limit, or records of its leader are held and may be acknowledged soon | `shortFetchWaitMsMax` |
+ * | a partition is new to the session or backs off, so that its retry may be due soon | `shortFetchWaitMsMax` |
  * | otherwise | `fetchWaitMsMax` |
  */
 import type { ShareConsumerSettings } from './options.ts'
@@ -23,6 +24,7 @@ export interface LeaderLoad {
   /** Whether the last ShareFetch acquired anything. */
   readonly hasBacklog: boolean
   readonly holdsRecords: boolean
+  readonly mayRetryPartition: boolean
   readonly hasPendingAcknowledgements: boolean
   readonly lastFetchMs: number
 }
@@ -56,7 +58,8 @@ export function planFetches(
     const share = isLimitShared ? Math.ceil((freeRecords - rank) / chosen.length) : recordsMax
     if (rank < 0 || share <= 0) return undefined
     if (isDraining || leader.hasPendingAcknowledgements) return { recordsMax: share, waitMsMax: 0 }
-    const waitMs = isLimitShared || leader.holdsRecords ? shortFetchWaitMsMax : fetchWaitMsMax
+    const isShort = isLimitShared || leader.holdsRecords || leader.mayRetryPartition
+    const waitMs = isShort ? shortFetchWaitMsMax : fetchWaitMsMax
     return { recordsMax: share, waitMsMax: Math.min(waitMs, leftMs) }
   })
 }

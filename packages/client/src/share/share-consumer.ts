@@ -16,6 +16,8 @@ import { ShareMembership } from './share-membership.ts'
 
 /** The longest that `poll` and `close` sleep before checking their state again. */
 const WAIT_MS_MAX = 60_000
+/** With `fetchesAllPartitions`, how soon new partitions are found if the broker that was asked first lacked them. */
+const METADATA_MS_MAX = 30_000
 
 /**
  * A member of a share group (KIP-932). It acquires records only for a waiting `poll`, and acknowledges only what the
@@ -37,12 +39,16 @@ export class ShareConsumer {
 
   constructor(options: ShareConsumerOptions) {
     const settings = shareConsumerSettings(options)
-    const cluster = new Cluster(options)
+    const cluster = new Cluster({
+      followsRestores: true,
+      ...(settings.fetchesAllPartitions && { metadataMsMax: METADATA_MS_MAX }),
+      ...options,
+    })
     const onChange = (): void => this.#onChange()
     this.#settings = settings
     this.#cluster = cluster
     this.#membership = new ShareMembership(cluster, settings, onChange)
-    this.#assignment = new ShareAssignment(cluster, this.#membership, onChange)
+    this.#assignment = new ShareAssignment(cluster, settings, this.#membership, onChange)
     this.#fetcher = new ShareFetcher(cluster, settings, this.#membership.memberId, onChange)
   }
 
@@ -135,8 +141,8 @@ export class ShareConsumer {
   }
 
   /**
-   * The time until a record's lock ends; 0 if the consumer no longer holds the record. It is counted from the
-   * leader's response, so renew the lock well before it ends.
+   * The time for which a record's lock is certain to last, even if the process was paused or the machine suspended.
+   * At 0, another member may have the record. Its lock can then not be renewed, but accepting it may still succeed.
    */
   lockLeftMs(record: ShareRecord): number {
     return this.#fetcher.lockLeftMs(record)
@@ -197,8 +203,12 @@ export class ShareConsumer {
   #pump(demand: Demand | undefined): void {
     if (this.#isClosed) return
     const byLeader = this.#assignment.byLeader()
-    if (demand !== undefined) this.#assignment.keepFresh(byLeader)
-    this.#fetcher.pump(byLeader, demand)
+    if (demand !== undefined) this.#assignment.keepFresh()
+    if (demand === undefined || !this.#assignment.isRefreshing)
+      return this.#fetcher.pump(byLeader, demand)
+    // The metadata may bring new partitions, which cannot join a ShareFetch that is already waiting.
+    const soonMs = this.#cluster.settings.clock.monotonicMs() + this.#settings.shortFetchWaitMsMax
+    this.#fetcher.pump(byLeader, { ...demand, deadlineMs: Math.min(demand.deadlineMs, soonMs) })
   }
 
   #waitForChange(waitMsMax: number): Promise<void> {

@@ -3,6 +3,7 @@ import { ClientError } from '../errors.ts'
 import type { ShareRecord } from './acquired-records.ts'
 import type { PartitionsByLeader } from './share-assignment.ts'
 import { type AcknowledgeType, type HeldPartition, notHeldError } from './held-partition.ts'
+import { type Instant, leftMsOf, readClocks } from './lock-term.ts'
 import type { ShareConsumerSettings } from './options.ts'
 import { type Demand, planFetches } from './plan-fetches.ts'
 import { ShareLeader } from './share-leader.ts'
@@ -54,23 +55,23 @@ export class ShareFetcher {
     this.#failure = undefined
     if (failure !== undefined) throw failure
     const records: ShareRecord[] = []
-    const nowMs = this.#nowMs
+    if (this.#buffered.length === 0) return records
+    const now = this.#now
     let index = 0
     while (index < this.#buffered.length && records.length < recordsMax) {
       const record = this.#buffered[index++]!
-      if (this.#holderOf(record, nowMs) !== undefined) records.push(record)
+      if (this.lockLeftMs(record, now) > 0) records.push(record)
     }
     this.#buffered.splice(0, index)
     return records
   }
 
-  lockLeftMs(record: ShareRecord): number {
-    const nowMs = this.#nowMs
-    const holder = this.#holderOf(record, nowMs)
-    return holder === undefined ? 0 : holder.held.lockEndMs(record) - nowMs
+  lockLeftMs(record: ShareRecord, now: Instant = this.#now): number {
+    const term = this.#holderOf(record)?.held.termOf(record)
+    return term === undefined ? 0 : leftMsOf(term, now)
   }
 
-  /** Queues acknowledgements for the next `pump`. */
+  /** Queues acknowledgements for the next `pump`, which checks their locks, because a renewal may be in flight. */
   acknowledge(
     records: readonly ShareRecord[],
     type: AcknowledgeType,
@@ -81,11 +82,10 @@ export class ShareFetcher {
       error: undefined as ClientError | undefined,
     }))
     const { promise, resolve } = Promise.withResolvers<readonly AcknowledgeResult[]>()
-    const nowMs = this.#nowMs
     const leaders = new Set<ShareLeader>()
     let pendingCount = 0
     for (const result of results) {
-      const holder = this.#holderOf(result.record, nowMs)
+      const holder = this.#holderOf(result.record)
       if (holder === undefined) result.error = notHeldError(result.record)
       else if (type === 'renew' && !holder.leader.session.supportsRenewals) {
         const message = 'the broker cannot renew locks. Upgrade it to Kafka 4.2 or later.'
@@ -106,14 +106,15 @@ export class ShareFetcher {
 
   /** Sends all requests that can be sent now. Fetches only for a waiting poll that the buffer cannot serve. */
   pump(assigned: PartitionsByLeader, waiting: Demand | undefined): void {
-    const nowMs = this.#nowMs
+    const now = this.#now
+    const nowMs = now.monotonicMs
     const demand = this.#buffered.length === 0 ? waiting : undefined
     for (const nodeId of assigned.keys()) this.#ensureLeader(nodeId)
     const candidates: [ShareLeader, SharePartitions][] = []
     for (const [nodeId, leader] of this.#leaders) {
       const { session } = leader
       const partitions = leader.fetchable(assigned.get(nodeId) ?? new Map(), nowMs)
-      if (!leader.isInFlight) session.expire(nowMs)
+      if (!leader.isInFlight) session.expire(now)
       if (!assigned.has(nodeId) && session.isEmpty && !leader.isInFlight) {
         this.#retire(nodeId, leader)
       } else if (leader.canSend(nowMs)) {
@@ -137,10 +138,11 @@ export class ShareFetcher {
 
   /** Like `pump` for a consumer that is closing: sends the pending acknowledgements, then closes the sessions. */
   drain(): void {
-    const nowMs = this.#nowMs
+    const now = this.#now
+    const nowMs = now.monotonicMs
     for (const [nodeId, leader] of this.#leaders) {
       if (leader.isInFlight) continue
-      leader.session.expire(nowMs)
+      leader.session.expire(now)
       if (!leader.session.hasPending) this.#retire(nodeId, leader)
       else if (leader.canSend(nowMs)) leader.acknowledge()
     }
@@ -152,8 +154,8 @@ export class ShareFetcher {
     this.#buffered = []
   }
 
-  get #nowMs(): number {
-    return this.#cluster.settings.clock.monotonicMs()
+  get #now(): Instant {
+    return readClocks(this.#cluster.settings.clock)
   }
 
   /** Closes a leader's share session, or forgets the leader once the session is closed. */
@@ -165,11 +167,10 @@ export class ShareFetcher {
 
   #holderOf(
     record: ShareRecord,
-    nowMs: number,
   ): { readonly leader: ShareLeader; readonly held: HeldPartition } | undefined {
     for (const leader of this.#leaders.values()) {
       const held = leader.session.heldIn(record)
-      if (held !== undefined && held.lockEndMs(record) > nowMs) return { leader, held }
+      if (held?.termOf(record) !== undefined) return { leader, held }
     }
     return undefined
   }
@@ -177,7 +178,7 @@ export class ShareFetcher {
   #ensureLeader(nodeId: number): void {
     if (this.#leaders.has(nodeId)) return
     const session = new ShareSession(this.#cluster, this.#settings, this.#memberId, nodeId)
-    const leader = new ShareLeader(this.#cluster, nodeId, session, {
+    const leader = new ShareLeader(this.#cluster, this.#settings, nodeId, session, {
       onRecords: (records) => (this.#buffered = this.#buffered.concat(records)),
       onFailure: (error) => (this.#failure ??= error),
       onChange: this.#onChange,

@@ -1,9 +1,12 @@
 import { addressText, type Timer } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { isRetriable, retryWaitMs } from '../cluster/retry.ts'
 import type { ProgressTracker } from '../cluster/stall-monitor.ts'
+import { setResponseTimer } from '../connection/response-timer.ts'
 import { ClientError } from '../errors.ts'
 import type { ShareRecord } from './acquired-records.ts'
+import type { ShareConsumerSettings } from './options.ts'
 import type { LeaderLoad } from './plan-fetches.ts'
 import {
   type FetchLimits,
@@ -20,6 +23,10 @@ import {
 const OVERDUE_MS = 1000
 /** How long the acknowledgements of gaps wait for those of the records around them. */
 const GAP_DELAY_MS = 100
+/** The backoff of a partition without share state grows by this much with each attempt. */
+const UNINITIALIZED_STEP_MS = 25
+/** The attempts until missing share state is reported. They take 20 s, which is several heartbeat intervals. */
+const UNINITIALIZED_ATTEMPTS_MAX = 40
 
 export interface LeaderListener {
   onRecords(records: readonly ShareRecord[]): void
@@ -40,6 +47,7 @@ const NO_BACKOFF: Backoff = { failures: 0, retryAtMs: 0 }
 export class ShareLeader {
   readonly session: ShareSession
   readonly #cluster: Cluster
+  readonly #settings: ShareConsumerSettings
   readonly #nodeId: number
   readonly #listener: LeaderListener
   /** By `partitionKey`. */
@@ -55,9 +63,16 @@ export class ShareLeader {
   #acknowledgeTimer: Timer | undefined = undefined
   #progress: ProgressTracker | undefined = undefined
 
-  constructor(cluster: Cluster, nodeId: number, session: ShareSession, listener: LeaderListener) {
+  constructor(
+    cluster: Cluster,
+    settings: ShareConsumerSettings,
+    nodeId: number,
+    session: ShareSession,
+    listener: LeaderListener,
+  ) {
     this.session = session
     this.#cluster = cluster
+    this.#settings = settings
     this.#nodeId = nodeId
     this.#listener = listener
   }
@@ -95,6 +110,7 @@ export class ShareLeader {
       reservedRecords: this.#reservedRecords,
       hasBacklog: canFetch && this.#hasBacklog,
       holdsRecords: !session.isEmpty,
+      mayRetryPartition: this.#partitionBackoffs.size > 0 || !session.includes(fetchable),
       hasPendingAcknowledgements: session.hasPending,
       lastFetchMs: this.#lastFetchMs,
     }
@@ -145,13 +161,13 @@ export class ShareLeader {
     waitMs: number,
     request: () => Promise<SessionResponse | undefined>,
   ): Promise<void> {
-    const { stallMonitor, throttle } = this.#cluster.settings
+    const { clock, stallMonitor, throttle } = this.#cluster.settings
     this.#isInFlight = true
     this.#acknowledgeAtMs = Infinity
     this.#acknowledgeTimer?.cancel()
     this.#progress ??= stallMonitor.begin(apiName, () => this.#addresses(), waitMs)
     this.#progress.begun()
-    const overdue = throttle.setTimer(waitMs + OVERDUE_MS, () => this.#onOverdue())
+    const overdue = setResponseTimer(clock, throttle, waitMs + OVERDUE_MS, () => this.#onOverdue())
     try {
       const response = await request()
       if (response !== undefined) this.#onResponse(response)
@@ -184,10 +200,24 @@ export class ShareLeader {
       if (partitions.has(key) && !response.fetchErrors.has(key)) backoffs.delete(key)
     }
     for (const [key, error] of response.fetchErrors) {
-      backoffs.set(key, this.#extend(backoffs.get(key) ?? NO_BACKOFF))
+      const backoff = backoffs.get(key) ?? NO_BACKOFF
+      if (this.#mayBeUninitialized(error) && backoff.failures < UNINITIALIZED_ATTEMPTS_MAX) {
+        backoffs.set(key, this.#extend(backoff, (backoff.failures + 1) * UNINITIALIZED_STEP_MS))
+        response.fetchErrors.delete(key)
+        continue
+      }
+      backoffs.set(key, this.#extend(backoff))
       if (isPartitionLost(error) || isRetriable(error)) this.#refreshMetadata()
       else this.#listener.onFailure(error)
     }
+  }
+
+  /**
+   * The coordinator initializes a new partition's share state after a heartbeat, and assigns the partition only then.
+   * A member that does not wait for that gets an error that has no code of its own.
+   */
+  #mayBeUninitialized({ errorCode }: ClientError): boolean {
+    return this.#settings.fetchesAllPartitions && errorCode === ErrorCode.UNKNOWN_SERVER_ERROR
   }
 
   #onError(error: ClientError): void {
@@ -206,9 +236,11 @@ export class ShareLeader {
     this.#listener.onChange()
   }
 
-  #extend({ failures }: Backoff): Backoff {
+  #extend(
+    { failures }: Backoff,
+    waitMs: number = retryWaitMs(failures + 1, this.#cluster.settings),
+  ): Backoff {
     const { settings } = this.#cluster
-    const waitMs = retryWaitMs(failures + 1, settings)
     const retryAtMs = settings.timers.scheduleRetry(waitMs, () => this.#listener.onChange())
     return { failures: failures + 1, retryAtMs }
   }

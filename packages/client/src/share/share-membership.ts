@@ -36,7 +36,7 @@ export class ShareMembership {
   readonly #cluster: Cluster
   readonly #settings: ShareConsumerSettings
   readonly #link: CoordinatorLink
-  /** Called when the assignment has changed, or `join` has an error to throw. */
+  /** Called when the epoch or the assignment has changed, or `join` has an error to throw. */
   readonly #onChange: () => void
   #state: 'out' | 'joining' | 'member' | 'closed' = 'out'
   #epoch: number = JOIN_EPOCH
@@ -62,6 +62,11 @@ export class ShareMembership {
   /** The subscribed topics. Each change creates a new array. */
   get topics(): readonly string[] {
     return this.#topics
+  }
+
+  /** Undefined outside the group. The epoch rises with each change of the group's members or its topics' partitions. */
+  get epoch(): number | undefined {
+    return this.#state === 'member' ? this.#epoch : undefined
   }
 
   /** Partition numbers by topic ID. */
@@ -128,6 +133,7 @@ export class ShareMembership {
     const response = await this.#send(this.#epoch, changedTopics)
     if (response === undefined || !this.#isActive) return 0
     const { memberEpoch, assignment, heartbeatIntervalMs } = response
+    const isChanged = assignment !== null || memberEpoch !== this.epoch
     this.#state = 'member'
     this.#epoch = memberEpoch
     this.#confirmedTopics = topics
@@ -136,8 +142,8 @@ export class ShareMembership {
       this.#assignment = new Map(
         assignment.topicPartitions.map((it) => [it.topicId, it.partitions]),
       )
-      this.#onChange()
     }
+    if (isChanged) this.#onChange()
     // The coordinator assigns a partition only after it has initialized its share state, which the first heartbeat
     // with the topic starts. Early heartbeats save most of an interval.
     if (this.#assignment.size >= topics.length) return heartbeatIntervalMs

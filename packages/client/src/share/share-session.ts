@@ -31,6 +31,7 @@ import {
   type ShareRecord,
 } from './acquired-records.ts'
 import { type Acknowledgement, HeldPartition, toAcknowledgementBatches } from './held-partition.ts'
+import { addMs, type Instant, type LockTerm, readClocks } from './lock-term.ts'
 import type { ShareConsumerSettings } from './options.ts'
 
 const OPEN_EPOCH = 0
@@ -38,6 +39,8 @@ const CLOSE_EPOCH = -1
 const EPOCH_MAX = 0x7fffffff
 /** The first version of ShareFetch and ShareAcknowledge with `record_limit` and renewals. */
 const VERSION_WITH_RENEWALS = 2
+/** The part of a lock's duration that a ShareFetch may wait, because its locks are counted from the request. */
+const WAIT_SHARE_OF_LOCK = 0.25
 
 /** The partition errors after which the broker has none of the member's locks in that partition. */
 const lostPartitionErrors: readonly number[] = [
@@ -86,6 +89,8 @@ export class ShareSession {
   #epoch: number = OPEN_EPOCH
   /** The partitions that the leader has in the session. */
   #partitions: SharePartitions = new Map()
+  /** The lock duration in the last ShareFetch response that had one. */
+  #lockMs = Infinity
 
   constructor(cluster: Cluster, settings: ShareConsumerSettings, memberId: string, nodeId: number) {
     this.#cluster = cluster
@@ -121,19 +126,27 @@ export class ShareSession {
     )
   }
 
+  /** Whether the leader has all of these partitions in the session. */
+  includes(partitions: SharePartitions): boolean {
+    return (
+      partitions === this.#partitions ||
+      [...partitions.keys()].every((key) => this.#partitions.has(key))
+    )
+  }
+
   /** The locks in a record's partition; undefined if there are none. */
   heldIn({ topicId, partition }: SharePartitionId): HeldPartition | undefined {
     return this.isConnected ? this.#held.get(partitionKey(topicId, partition)) : undefined
   }
 
   /** Forgets the locks that have ended or were lost with the connection. Call this before each request. */
-  expire(nowMs: number): void {
+  expire(now: Instant): void {
     if (this.#connection?.isOpen === false) {
       const message = `the share session with broker ${this.#nodeId} has lost its connection, which releases its records.`
       this.reset(new ClientError('CLIENT_DISCONNECTED', message))
     }
     for (const [key, held] of this.#held) {
-      held.expire(nowMs)
+      held.expire(now)
       if (held.isEmpty) this.#held.delete(key)
     }
   }
@@ -159,7 +172,7 @@ export class ShareSession {
       groupId,
       memberId: this.#memberId,
       shareSessionEpoch: this.#epoch,
-      maxWaitMs: limits.waitMsMax,
+      maxWaitMs: Math.min(limits.waitMsMax, Math.ceil(this.#lockMs * WAIT_SHARE_OF_LOCK)),
       minBytes: fetchBytesMin,
       maxBytes: fetchBytesMax,
       maxRecords: limits.recordsMax,
@@ -171,10 +184,12 @@ export class ShareSession {
       })),
       forgottenTopicsData: groupByTopic(forgotten, (_, partition) => partition),
     })
+    const sentAt = this.#sendTime()
     const response = await connection.send(shareFetchApi, version, request)
     this.#advance('ShareFetch', response)
     this.#partitions = partitions
-    return this.#onFetched(response)
+    if (response.acquisitionLockTimeoutMs > 0) this.#lockMs = response.acquisitionLockTimeoutMs
+    return this.#onFetched(response, sentAt)
   }
 
   /** Sends the pending acknowledgements. If this rejects, call `reset`. */
@@ -192,14 +207,15 @@ export class ShareSession {
         (key, partitionIndex) => this.#partitionRequest(key, partitionIndex),
       ),
     })
+    const sentAt = this.#sendTime()
     const response = await connection.call(shareAcknowledgeApi, request)
     this.#advance('ShareAcknowledge', response)
     const result = emptyResponse()
-    const renewedEndMs = this.#lockEndMs(response.acquisitionLockTimeoutMs)
+    const renewedTerm = this.#lockTerm(sentAt, response.acquisitionLockTimeoutMs)
     for (const { topicId, partitions } of response.responses) {
       for (const { partitionIndex, errorCode, errorMessage } of partitions) {
         const key = partitionKey(topicId, partitionIndex)
-        this.#onAcknowledged(key, errorCode, errorMessage, renewedEndMs, result)
+        this.#onAcknowledged(key, errorCode, errorMessage, renewedTerm, result)
       }
     }
     this.#failOmitted()
@@ -255,9 +271,12 @@ export class ShareSession {
     this.#epoch = this.#epoch === EPOCH_MAX ? 1 : this.#epoch + 1
   }
 
-  #onFetched({ responses, acquisitionLockTimeoutMs: lockMs }: ShareFetchResponse): SessionResponse {
+  #onFetched(
+    { responses, acquisitionLockTimeoutMs: lockMs }: ShareFetchResponse,
+    sentAt: Instant,
+  ): SessionResponse {
     const result = emptyResponse()
-    const endMs = this.#lockEndMs(lockMs)
+    const term = this.#lockTerm(sentAt, lockMs)
     for (const { topicId, partitions } of responses) {
       for (const fetched of partitions) {
         const key = partitionKey(topicId, fetched.partitionIndex)
@@ -265,7 +284,7 @@ export class ShareSession {
         if (id === undefined) continue
         // The acknowledgements come first, because the response may deliver a record that the request released.
         const { acknowledgeErrorCode, acknowledgeErrorMessage, errorCode, errorMessage } = fetched
-        this.#onAcknowledged(key, acknowledgeErrorCode, acknowledgeErrorMessage, endMs, result)
+        this.#onAcknowledged(key, acknowledgeErrorCode, acknowledgeErrorMessage, term, result)
         if (errorCode !== ErrorCode.NONE) {
           const what = `ShareFetch for ${partitionNameOf(id)}`
           const error = errorFromCode(what, errorCode, errorMessage)
@@ -274,7 +293,7 @@ export class ShareSession {
         } else if (fetched.acquiredRecords.length > 0) {
           const acquired = readAcquiredRecords(id, fetched, lockMs, this.#settings)
           if (!this.#held.has(key)) this.#held.set(key, new HeldPartition(id))
-          this.#held.get(key)!.add(acquired, endMs)
+          this.#held.get(key)!.add(acquired, term)
           for (const record of acquired.records) result.records.push(record)
           result.hasAcquired = true
           if (acquired.error !== undefined) result.fetchErrors.set(key, acquired.error)
@@ -289,14 +308,14 @@ export class ShareSession {
     key: string,
     errorCode: number,
     errorMessage: string | null,
-    renewedEndMs: number,
+    renewedTerm: LockTerm,
     result: SessionResponse,
   ): void {
     const sent = this.#sent.get(key)
     if (sent === undefined) return
     this.#sent.delete(key)
     const { held, acknowledgements } = sent
-    if (errorCode === ErrorCode.NONE) return held.confirm(acknowledgements, renewedEndMs)
+    if (errorCode === ErrorCode.NONE) return held.confirm(acknowledgements, renewedTerm)
     const what = `acknowledgements for ${partitionNameOf(held.id)}`
     const error = errorFromCode(what, errorCode, errorMessage)
     if (isPartitionLost(error)) {
@@ -316,8 +335,14 @@ export class ShareSession {
     this.#sent.clear()
   }
 
-  #lockEndMs(lockMs: number): number {
-    return this.#cluster.settings.clock.monotonicMs() + lockMs
+  /** The earliest time at which the leader can receive a request that is sent now. */
+  #sendTime(): Instant {
+    return addMs(readClocks(this.#cluster.settings.clock), this.#connection!.throttleLeftMs)
+  }
+
+  #lockTerm(sentAt: Instant, lockMs: number): LockTerm {
+    const latestEndMs = this.#cluster.settings.clock.monotonicMs() + lockMs
+    return { earliestEnd: addMs(sentAt, lockMs), latestEndMs }
   }
 }
 
