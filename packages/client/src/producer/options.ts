@@ -31,6 +31,11 @@ export interface ProducerOptions extends ClusterOptions {
   readonly batchBytesMax?: number
   /** Whether records without a key rotate over the partitions, instead of filling one batch at a time. */
   readonly isRoundRobin?: boolean
+  /**
+   * Whether the records are unrelated, as jobs are, so that one that can never be written fails at once and alone. By
+   * default an invalid record fails its whole batch, and one above the broker's request limit times out.
+   */
+  readonly hasIndependentRecords?: boolean
   readonly requestBytesMax?: number
   /**
    * The maximum number of in-flight requests per broker. A partition has at most five batches in flight, or one
@@ -60,6 +65,7 @@ export interface ProducerSettings {
   readonly codec: number
   readonly lingerMs: number
   readonly batchBytesMax: number
+  readonly hasIndependentRecords: boolean
   readonly requestBytesMax: number
   readonly inFlightMax: number
   readonly deliveryMsMax: number
@@ -80,6 +86,7 @@ export function producerSettings(options: ProducerOptions): ProducerSettings {
     codec: typeof options.codec === 'string' ? codecOfName(options.codec)! : (options.codec ?? 0),
     lingerMs: options.lingerMs ?? 5,
     batchBytesMax: options.batchBytesMax ?? 65_536,
+    hasIndependentRecords: options.hasIndependentRecords ?? false,
     requestBytesMax: options.requestBytesMax ?? 1_048_576,
     inFlightMax: options.inFlightMax ?? 5,
     deliveryMsMax: options.deliveryMsMax ?? 120_000,

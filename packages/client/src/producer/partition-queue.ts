@@ -240,16 +240,16 @@ export class PartitionQueue {
   }
 
   /**
-   * Replaces the oldest batch, which was rejected, with its parts, and lowers the size limit for later batches. If the
-   * batch cannot be decoded, this throws and changes nothing.
+   * Replaces the oldest batch, which was rejected, with its parts. If it was too large, lowers the size limit for later
+   * batches. If the batch cannot be decoded, this throws and changes nothing.
    */
-  splitOldest(): void {
+  splitOldest(isTooLarge: boolean = true): void {
     const { parts, partBytesMax } = splitBatch(this.#batches[0]!, this.#settings.tools)
     const { identity, isUncertain } = this.#removeOldest()
     if (isUncertain) this.#uncertainSplitIdentity = identity
     this.#checkingLeader = undefined
     this.#batches.unshift(...parts)
-    this.#batchBytesMax = Math.min(this.#batchBytesMax, partBytesMax)
+    if (isTooLarge) this.#batchBytesMax = Math.min(this.#batchBytesMax, partBytesMax)
   }
 
   /**

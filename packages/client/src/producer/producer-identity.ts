@@ -1,6 +1,6 @@
-import { initProducerIdApi, initProducerIdRequest } from '@samsa/protocol'
+import { ErrorCode, initProducerIdApi, initProducerIdRequest } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { ensureNoError, withRetries } from '../cluster/retry.ts'
+import { ensureNoError, errorFromCode, withRetries } from '../cluster/retry.ts'
 import type { ProducerIdentity } from './producer-batch.ts'
 
 /** Requests a new producer ID from any broker. */
@@ -15,6 +15,11 @@ export function newProducerIdentity(cluster: Cluster): Promise<ProducerIdentity>
     })
     const version = connection.versionOf(initProducerIdApi, 4)
     const response = await connection.send(initProducerIdApi, version, request)
+    if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+      const reason =
+        'This client is not authorized to write to any topic. Give it the ACL Write on its topic.'
+      throw errorFromCode('InitProducerId', response.errorCode, reason)
+    }
     ensureNoError('InitProducerId', response.errorCode)
     return { producerId: response.producerId, producerEpoch: response.producerEpoch }
   })

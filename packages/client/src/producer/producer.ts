@@ -50,7 +50,10 @@ export class Producer {
   #isClosed = false
 
   constructor(options: ProducerOptions) {
-    this.#cluster = new Cluster(options)
+    this.#cluster = new Cluster({
+      followsRestores: options.transactionalId === undefined,
+      ...options,
+    })
     this.#settings = producerSettings(options)
     if (this.#settings.isIdempotent && this.#settings.acks !== -1) {
       throw new ClientError('CLIENT_UNSUPPORTED', 'an idempotent producer requires acks -1.')
@@ -354,6 +357,13 @@ export class Producer {
     const { partitions } = this.#cluster.metadata.topic(lane.topic)!
     const written = newRecordOf(record, now.wallMs)
     const bytes = upperBoundOf(written)
+    const { bufferedBytesMax, hasIndependentRecords } = this.#settings
+    if (bytes > bufferedBytesMax && hasIndependentRecords) {
+      const what = `a record of about ${bytes} bytes for topic ${lane.topic} exceeds the producer's buffer of ${bufferedBytesMax} bytes. Store the data elsewhere, and send a reference to it.`
+      return this.#rejectRecord(
+        new ClientError('CLIENT_REFUSED', what, ErrorCode.MESSAGE_TOO_LARGE),
+      )
+    }
     const partition =
       record.partition ?? this.#partitioner.partitionOf(lane.topic, written.key, bytes, partitions)
     if (!(partition >= 0 && partition < partitions.length)) {

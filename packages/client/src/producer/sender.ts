@@ -12,10 +12,16 @@ import { addCompressionFailure, addSplitFailure, refineErrorCode } from './batch
 import type { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'
 import type { PartitionQueue } from './partition-queue.ts'
-import { classifyProduceError, isCausedByRecord, isInvalidBatch } from './produce-outcome.ts'
+import {
+  classifyProduceError,
+  isCausedByRecord,
+  isInvalidBatch,
+  isTooLarge,
+} from './produce-outcome.ts'
 import { buildProduceRequest, type InFlightBatch } from './produce-request.ts'
 import type { ProducerBatch, ProducerIdentity } from './producer-batch.ts'
 import { newProducerIdentity, nextEpochOf } from './producer-identity.ts'
+import { RequestSizeProbe } from './request-size-probe.ts'
 import type { TransactionManager } from './transaction-manager.ts'
 
 /**
@@ -41,6 +47,7 @@ export class Sender {
   readonly #active = new Set<PartitionQueue>()
   /** The number of in-flight requests by node ID. */
   readonly #inFlight = new Map<number, number>()
+  readonly #probes = new Map<number, RequestSizeProbe>()
   /** The producer ID and epoch of an idempotent producer without transactions. */
   #identity: ProducerIdentity | undefined = undefined
   #isObtainingIdentity = false
@@ -183,7 +190,8 @@ export class Sender {
         ? ErrorCode.UNKNOWN_TOPIC_ID
         : this.#cluster.metadata.errorOf(queue.topic)
       queue.lastError = errorFromCode(queue.name, errorCode || ErrorCode.LEADER_NOT_AVAILABLE)
-      if (isGone && queue.failures >= MISSING_TOPIC_TRIES_MAX) {
+      const isRefused = this.#settings.hasIndependentRecords && !isRetriable(queue.lastError)
+      if (isRefused || (isGone && queue.failures >= MISSING_TOPIC_TRIES_MAX)) {
         return this.#failIfIdle(queue, queue.lastError)
       }
       queue.progress?.failed(queue.lastError)
@@ -203,15 +211,23 @@ export class Sender {
   #sendTo(leaderId: number, queues: readonly PartitionQueue[], nowMs: number): void {
     const identity = this.#currentIdentity
     const { inFlightMax, requestBytesMax } = this.#settings
+    const probe = this.#probeOf(leaderId)
     let next = 0
-    while ((this.#inFlight.get(leaderId) ?? 0) < inFlightMax) {
+    while ((this.#inFlight.get(leaderId) ?? 0) < inFlightMax && !probe.isInFlight) {
       const sendings: InFlightBatch[] = []
       let bytes = 0
-      for (let left = queues.length; left > 0; left--, next++) {
+      let bytesMax = requestBytesMax
+      for (let left = queues.length; left > 0 && !probe.isInFlight; left--, next++) {
         const queue = queues[next % queues.length]!
         const batch = queue.peek(identity, leaderId, nowMs)
         if (batch === undefined) continue
-        if (bytes > 0 && bytes + batch.bytes.length > requestBytesMax) break
+        // The last attempt may have failed because its batches together were too large for the broker.
+        if (queue.failures > 0) bytesMax = Math.min(bytesMax, probe.acceptedBytes)
+        if (bytes > 0 && bytes + batch.bytes.length > bytesMax) break
+        if (batch.bytes.length > probe.acceptedBytes) {
+          if (bytes > 0 || (this.#inFlight.get(leaderId) ?? 0) > 0) break
+          probe.begin(batch)
+        }
         queue.take(batch, identity, leaderId)
         sendings.push({ queue, batch, leaderId })
         bytes += batch.bytes.length
@@ -223,6 +239,15 @@ export class Sender {
       if (sendings.length === 0) return
       this.#launch(leaderId, sendings)
     }
+  }
+
+  #probeOf(nodeId: number): RequestSizeProbe {
+    let probe = this.#probes.get(nodeId)
+    if (probe !== undefined) return probe
+    const { acks, batchBytesMax, hasIndependentRecords } = this.#settings
+    probe = new RequestSizeProbe(hasIndependentRecords && acks !== 0 ? batchBytesMax : Infinity)
+    this.#probes.set(nodeId, probe)
+    return probe
   }
 
   #launch(nodeId: number, sendings: readonly InFlightBatch[]): void {
@@ -256,8 +281,10 @@ export class Sender {
       }
       isSent = true
       this.#onResponse(sendings, await connection.send(produceApi, version, request), usedIds)
-    } catch (error) {
-      for (const sending of sendings) this.#onLost(sending, error as ClientError, isSent)
+      this.#probeOf(nodeId).onResponse(sendings)
+    } catch (cause) {
+      const error = this.#probeOf(nodeId).onLost(sendings, cause as ClientError, isSent)
+      for (const sending of sendings) this.#onLost(sending, error, isSent)
     }
   }
 
@@ -310,8 +337,9 @@ export class Sender {
     }
     const reason = result.recordErrors[0]?.batchIndexErrorMessage ?? result.errorMessage
     const error = errorFromCode(`Produce to ${queue.name}`, errorCode, reason || null)
-    // A raw batch is split until the bad record is alone, because its sender may skip whatever fails.
-    if (queue.topicId !== undefined && batch.recordsCount > 1 && isCausedByRecord(errorCode)) {
+    // The batch is split until the bad record is alone. The sender of a raw batch may skip whatever fails.
+    const failsAlone = queue.topicId !== undefined || this.#settings.hasIndependentRecords
+    if (failsAlone && batch.recordsCount > 1 && isCausedByRecord(errorCode)) {
       return this.#split(sending, error)
     }
     switch (classifyProduceError(errorCode, batch)) {
@@ -337,7 +365,7 @@ export class Sender {
   /** Splits a rejected batch. A raw batch is first decoded here, and fails as a whole if that is impossible. */
   #split(sending: InFlightBatch, error: ClientError): void {
     try {
-      sending.queue.splitOldest()
+      sending.queue.splitOldest(isTooLarge(error.errorCode))
     } catch (cause) {
       this.#giveUp(sending, addSplitFailure(error, cause))
     }
