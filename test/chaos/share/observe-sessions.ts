@@ -1,7 +1,4 @@
-/**
- * Journals a process's share sessions as they are on the wire. `samsa/queue` reports neither when it has sent a
- * ShareFetch nor when an accept is confirmed, and the checks need both.
- */
+/** Journals share sessions as they are on the wire, where the time of each request and response is known. */
 import type { Net } from '@samsa/base'
 import { NodeClock, NodeNet } from '@samsa/base/node'
 import {
@@ -17,14 +14,14 @@ import { type Completion, type Journal, nowUs } from './journal.ts'
 
 const sessionApis = new Set(['ShareFetch', 'ShareAcknowledge'])
 
-/** Replaces `connect` for every `NodeNet` of this process, because `openQueue` creates its own. */
-export function observeSessions(journal: Journal): void {
-  const clock = new NodeClock()
-  const plain = new NodeNet()
-  const net: Net = { listen: plain.listen.bind(plain), connect: plain.connect.bind(plain) }
+export function createObservedNet(journal: Journal): Net {
+  const [net, clock] = [new NodeNet(), new NodeClock()]
   let connections = 0
-  NodeNet.prototype.connect = (to, tls) =>
-    new TamperingNet({ net, clock }, createRules(journal, ++connections)).connect(to, tls)
+  return {
+    listen: net.listen.bind(net),
+    connect: (to, tls) =>
+      new TamperingNet({ net, clock }, createRules(journal, ++connections)).connect(to, tls),
+  }
 }
 
 /** A share session has one request in flight at most, so a response belongs to the last request. */

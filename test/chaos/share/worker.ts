@@ -1,19 +1,15 @@
 /**
- * A worker process: `worker.ts queue|consumer BROKERS JOURNAL`. Sends its parent the number of jobs that it has started
+ * A worker process: `worker.ts ACQUIRE_MODE BROKERS JOURNAL`. Sends its parent the number of jobs that it has started
  * since its last message. Exits with 1 if a job has the wrong value.
  */
 import { parseHostPort } from '@samsa/base/settings'
 import { isRetriable, ShareConsumer } from '@samsa/client'
-import { openQueue, RejectError } from 'samsa/queue'
 import { createClientOptions } from '../support/client-options.ts'
 import { decideOutcome, describeJob, GROUP, jobAt, TOPIC, valueOfJob } from './jobs.ts'
 import { Journal } from './journal.ts'
-import { observeSessions } from './observe-sessions.ts'
+import { createObservedNet } from './observe-sessions.ts'
 
-const CONCURRENCY = 500
-const RETRY_DELAY_MS = 10
-
-const [kind, bootstrap, path] = process.argv.slice(2) as [string, string, string]
+const [mode, bootstrap, path] = process.argv.slice(2) as [string, string, string]
 const brokers = bootstrap.split(',')
 const journal = new Journal(path)
 let unreported = 0
@@ -34,28 +30,14 @@ function runJob(job: number, value: string, deliveryCount: number) {
   return outcome
 }
 
-async function workWithQueue(): Promise<void> {
-  const queue = await openQueue({
-    brokers,
-    topic: TOPIC,
-    onError(error, job) {
-      if (job === undefined) process.stderr.write(`${error.code}: ${error.message}\n`)
-    },
-  })
-  await queue.work(
-    ({ partition, offset, data, deliveryCount }) => {
-      const outcome = runJob(jobAt(partition, offset), JSON.stringify(data), deliveryCount)
-      if (outcome === 'reject') throw new RejectError('the job is invalid')
-      if (outcome === 'release') throw new Error('the job has failed')
-    },
-    { group: GROUP, concurrency: CONCURRENCY, retryDelayMs: RETRY_DELAY_MS },
-  )
-}
-
-/** Acquires whole batches, as Java's share consumer does by default and `samsa/queue` never does. */
-async function workWithConsumer(): Promise<never> {
+async function work(): Promise<never> {
   const nodes = brokers.map((broker) => parseHostPort(broker)!)
-  const consumer = new ShareConsumer({ ...createClientOptions(nodes, 'worker'), groupId: GROUP })
+  const consumer = new ShareConsumer({
+    ...createClientOptions(nodes, 'worker'),
+    net: createObservedNet(journal),
+    groupId: GROUP,
+    acquireMode: mode === 'record_limit' ? mode : 'batch_optimized',
+  })
   consumer.subscribe([TOPIC])
   for (;;) {
     const records = await consumer.poll(500).catch((error: unknown) => {
@@ -70,5 +52,4 @@ async function workWithConsumer(): Promise<never> {
 }
 
 process.once('disconnect', () => process.exit(1))
-observeSessions(journal)
-await (kind === 'queue' ? workWithQueue() : workWithConsumer())
+await work()

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { checkQueue, type DeadLetter, type Delivery } from '../chaos/queue/checks.ts'
-import { valueOfJob } from '../chaos/queue/jobs.ts'
-import { type Entry, parseJournal } from '../chaos/queue/journal.ts'
+import { checkShareGroup, type DeadLetter, type Delivery } from '../chaos/share/checks.ts'
+import { valueOfJob } from '../chaos/share/jobs.ts'
+import { type Entry, parseJournal } from '../chaos/share/journal.ts'
 
 /** A delivery of job 0, with a lock of one second. Times are in milliseconds. */
 function delivered(sentMs: number, receivedMs: number, rest: Partial<Delivery> = {}): Delivery {
   return {
-    ...{ job: 0, worker: 'queue-1', deliveryCount: 1, lockMs: 1000, hasRun: true },
+    ...{ job: 0, worker: 'worker-1', deliveryCount: 1, lockMs: 1000, hasRun: true },
     ...{ sentUs: sentMs * 1000, receivedUs: receivedMs * 1000 },
     ...{ acknowledgement: undefined, confirmedUs: Infinity, ...rest },
   }
@@ -40,8 +40,8 @@ test.for<Case>([
   ],
   ['a late accept of a dead-lettered job', [...failed, delivered(0, 1, accept(2000))], [letter]],
   ['two dead letters of a rejected job', [delivered(0, 1, reject(2))], [early, early]],
-])('the queue check allows %s', ([, deliveries, deadLetters]) => {
-  expect(checkQueue({ jobs: 1, deliveries, deadLetters })).toEqual([])
+])('the share group check allows %s', ([, deliveries, deadLetters]) => {
+  expect(checkShareGroup({ jobs: 1, deliveries, deadLetters })).toEqual([])
 })
 
 test.for<Case>([
@@ -78,8 +78,8 @@ test.for<Case>([
     [letter],
   ],
   ['was never sent', [...failed, delivered(0, 1, { job: 1 })], [letter]],
-])('the queue check finds a job that %s', ([problem, deliveries, deadLetters]) => {
-  expect(checkQueue({ jobs: 1, deliveries, deadLetters })).toEqual([
+])('the share group check finds a job that %s', ([problem, deliveries, deadLetters]) => {
+  expect(checkShareGroup({ jobs: 1, deliveries, deadLetters })).toEqual([
     expect.stringContaining(problem),
   ])
 })
@@ -95,7 +95,7 @@ test('a journal assigns acknowledgements by connection, and its incomplete last 
     { ...accepts, kind: 'confirmed', atUs: 5000 },
   ]
   const text = `${entries.map((entry) => JSON.stringify(entry)).join('\n')}\n{"kind":"deli`
-  expect(parseJournal('queue-1', text)).toEqual([
+  expect(parseJournal('worker-1', text)).toEqual([
     delivered(0, 1, accept(5)),
     delivered(2, 3, { hasRun: false }),
   ])

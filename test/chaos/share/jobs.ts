@@ -1,4 +1,4 @@
-/** The jobs of the queue campaign. A job's number determines its partition, its offset, its value and its outcome. */
+/** The jobs of the share campaign. A job's number determines its partition, its offset, its value and its outcome. */
 import type { AcknowledgeType } from '@samsa/client'
 
 export const TOPIC = 'jobs'

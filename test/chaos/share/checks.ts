@@ -1,5 +1,5 @@
 /**
- * The guarantees of a queue, checked on the workers' journals. Each check returns its violations.
+ * The guarantees of a share group, checked on the workers' journals. Each check returns its violations.
  *
  * A leader acquires a job at an unknown time between a ShareFetch and its response, and a worker may read the response
  * much later. So a job that merely arrives after a confirmed accept is no violation. These are:
@@ -42,7 +42,7 @@ export interface DeadLetter {
   readonly deliveryCount: number
 }
 
-export interface QueueRun {
+export interface ShareGroupRun {
   /** The number of jobs that were sent. */
   readonly jobs: number
   readonly deliveries: readonly Delivery[]
@@ -58,7 +58,7 @@ function describeDelivery(it: Delivery): string {
   return `delivery ${it.deliveryCount} to ${it.worker} (${it.sentUs} to ${it.receivedUs} µs${confirmed})`
 }
 
-export function checkQueue({ jobs, deliveries, deadLetters }: QueueRun): string[] {
+export function checkShareGroup({ jobs, deliveries, deadLetters }: ShareGroupRun): string[] {
   const deliveriesByJob = Map.groupBy(deliveries, ({ job }) => job)
   const lettersByJob = Map.groupBy(deadLetters, ({ job }) => job)
   const violations: string[] = []

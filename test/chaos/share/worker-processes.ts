@@ -6,11 +6,11 @@ import { endProcess } from '../../support/end-process.ts'
 import type { Delivery } from './checks.ts'
 import { parseJournal } from './journal.ts'
 
-const kinds = ['queue', 'queue', 'consumer', 'queue'] as const
+const acquireModes = ['record_limit', 'record_limit', 'batch_optimized', 'record_limit'] as const
 
-/** The workers of the queue campaign. Each process has its own journal and log in the cluster's directory. */
+/** The workers of the share campaign. Each process has its own journal and log in the cluster's directory. */
 export class WorkerProcesses {
-  readonly slots: readonly number[] = [...kinds.keys()]
+  readonly slots: readonly number[] = [...acquireModes.keys()]
   /** How often the workers have started a job. */
   attempts = 0
   /** The worker that has started a job most recently, and so is likely to hold locks. */
@@ -25,12 +25,12 @@ export class WorkerProcesses {
   }
 
   start(slot: number): void {
-    const name = `${kinds[slot]}-${this.#names.length + 1}`
+    const name = `worker-${this.#names.length + 1}`
     const path = join(this.#cluster.folder, name)
     const log = openSync(`${path}.log`, 'a')
     // A worker can be killed before it has opened its journal.
     closeSync(openSync(`${path}.journal`, 'wx'))
-    const words = [kinds[slot]!, this.#cluster.bootstrap, `${path}.journal`]
+    const words = [acquireModes[slot]!, this.#cluster.bootstrap, `${path}.journal`]
     const child = fork(new URL('worker.ts', import.meta.url), words, {
       stdio: ['ignore', 'ignore', log, 'ipc'],
     })
@@ -41,9 +41,7 @@ export class WorkerProcesses {
     })
     child.once('exit', () => {
       if (child.killed) return
-      this.#crash ??= new Error(
-        `worker ${name} has exited:\n${readFileSync(`${path}.log`, 'utf8')}`,
-      )
+      this.#crash ??= new Error(`${name} has exited:\n${readFileSync(`${path}.log`, 'utf8')}`)
     })
     this.#names.push(name)
     this.#running.set(slot, child)

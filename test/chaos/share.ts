@@ -1,5 +1,5 @@
 /**
- * `pnpm suite chaos-queue [--jobs N] [--kills N]`: four worker processes run 1,000,000 jobs, some of which are rejected, fail
+ * `pnpm suite chaos-share [--jobs N] [--kills N]`: four share consumers run 1,000,000 jobs, some of which are rejected, fail
  * once or twice, or always fail. Meanwhile workers, partition leaders, share coordinators and the group coordinator are
  * killed with SIGKILL, 30 times. Each job must be accepted or dead-lettered, and none may be delivered again after a
  * confirmed accept. Prints one row per kill, a summary and `N passed, N failed`. On failure, exits with 1 and keeps the
@@ -12,7 +12,12 @@ import { deadLetterHeaders, textOf } from '../sim/share/share-world.ts'
 import type { ClusterProcesses } from '../support/cluster-processes.ts'
 import { count, parseCommandLine, print } from '../support/command-line.ts'
 import { eventually } from '../support/eventually.ts'
-import { checkQueue, type DeadLetter, type Delivery, type QueueRun } from './queue/checks.ts'
+import {
+  checkShareGroup,
+  type DeadLetter,
+  type Delivery,
+  type ShareGroupRun,
+} from './share/checks.ts'
 import {
   DELIVERY_LIMIT,
   GROUP,
@@ -21,8 +26,8 @@ import {
   PARTITIONS,
   TOPIC,
   valueOfJob,
-} from './queue/jobs.ts'
-import { WorkerProcesses } from './queue/worker-processes.ts'
+} from './share/jobs.ts'
+import { WorkerProcesses } from './share/worker-processes.ts'
 import { createClientOptions } from './support/client-options.ts'
 import {
   findLeader,
@@ -94,7 +99,7 @@ class Campaign {
     const deadLetters = await this.#readDeadLetters()
     const run = { jobs, deliveries: this.#workers.readDeliveries(), deadLetters }
     printSummary(run, this.#killed)
-    const violations = checkQueue(run)
+    const violations = checkShareGroup(run)
     if (run.deliveries.filter((it) => it.confirmedUs < Infinity).length < jobs / 2)
       violations.push('fewer than half of the jobs have a confirmed acknowledgement')
     if (violations.length === 0) return
@@ -211,7 +216,7 @@ class Campaign {
 }
 
 function printSummary(
-  { jobs, deliveries, deadLetters }: QueueRun,
+  { jobs, deliveries, deadLetters }: ShareGroupRun,
   killed: readonly KilledRole[],
 ): void {
   const countJobs = (items: readonly (Delivery | DeadLetter)[]): number =>
@@ -220,7 +225,6 @@ function printSummary(
   const rows = [
     ['jobs', jobs],
     ['accepted', countJobs(accepted)],
-    ['accepted by samsa/queue', countJobs(accepted.filter((it) => it.worker.startsWith('queue')))],
     ['accepts confirmed', countJobs(accepted.filter((it) => it.confirmedUs < Infinity))],
     ['dead-lettered', countJobs(deadLetters)],
     ['dead letters', deadLetters.length],
