@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import { createRequire, isBuiltin } from 'node:module'
 import { basename, dirname, join } from 'node:path'
-import { build } from 'esbuild'
+import { build, type Plugin } from 'esbuild'
 import { loadManual } from '../../packages/manual/src/node/load-manual.ts'
 import { buildScripts, type BuiltScripts } from '../bundle/build-scripts.ts'
 import { buildNotices, NOTICES_FILE } from '../bundle/notices.ts'
@@ -25,7 +25,10 @@ const entries: Entries = {
   './connect': CONNECT_API,
 }
 
-/** The script of `samsa/queue`, which has no broker code. */
+/**
+ * The script of `samsa/queue`, which has no broker code. Applications bundle it, also as an ES module, so it must work
+ * without `require`, `__filename` and the package's other files.
+ */
 const QUEUE_LIBRARY = 'queue-library.cjs'
 
 /** Checks the Node.js version first, because package managers install the package even on an unsupported one. */
@@ -33,6 +36,19 @@ const QUEUE_SCRIPT = `const { checkNodeVersion, forPackage } = require('./packag
 const versionError = checkNodeVersion(forPackage)
 if (versionError !== undefined) throw new Error(versionError)
 exports.queue = require('./packages/samsa/src/queue.ts')`
+
+/** Loads Node's own modules without `require`. A Node.js that lacks `getBuiltinModule` must reach the version check. */
+const builtinModulesPlugin: Plugin = {
+  name: 'builtin modules',
+  setup(build) {
+    build.onResolve({ filter: /^[a-z]/ }, ({ path }) =>
+      isBuiltin(path) ? { path, namespace: 'builtin', sideEffects: false } : undefined,
+    )
+    build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule?.('${path}')`,
+    }))
+  },
+}
 
 /** The package's README is published up to this heading. The rest describes the sources. */
 const CONTRIBUTORS_HEADING = '\n## In the repository\n'
@@ -113,7 +129,9 @@ async function buildPrograms(root: string): Promise<readonly BuiltScripts[]> {
     ...shared,
     outfile: join(outdir, QUEUE_LIBRARY),
     stdin: { contents: QUEUE_SCRIPT, resolveDir: root },
-    plugins: [workspaceModulesPlugin(root)],
+    banner: { js: "'use strict';" },
+    define: { 'import.meta.url': 'undefined' },
+    plugins: [workspaceModulesPlugin(root), builtinModulesPlugin],
   })
   return [...scripts, executable, library, queue]
 }

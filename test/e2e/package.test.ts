@@ -24,6 +24,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { SAMSA_VERSION } from '@samsa/base'
+import { build } from 'esbuild'
+import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { ApiClient } from '../console/support/api-client.ts'
 import { commandsOf, fencesOf } from '../support/documents/fences.ts'
@@ -318,6 +320,40 @@ test('samsa/queue loads only its own script, and neither an idle queue nor a sto
     'samsa/queue: QUEUE_JOB_FAILED: the job at offset 0 of jobs-0 failed on attempt 1 of 5: no stack\n',
   )
 })
+
+test.for(['esm', 'cjs'] as const)(
+  'a bundle of a worker in the format %s needs no other file, and runs compressed jobs',
+  { tags: 'thorough' },
+  async (format) => {
+    const codecs = ['gzip', 'lz4', 'snappy', 'zstd']
+    const topics = codecs.map((it) => [it, { configs: { 'compression.type': it } }] as const)
+    await using kafka = await startKafka({
+      storage: 'memory',
+      topics: Object.fromEntries(topics),
+      timeoutMs: 30_000,
+    })
+    const contents = `import { openQueue } from 'samsa/queue'
+      process.argv.slice(2).forEach(async (topic) => {
+        const queue = await openQueue({ brokers: ${JSON.stringify(kafka.brokers)}, topic })
+        await queue.send(topic.padEnd(1000))
+        await queue.work(({ data }) => void queue.close().then(() => console.log(data.trim())))
+      })`
+    const cwd = mkdtempSync(join(tmpdir(), 'samsa-bundle-'))
+    onTestFinished(() => rmSync(cwd, { recursive: true }))
+    const outfile = join(cwd, format === 'esm' ? 'worker.mjs' : 'worker.cjs')
+    const stdin = { contents, resolveDir: shell.cwd }
+    const built = await build({
+      stdin,
+      outfile,
+      format,
+      platform: 'node',
+      bundle: true,
+      minify: true,
+    })
+    const { stdout, stderr } = await run({ ...shell, cwd }, [process.execPath, outfile, ...codecs])
+    expect([built.warnings, stdout.trim().split('\n').sort(), stderr]).toEqual([[], codecs, ''])
+  },
+)
 
 test(
   'the programs and commands in docs/queues.md work as documented',

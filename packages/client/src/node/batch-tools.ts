@@ -32,16 +32,18 @@ const TESTED_NODE_MAJORS: readonly string[] = ['22', '24', '26']
 
 /** Loads the accelerators that are installed. Synchronous; call once per thread before serving requests. */
 export function loadNodeAccelerators(): NodeAccelerators {
-  const load = createRequire(import.meta.url)
   const [major] = process.versions.node.split('.')
   const hasAddressSpace = !isAddressSpaceLimited()
   return {
     wasmCrc32c: hasAddressSpace,
     wasmSnappy: hasAddressSpace,
-    // The published package has no dependencies, and ships the module next to its scripts instead.
+    // The published package has no dependencies, and ships the module next to its scripts instead. The script of
+    // `samsa/queue` has no URL and finds neither, but it only needs to decompress lz4.
     lz4WasmBytes:
       ifInstalled(() => readFileSync(new URL('lz4_wasm_bg.wasm', import.meta.url))) ??
-      ifInstalled(() => readFileSync(load.resolve('lz4-wasm/lz4_wasm_bg.wasm'))),
+      ifInstalled(() =>
+        readFileSync(createRequire(import.meta.url).resolve('lz4-wasm/lz4_wasm_bg.wasm')),
+      ),
     reuseContexts: TESTED_NODE_MAJORS.includes(major ?? ''),
   }
 }
