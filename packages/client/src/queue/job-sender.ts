@@ -28,6 +28,7 @@ export function createJobProducer(
   return new Producer({
     ...options,
     allowsTopicCreation,
+    hasIndependentRecords: true,
     lingerMs: 0,
     // A ShareFetch for one record returns that record's whole batch, so small batches save workers' traffic.
     batchBytesMax: 16_384,

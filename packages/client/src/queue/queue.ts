@@ -52,7 +52,12 @@ export class Queue<Data> {
     const { clock, onError } = options
     this.#report = limitRepeats(clock, (error) => onError(error, undefined))
     this.#options = options
-    this.#client = { ...options, codec: 'none', onStall: (stall) => this.#onStall(stall) }
+    this.#client = {
+      ...options,
+      codec: 'none',
+      followsRestores: true,
+      onStall: (stall) => this.#onStall(stall),
+    }
     this.#sender = new JobSender(this.#client, options.topic)
   }
 
@@ -102,6 +107,7 @@ export class Queue<Data> {
       ...this.#client,
       groupId,
       acquireMode: 'record_limit',
+      fetchesAllPartitions: true,
       allowsTopicCreation: false,
     })
     consumer.subscribe([topic])
