@@ -1,0 +1,58 @@
+import { ErrorCode } from '@samsa/protocol'
+import { listGroups } from '../admin/groups.ts'
+import { valueOf } from '../admin/outcome.ts'
+import { listShareGroupOffsets } from '../admin/share-group-offsets.ts'
+import { listTopics } from '../admin/topics.ts'
+import type { Cluster } from '../cluster/cluster.ts'
+import { defaultGroupOf, nameQueueTopics } from '../queue/queue-topics.ts'
+import type { QueueRef } from './types.ts'
+
+const QUEUE_TOPIC = /^(.+)\.queue\.(?:delayed|(?:([\w-]+)\.)?(?:backoff|retry|failed))$/
+
+/** A listed group may have been deleted since, and the right to list groups does not include describing them. */
+const skippedErrors: readonly number[] = [
+  ErrorCode.GROUP_ID_NOT_FOUND,
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+]
+
+/** Returns the queues of a share group that has offsets in these topics, of which some may be retry topics. */
+export function listQueuesOfGroup(
+  groupId: string,
+  offsets: readonly { readonly topic: string }[],
+): readonly QueueRef[] {
+  const topics = [...new Set(offsets.map(({ topic }) => topic))]
+  const retryTopics = new Set(topics.map((topic) => nameQueueTopics(topic, groupId).retry))
+  return topics.filter((topic) => !retryTopics.has(topic)).map((topic) => ({ topic, groupId }))
+}
+
+/**
+ * Nothing marks a topic as a queue. So this lists the topics of all share groups, and the queues that have no group, but
+ * have topics for delayed or failed jobs.
+ */
+export async function listQueues(cluster: Cluster): Promise<readonly QueueRef[]> {
+  const [groups, topics] = await Promise.all([listGroups(cluster), listTopics(cluster)])
+  const groupIds = groups.filter(({ type }) => type === 'share').map(({ groupId }) => groupId)
+  const queues = [...(await listShareGroupOffsets(cluster, groupIds))]
+    .filter(([, outcome]) => outcome.ok || !skippedErrors.includes(outcome.failure.errorCode))
+    .flatMap(([groupId, outcome]) => listQueuesOfGroup(groupId, valueOf(outcome)))
+    // A group keeps its retry topic when its main topic is deleted.
+    .filter(({ topic }) => !QUEUE_TOPIC.test(topic))
+  const known = new Set(queues.flatMap(listTopicNames))
+  // The topic for delayed jobs belongs to all groups, so it implies the default group only if there is no other.
+  const { own = [], shared = [] } = Object.groupBy(topics, ({ name }) =>
+    name.endsWith('.delayed') ? 'shared' : 'own',
+  )
+  for (const { name } of [...own, ...shared]) {
+    const [, topic, groupId] = QUEUE_TOPIC.exec(name) ?? []
+    if (topic === undefined || known.has(name)) continue
+    const queue = { topic, groupId: groupId ?? defaultGroupOf(topic) }
+    queues.push(queue)
+    for (const it of listTopicNames(queue)) known.add(it)
+  }
+  const sortKeyOf = ({ topic, groupId }: QueueRef): string => `${topic} ${groupId}`
+  return queues.sort((one, other) => (sortKeyOf(one) < sortKeyOf(other) ? -1 : 1))
+}
+
+function listTopicNames({ topic, groupId }: QueueRef): readonly string[] {
+  return Object.values({ ...nameQueueTopics(topic, groupId) })
+}

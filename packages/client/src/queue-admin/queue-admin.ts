@@ -1,0 +1,196 @@
+import { formatCount, formatDuration } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
+import { valueOf } from '../admin/outcome.ts'
+import { describeShareGroups } from '../admin/share-groups.ts'
+import { describeTopics } from '../admin/topics.ts'
+import type { ProducerOptions } from '../producer/options.ts'
+import { readJob } from '../queue/job-record.ts'
+import { nameQueueTopics, QueueTopics } from '../queue/queue-topics.ts'
+import { countJobs, readBacklog } from './backlog.ts'
+import { findFailed, findPending, listFailed, listPending } from './list-jobs.ts'
+import { listQueues } from './list-queues.ts'
+import { QueueCounter, toCounts } from './queue-counter.ts'
+import { FailedResolver } from './resolve-failed.ts'
+import type {
+  FailedFilter,
+  FailedSelection,
+  JobListing,
+  JobStatus,
+  ListedJob,
+  QueueDescription,
+  QueueRef,
+  ResolveOptions,
+  ResolveResult,
+} from './types.ts'
+
+const LISTED_JOBS_MAX = 1000
+/** Running workers may be this late, because the lock of one that has crashed during a move must expire first. */
+const LATE_MS_MAX = 15_000
+/** A level is not sorted by due time, so more than its first job is checked for being overdue. */
+const OVERDUE_SAMPLE_JOBS = 20
+
+/** Shows the jobs of queues, and retries or discards failed ones. Only `createTopics` and `retry` create topics. */
+export class QueueAdmin extends QueueCounter {
+  readonly #options: ProducerOptions
+
+  constructor(options: ProducerOptions) {
+    super(options)
+    this.#options = options
+  }
+
+  /** Sorted by topic and group. */
+  listQueues(): Promise<readonly QueueRef[]> {
+    return listQueues(this.reader.cluster)
+  }
+
+  /** Whether the group has a topic of its own for this queue. Unlike `listQueues`, this needs only one broker. */
+  async isInUse({ topic, groupId }: QueueRef): Promise<boolean> {
+    const { backoff, failed } = nameQueueTopics(topic, groupId)
+    const outcomes = await describeTopics(this.reader.cluster, [backoff, failed])
+    return [...outcomes.values()].some(({ ok }) => ok)
+  }
+
+  async describe(queue: QueueRef): Promise<QueueDescription> {
+    const { topic, groupId } = queue
+    const workers = await this.countWorkers(queue)
+    const overdueMs = this.#options.clock.wallMs() - (workers ? LATE_MS_MAX : 0)
+    const backlog = await readBacklog(this.reader, queue)
+    const { jobs } = await listPending(this.reader, backlog, 'delayed', OVERDUE_SAMPLE_JOBS)
+    const failed = await this.readFailed(queue)
+    const names = { main: topic, ...nameQueueTopics(topic, groupId) }
+    return {
+      topic,
+      groupId,
+      workers,
+      ...toCounts(backlog, failed),
+      overdueSinceMs: jobs.find(({ dueMs }) => dueMs !== null && dueMs <= overdueMs)?.dueMs ?? null,
+      hasMoreFailed: failed.isPartial,
+      failedEndOffset: failed.endOffset,
+      topics: [
+        ...(['main', 'delayed', 'backoff', 'retry'] as const).map((kind) => ({
+          kind,
+          name: names[kind],
+          exists: backlog[kind].length > 0,
+          jobs: countJobs(backlog[kind]),
+        })),
+        {
+          kind: 'failed',
+          name: names.failed,
+          exists: failed.topicId !== undefined,
+          jobs: failed.count,
+        },
+      ],
+    }
+  }
+
+  /** Resolves with null if the group does not exist. */
+  async countWorkers({ topic, groupId }: QueueRef): Promise<number | null> {
+    const outcome = (await describeShareGroups(this.reader.cluster, [groupId])).get(groupId)!
+    if (!outcome.ok && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null
+    return valueOf(outcome).members.filter((it) => it.subscribedTopics.includes(topic)).length
+  }
+
+  /** For the next page of failed jobs, pass the offset of the last one as `beforeOffset`. */
+  async listJobs(
+    queue: QueueRef,
+    status: JobStatus,
+    limit: number,
+    beforeOffset?: number,
+  ): Promise<JobListing> {
+    const count = Math.max(1, Math.min(limit, LISTED_JOBS_MAX))
+    if (status === 'failed') return listFailed(await this.readFailed(queue), count, beforeOffset)
+    return listPending(this.reader, await readBacklog(this.reader, queue), status, count)
+  }
+
+  /** Returns a job with all of its data. There is no index by ID, so this may read all unfinished and failed jobs. */
+  async findJob(queue: QueueRef, id: string, status?: JobStatus): Promise<ListedJob | undefined> {
+    if (status === 'failed') return findFailed(await this.readFailed(queue), id)
+    if (status !== undefined)
+      return findPending(this.reader, await readBacklog(this.reader, queue), status, id)
+    return (
+      (await this.findJob(queue, id, 'failed')) ??
+      (await this.findJob(queue, id, 'delayed')) ??
+      this.findJob(queue, id, 'waiting')
+    )
+  }
+
+  /** An ID selects every failure of its job: a job that ran twice may have failed twice. */
+  async selectFailed(queue: QueueRef, filter: FailedFilter): Promise<FailedSelection> {
+    const index = await this.readFailed(queue)
+    const common = { ...queue, topicId: index.topicId, isPartial: index.isPartial }
+    if (filter === 'all') return { ...common, offsets: index.listOffsets(), missingIds: [] }
+    if ('beforeOffset' in filter)
+      return { ...common, offsets: index.listOffsets(filter.beforeOffset), missingIds: [] }
+    const [wanted, missing] = [new Set(filter.ids), new Set(filter.ids)]
+    const candidates = filter.offsets?.toSorted((one, other) => one - other) ?? index.listOffsets()
+    const offsets: number[] = []
+    for await (const records of index.read(candidates)) {
+      for (const record of records) {
+        const { id } = readJob(record).state
+        if (wanted.has(id)) offsets.push(record.offset)
+        missing.delete(id)
+      }
+    }
+    return { ...common, offsets, missingIds: [...missing] }
+  }
+
+  /** Gives failed jobs all their attempts again. No other group gets them. */
+  async retry(selection: FailedSelection, options: ResolveOptions = {}): Promise<ResolveResult> {
+    if (selection.offsets.length === 0) return { count: 0, failure: undefined }
+    const topics = new QueueTopics(this.reader.cluster, selection.topic, selection.groupId)
+    await topics.ensure('retry')
+    const { name } = await topics.ensure('backoff')
+    return new FailedResolver(this.#options, await this.readFailed(selection), name).run(
+      selection,
+      options,
+    )
+  }
+
+  async discard(selection: FailedSelection, options: ResolveOptions = {}): Promise<ResolveResult> {
+    return new FailedResolver(this.#options, await this.readFailed(selection), undefined).run(
+      selection,
+      options,
+    )
+  }
+
+  /** Creates the topics for delayed and failed jobs, and returns the names of those that were missing. */
+  async createTopics({ topic, groupId }: QueueRef, isDryRun: boolean): Promise<readonly string[]> {
+    const topics = new QueueTopics(this.reader.cluster, topic, groupId)
+    // Another broker may not know a main topic that has just been created.
+    if (!isDryRun) await this.reader.cluster.topic(topic)
+    const missing: string[] = []
+    // A worker that finds the backoff topic needs the retry topic.
+    for (const kind of ['delayed', 'retry', 'backoff', 'failed'] as const) {
+      if ((await topics.find(topics.names[kind])) === undefined) missing.push(topics.names[kind])
+      if (!isDryRun) await topics.ensure(kind)
+    }
+    return missing
+  }
+}
+
+/** Returns sentences about what keeps a queue's jobs from running, or its counts from being complete. */
+export function listQueueProblems(queue: QueueDescription, nowMs: number): readonly string[] {
+  const { topic, groupId, workers, waiting, overdueSinceMs } = queue
+  const problems: string[] = []
+  if (queue.topics.some(({ kind, exists }) => kind === 'main' && !exists))
+    problems.push(`Topic ${topic} does not exist.`)
+  if (!workers && waiting > 0) {
+    const cause = workers === null ? `group ${groupId} does not exist yet` : 'no worker is running'
+    problems.push(
+      `${formatCount(waiting, 'job')} ${waiting === 1 ? 'is' : 'are'} waiting, but ${cause}.`,
+    )
+  }
+  if (overdueSinceMs !== null) {
+    const overdue = `Delayed jobs are overdue by ${formatDuration(nowMs - overdueSinceMs)}`
+    problems.push(
+      workers
+        ? `${overdue}. Unless the workers are catching up, check their errors for QUEUE_DELAY_FAILED and QUEUE_NOT_DURABLE.`
+        : `${overdue}, because no worker is running. They run when one starts.`,
+    )
+  }
+  if (queue.hasMoreFailed)
+    problems.push(
+      `Only the oldest ${formatCount(queue.failed, 'failed job')} are counted and listed. Retry or discard them to see the others.`,
+    )
+  return problems
+}
