@@ -105,3 +105,16 @@ test('every OAuth login calls the provider, whose failure is retriable', async (
   )
   await expect(begin()).rejects.toMatchObject({ isRetriable: true })
 })
+
+test('waitForNoLag waits for retries but not for delayed jobs, and counts reports each group', async () => {
+  await using queue = await openQueue({ brokers, topic: 'counted', onError: () => {} })
+  await queue.send('now')
+  await queue.send('tomorrow', { delayMs: 86_400_000 })
+  await queue.work(() => Promise.reject(new Error('busy')), { attempts: 2, retryDelayMs: 200 })
+  await plain.waitForNoLag('counted-workers')
+  expect(await queue.counts()).toEqual({ waiting: 0, delayed: 1, failed: 1 })
+  expect(await queue.counts({ group: 'new' })).toEqual({ waiting: 1, delayed: 1, failed: 0 })
+  await expect(queue.counts({ group: '' })).rejects.toThrow(TypeError)
+  await queue.close()
+  await expect(queue.counts()).rejects.toMatchObject({ code: 'CLIENT_CLOSED' })
+})

@@ -132,6 +132,16 @@ export interface Worker {
   [Symbol.asyncDispose](): Promise<void>
 }
 
+/** A job that changes its state during the count may be counted twice, but is never left out. */
+export interface JobCounts {
+  /** Jobs that are ready to run, or running. */
+  readonly waiting: number
+  /** Jobs that were sent with a delay, or wait for a retry. */
+  readonly delayed: number
+  /** Jobs that were given up, and have not been retried or discarded. At most 1,000,000 are counted. */
+  readonly failed: number
+}
+
 export interface Queue<Data = unknown> {
   /**
    * Resolves once all in-sync replicas have the job. Concurrent calls share requests. An outage is retried for about
@@ -148,6 +158,13 @@ export interface Queue<Data = unknown> {
    * ```
    */
   work(handler: (job: Job<Data>) => unknown, options?: WorkOptions<Data>): Promise<Worker>
+
+  /**
+   * Counts the jobs of a group, `TOPIC-workers` by default. It is cheap enough to call every second, and rejects after
+   * about 10 seconds of an outage. With ACLs, it needs Describe on the topic and the group, and Read on the topics with
+   * the prefix `TOPIC.queue.`.
+   */
+  counts(options?: { readonly group?: string | undefined }): Promise<JobCounts>
 
   /** Stops the queue's workers, waits up to 5 seconds for pending sends, and closes the connections. */
   close(options?: StopOptions): Promise<void>

@@ -276,7 +276,8 @@ export interface TestKafka {
   /**
    * Resolves once the group has no lag in any partition that is assigned to it or for which it has committed an
    * offset. Transaction markers and aborted records do not count as lag; records of open transactions do. It also waits for a
-   * rebalance to end. A share group has no lag once all records are accepted or given up.
+   * rebalance to end. A share group has no lag once all records are accepted or given up. For workers of
+   * `samsa/queue` that includes their retries, but not jobs that were sent with a delay and have yet to reach the topic.
    */
   waitForNoLag(groupId: string, options?: WaitOptions): Promise<void>
 

@@ -13,6 +13,7 @@ import {
   TIMEOUT_MS_MAX,
   type Worker,
 } from '@samsa/client/queue'
+import { defaultGroupOf, QueueCounter } from '@samsa/client/queue-admin'
 import type * as api from '../../types/queue.d.ts'
 import { checkFunction, checkInteger, checkText, rejectUnknownOptions } from '../options.ts'
 import { readSecurity } from './security.ts'
@@ -23,6 +24,8 @@ const workOptions = ['group', 'concurrency', 'attempts', 'retryDelayMs', 'timeou
 /** Kafka's protocol gives a name at most 32,767 bytes, and a character takes up to 3. */
 const NAME_LENGTH_MAX = 10_000
 const CONCURRENCY_MAX = 1_000_000
+/** Counts serve probes, whose calls would pile up during a long outage. */
+const COUNT_MS_MAX = 10_000
 
 export const openQueue: typeof api.openQueue = async <Data>(options: api.QueueOptions<Data>) => {
   rejectUnknownOptions('openQueue', options, queueOptions)
@@ -40,7 +43,7 @@ export const openQueue: typeof api.openQueue = async <Data>(options: api.QueueOp
   }
   checkFunction('openQueue', 'onError', onError)
   const [clock, random] = [new NodeClock(), new NodeRandom()]
-  const queue = await Queue.open({
+  const client = {
     clock,
     random,
     // A request in flight and a worker have timers, so only they keep the process alive, and an idle queue does not.
@@ -49,14 +52,29 @@ export const openQueue: typeof api.openQueue = async <Data>(options: api.QueueOp
     security: await readSecurity(options, clock, random),
     bootstrap,
     clientId,
+  }
+  const queue = await Queue.open({
+    ...client,
     topic,
     codec,
     onError: (error, job) => void callOnError(onError, error, job),
   })
-  return publishQueue(queue, clock)
+  const counter = new QueueCounter({
+    ...client,
+    operationMsMax: COUNT_MS_MAX,
+    requestMsMax: COUNT_MS_MAX,
+  })
+  return publishQueue(queue, topic, counter, clock)
 }
 
-function publishQueue<Data>(queue: Queue<Data>, clock: Clock): api.Queue<Data> {
+function publishQueue<Data>(
+  queue: Queue<Data>,
+  topic: string,
+  counter: QueueCounter,
+  clock: Clock,
+): api.Queue<Data> {
+  const close = (timeoutMs?: number): Promise<void> =>
+    queue.close(timeoutMs).then(() => counter.close())
   return {
     async send(data, options = {}) {
       rejectUnknownOptions('send', options, sendOptions)
@@ -71,8 +89,14 @@ function publishQueue<Data>(queue: Queue<Data>, clock: Clock): api.Queue<Data> {
       checkWorkOptions(options)
       return publishWorker(await queue.work(handler, { ...options }))
     },
-    close: async (options) => queue.close(parseTimeout('close', options)),
-    [Symbol.asyncDispose]: () => queue.close(),
+    async counts(options = {}) {
+      rejectUnknownOptions('counts', options, ['group'])
+      const { group = defaultGroupOf(topic) } = options
+      checkName('counts', 'group', group)
+      return counter.count({ topic, groupId: group })
+    },
+    close: async (options) => close(parseTimeout('close', options)),
+    [Symbol.asyncDispose]: () => close(),
   }
 }
 

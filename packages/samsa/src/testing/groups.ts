@@ -1,5 +1,12 @@
-import { type Clock, partitionName, partitionNameOf, type TopicPartition } from '@samsa/base'
+import {
+  type Clock,
+  formatCount,
+  partitionName,
+  partitionNameOf,
+  type TopicPartition,
+} from '@samsa/base'
 import { type GroupDescription, valueOf } from '@samsa/client'
+import { listQueuesOfGroup } from '@samsa/client/queue-admin'
 import type * as api from '../../types/testing.d.ts'
 import type { InternalClient } from './internal-client.ts'
 import { type CheckResult, waitFor } from './wait.ts'
@@ -95,10 +102,18 @@ export class GroupWaiter {
   async #checkShareGroup(groupId: string): Promise<CheckResult<undefined>> {
     const outcome = (await this.#client.admin.listShareGroupOffsets([groupId])).get(groupId)!
     if (!outcome.ok || outcome.value.length === 0) return { seen: 'no such group' }
+    const queues = listQueuesOfGroup(groupId, outcome.value)
     const lagging = outcome.value
-      .filter(({ lag }) => lag !== 0)
+      .filter(({ topic, lag }) => lag !== 0 && queues.some((queue) => queue.topic === topic))
       .map((it) => `${partitionNameOf(it)}: ${it.lag ?? 'unknown'}`)
-    return lagging.length === 0 ? { found: undefined } : { seen: `lag in ${lagging.join(', ')}` }
+    if (lagging.length > 0) return { seen: `lag in ${lagging.join(', ')}` }
+    // A worker of samsa/queue accepts a failed job's record once it has stored the retry in another topic.
+    for (const queue of queues) {
+      const count = await this.#client.queues.countUnfinished(queue)
+      if (count > 0)
+        return { seen: `queue ${queue.topic} has ${formatCount(count, 'job')} to retry or finish` }
+    }
+    return { found: undefined }
   }
 
   /**

@@ -1,6 +1,7 @@
 import type { Address } from '@samsa/base'
 import { NodeNet } from '@samsa/base/node'
 import { Admin, type ClusterOptions, Consumer, type IsolationLevel, Producer } from '@samsa/client'
+import { QueueCounter } from '@samsa/client/queue-admin'
 import type { BatchTools } from '@samsa/protocol'
 import { OWN_CLIENT_ID } from './faults/client-ids.ts'
 import type { TestSettings } from './settings.ts'
@@ -19,6 +20,7 @@ export class InternalClient {
   readonly #options: ClusterOptions & { readonly tools: BatchTools }
   #admin: Admin | undefined
   #producer: Producer | undefined
+  #queues: QueueCounter | undefined
   readonly #consumers = new Set<Consumer>()
 
   constructor({ clock, random, timeoutMs, tools }: TestSettings, bootstrap: readonly Address[]) {
@@ -46,6 +48,11 @@ export class InternalClient {
     const deliveryMsMax = this.#options.operationMsMax ?? 0
     this.#producer ??= new Producer({ ...this.#options, deliveryMsMax, lingerMs: 0 })
     return this.#producer
+  }
+
+  get queues(): QueueCounter {
+    this.#queues ??= new QueueCounter(this.#options)
+    return this.#queues
   }
 
   /** Passes the callback an admin client that is bootstrapped from this node only. */
@@ -86,6 +93,7 @@ export class InternalClient {
   /** Closes all clients. Pending operations fail. */
   close(): void {
     this.#admin?.close()
+    this.#queues?.close()
     this.#producer?.abort()
     for (const consumer of this.#consumers) consumer.abort()
   }
