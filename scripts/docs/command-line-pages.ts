@@ -23,7 +23,7 @@ const groups: readonly (readonly [page: string, title: string, firstWords: reado
     ['dev', 'fault-test', 'produce', 'consume', 'docs', 'profile', 'completion', 'version'],
   ],
   ['topics', 'Topics and configs', ['topic', 'config']],
-  ['groups', 'Groups and transactions', ['group', 'transaction']],
+  ['groups', 'Groups, queues and transactions', ['group', 'queue', 'transaction']],
   ['security', 'Security', ['user', 'acl', 'quota', 'token']],
   [
     'cluster',

@@ -170,6 +170,41 @@ export const commands: readonly CommandEntry[] = [
     module: './commands/group-redrive.ts',
   },
   {
+    words: ['queue', 'list'],
+    summary: 'list job queues with their waiting, delayed and failed jobs',
+    elsewhere: ['queue ls'],
+    module: './commands/queue-describe.ts',
+  },
+  {
+    words: ['queue', 'describe'],
+    summary: "show a queue's job counts, workers and topics",
+    elsewhere: ['queue show', 'queue status', 'queue counts'],
+    module: './commands/queue-describe.ts',
+  },
+  {
+    words: ['queue', 'jobs'],
+    summary: "list a queue's jobs, or show one with its stack trace",
+    elsewhere: ['queue failed'],
+    module: './commands/queue-jobs.ts',
+  },
+  {
+    words: ['queue', 'retry'],
+    summary: 'run failed jobs again',
+    elsewhere: ['queue redrive'],
+    module: './commands/queue-retry.ts',
+  },
+  {
+    words: ['queue', 'discard'],
+    summary: 'delete failed jobs',
+    elsewhere: ['queue clean', 'queue remove'],
+    module: './commands/queue-retry.ts',
+  },
+  {
+    words: ['queue', 'create'],
+    summary: "create a queue's topics, for workers that may not create them",
+    module: './commands/queue-create.ts',
+  },
+  {
     words: ['transaction', 'list'],
     summary: 'list transactional IDs with the state of their transactions',
     elsewhere: ['kafka-transactions', 'txn list'],
