@@ -119,6 +119,16 @@ groups:
         annotations:
           summary: 'The number of groups on {{ $labels.instance }} keeps growing.'
           runbook: samsa docs sizing#a-node-is-short-of-memory
+      - alert: SamsaShareRecordsDropped
+        # A series begins with its first records, which increase() does not see.
+        expr: >-
+          increase(samsa_share_unfinished_records_total{reason=~"delivery-limit|dead-letter-abandoned|deleted|lost"}[1h]) > 0
+          or (samsa_share_unfinished_records_total{reason=~"delivery-limit|dead-letter-abandoned|deleted|lost"}
+          unless samsa_share_unfinished_records_total offset 1h)
+        labels: { severity: warning }
+        annotations:
+          summary: 'Records of {{ $labels.topic }} left share group {{ $labels.group }} unfinished: {{ $labels.reason }}.'
+          runbook: samsa docs consumer-groups#unfinished-records
       - alert: SamsaConnectionsNearLimit
         expr: samsa_connections / samsa_connections_limit > 0.8
         for: 5m

@@ -32,8 +32,8 @@ export const shareMutants: readonly Mutant[] = [
   {
     name: 'skipping-archives-acquired-records',
     file: `${leader}/record-states.ts`,
-    find: 'if (range.state === state) unlock',
-    replace: 'if (range.state <= state + 1) unlock',
+    find: 'if (range.state === state) archiveRange',
+    replace: 'if (range.state <= state + 1) archiveRange',
   },
   {
     name: 'start-offset-passes-dead-letters',
@@ -104,8 +104,8 @@ export const shareMutants: readonly Mutant[] = [
   {
     name: 'failed-dead-letter-is-archived',
     file: `${leader}/dead-letter-writer.ts`,
-    find: 'if (failures[index] === undefined) archive',
-    replace: 'if (index >= 0) archive',
+    find: 'if (failures[index] !== undefined) continue',
+    replace: 'if (index < 0) continue',
     likeliestSuite: 'share scenarios',
   },
   {

@@ -9,6 +9,7 @@ import {
   errorName,
   records,
   shareRecords,
+  unfinishedRecordsTag,
 } from '@samsa/protocol'
 import { ManualClock, testUuid, turn, until } from '@samsa/testkit/by-hand'
 import { countRuns } from '@samsa/testkit/count-runs'
@@ -436,4 +437,19 @@ test('a lost snapshot is logged, and replaced from the remaining updates', async
   expect(bench.errors).toEqual([expect.stringContaining('lost their snapshot')])
   expect(bench.stored).toEqual(['update 0', 'snapshot 0'])
   expect(await bench.read()).toMatchObject({ startOffset: 4, stateBatches: [range(6, 7)] })
+})
+
+test('counts of unfinished records survive late and repeated writes, snapshots and a reload', async () => {
+  const bench = await Bench.start()
+  const write = { stateEpoch: 1, leaderEpoch: 0, startOffset: 9, deliveryCompleteCount: 0 }
+  for (const count of [2, 5, 5, 2, 2]) {
+    const counts = [
+      { reason: 'rejected', count, firstOffset: 0, lastOffset: 8, timeMs: 1 } as const,
+    ]
+    const unfinished = { sinceMs: 1, counts }
+    await done(bench.coordinator.writeState(first, { ...write, stateBatches: [], unfinished }))
+  }
+  await bench.load()
+  const { unknownTaggedFields } = await done(bench.coordinator.readSummary(first, true))
+  expect(unfinishedRecordsTag.decode(unknownTaggedFields!)?.counts).toMatchObject([{ count: 5 }])
 })

@@ -127,8 +127,8 @@ const LEADERLESS_LOG_BYTES = 24 + LOG_END_BYTES
 const TRUNCATION_BYTES_MIN = 26
 
 /**
- * Tagged field in a ListOffsets, DescribeLogDirs or DescribeQuorum request that says the client understands Samsa's tagged fields
- * in the response.
+ * Tagged field in a ListOffsets, DescribeLogDirs, DescribeQuorum, DescribeShareGroupOffsets or ReadShareGroupStateSummary
+ * request that says the client understands Samsa's tagged fields in the response.
  */
 export const detailsRequestTag: SamsaTag<true> = samsaTag<true>(
   () => {},

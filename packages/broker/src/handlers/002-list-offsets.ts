@@ -1,4 +1,4 @@
-import type { Admission, RequestOutcome, Steps } from '@samsa/base'
+import { type Admission, type RequestOutcome, respondWith, type Steps } from '@samsa/base'
 import {
   detailsRequestTag,
   ErrorCode,
@@ -9,6 +9,7 @@ import {
   type ListOffsetsResponse,
   type ListOffsetsResponseTopicPartition,
   replicaLogEndTag,
+  shareStartOffsetsTag,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { admitOnceOpen } from '../handler-support/admit-once-open.ts'
@@ -28,7 +29,7 @@ import {
   replicaLogEnd,
   findReplicaOrError,
 } from '@samsa/replica'
-import { topicResource } from '../security/authorizer.ts'
+import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 const CONSUMER = -1
 /**
@@ -53,12 +54,16 @@ const LEADER_EPOCH_VERSION = 4
  * - Replicas see uncommitted records. Followers also respond to replica id −2 and, for `samsa partition elect`,
  *   report the last leader epoch in their log.
  * - A consumer waits for logs that this node, as their leader, is still opening.
+ * - A broker can send the start offsets of share groups instead of topics: see `LogStartChecks`.
  */
 export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResponse> = {
   api: listOffsetsApi,
   versions: [1, 11],
 
   admit(request, context) {
+    const starts = shareStartOffsetsTag.decode(request.unknownTaggedFields)
+    if (starts !== undefined && context.may('clusterAction', CLUSTER))
+      return respondWith(context.services.logStarts.serve(starts))
     return context.services.replicas.hasOpeningLeaders()
       ? serveOnceOpen(request, context)
       : serve(request, context)

@@ -12,6 +12,7 @@ import {
   type DescribeShareGroupOffsetsResponseGroupTopic,
   describeShareGroupOffsetsResponseGroupTopic,
   describeShareGroupOffsetsResponseGroupTopicPartition,
+  detailsRequestTag,
   ErrorCode,
 } from '@samsa/protocol'
 import { admitInSlices } from '../handler-support/admit-in-slices.ts'
@@ -32,11 +33,12 @@ export const describeShareGroupOffsetsHandler: NodeHandler<
   versions: [0, 1],
 
   admit: admitInSlices(function* (request, context) {
+    const hasDetails = detailsRequestTag.decode(request.unknownTaggedFields) === true
     const seen = new Set<string>()
     const described = yield* mapInSteps(request.groups, (group) => {
       if (seen.has(group.groupId)) return groupError(group.groupId, ErrorCode.INVALID_REQUEST)
       seen.add(group.groupId)
-      return describe(group, context)
+      return describe(group, hasDetails, context)
     })
     return respondWith(
       mapCompletion(yield* collectCompletions(described), (groups) =>
@@ -48,6 +50,7 @@ export const describeShareGroupOffsetsHandler: NodeHandler<
 
 function describe(
   group: DescribeShareGroupOffsetsRequestGroup,
+  hasDetails: boolean,
   context: NodeContext,
 ): MaybeCompletion<DescribeShareGroupOffsetsResponseGroup> {
   const { services } = context
@@ -65,6 +68,7 @@ function describe(
     {
       mayDescribe,
       readEndOffset: (topic, partition) => services.endOffsets.read(topic, partition),
+      checkLogStart: hasDetails ? (start) => services.logStarts.check(start) : undefined,
     },
   )
   return mapCompletion(described, (result) =>

@@ -37,6 +37,7 @@ import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
 import type { Tiering } from '../node/tiering.ts'
 import type { EndOffsets } from '../share/end-offsets.ts'
+import type { LogStartChecks } from '../share/log-start-checks.ts'
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 
 /** Services available to handlers on controller listeners, whether or not the node is also a broker. */
@@ -112,6 +113,7 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly shares: SharePartitions
   /** Looks up the end offsets of partitions at their leaders, for the lag of share groups. */
   readonly endOffsets: Pick<EndOffsets, 'read'>
+  readonly logStarts: Pick<LogStartChecks, 'check' | 'serve'>
   readonly telemetry: Pick<ClientTelemetry, 'push' | 'subscribe'>
   readonly verifier: TransactionVerifier
   readonly topicCreationFailures: TopicCreationFailureLog

@@ -181,6 +181,7 @@ export class BrokerServing {
     reader.subscribe(share.state)
     reader.subscribe(share.deadLetters)
     reader.subscribe(share.partitions)
+    reader.subscribe(share.logStarts)
     reader.subscribe({ name: 'end offsets', publish: () => share.endOffsets.dropFencedBrokers() })
     reader.subscribe(this.#groups)
     reader.subscribe(this.#transactions)
@@ -361,6 +362,7 @@ export class BrokerServing {
       shareCoordinator: this.#share.coordinator,
       shares: this.#share.partitions,
       endOffsets: this.#share.endOffsets,
+      logStarts: this.#share.logStarts,
       telemetry: this.#telemetry,
       verifier: abortingEarlierTransactions(this.#verifier, this.#markerServices),
       isStarting: this.#options.isStarting,

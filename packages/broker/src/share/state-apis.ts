@@ -15,12 +15,14 @@ import {
   decodeShareLogEpochs,
   deleteShareGroupStateApi,
   type DeleteShareGroupStateRequestTopicPartition,
+  detailsRequestTag,
   initializeShareGroupStateApi,
   type InitializeShareGroupStateRequestTopicPartition,
   readShareGroupStateApi,
   type ReadShareGroupStateRequestTopicPartition,
   readShareGroupStateSummaryApi,
   type ReadShareGroupStateSummaryRequestTopicPartition,
+  unfinishedRecordsTag,
   type UnknownTaggedField,
   writeShareGroupStateApi,
   type WriteShareGroupStateRequestTopicPartition,
@@ -78,6 +80,7 @@ export const writeState: StateApi<WriteShareGroupStateRequestTopicPartition, Sha
     coordinator.writeState(id, {
       ...write,
       ...decodeShareLogEpochs(write.unknownTaggedFields),
+      unfinished: unfinishedRecordsTag.decode(write.unknownTaggedFields),
     }),
   fromError: (error) => error,
 }
@@ -93,6 +96,7 @@ export const readSummary: StateApi<
   ShareStateSummary
 > = {
   api: readShareGroupStateSummaryApi,
-  run: (coordinator, id) => coordinator.readSummary(id),
+  run: (coordinator, id, { unknownTaggedFields }) =>
+    coordinator.readSummary(id, detailsRequestTag.decode(unknownTaggedFields)),
   fromError: failedSummary,
 }

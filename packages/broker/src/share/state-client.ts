@@ -20,12 +20,15 @@ import {
 } from '@samsa/coordinator'
 import type { MetadataDelta, MetadataImage, MetadataPublisher, TopicImage } from '@samsa/metadata'
 import {
+  appendUnfinishedTag,
   decodeShareLogEpochs,
+  detailsRequestTag,
   encodeShareLogEpochs,
   ErrorCode,
   errorName,
   SHARE_GROUP_STATE,
   shareCoordinatorKey,
+  unfinishedRecordsTag,
 } from '@samsa/protocol'
 import type { ShareStateStore, ShareStateWrite, StoredShareState } from '@samsa/replica'
 import { BrokerChannel, type BrokerChannelOptions } from '../channel/broker-channel.ts'
@@ -133,6 +136,7 @@ export class ShareStateClient implements ShareStateStore, ShareStateAdmin, Metad
     return this.#call(this.#read, id, { ...entryOf(id), leaderEpoch }).map((stored) => ({
       ...stored,
       ...decodeShareLogEpochs(stored.unknownTaggedFields),
+      unfinished: unfinishedRecordsTag.decode(stored.unknownTaggedFields),
     }))
   }
 
@@ -150,7 +154,7 @@ export class ShareStateClient implements ShareStateStore, ShareStateAdmin, Metad
         deliveryCount: batch.deliveryCount,
         unknownTaggedFields: null,
       })),
-      unknownTaggedFields: encodeShareLogEpochs(write),
+      unknownTaggedFields: appendUnfinishedTag(encodeShareLogEpochs(write), write.unfinished),
     })
   }
 
@@ -158,8 +162,9 @@ export class ShareStateClient implements ShareStateStore, ShareStateAdmin, Metad
     return this.#call(this.#delete, id, entryOf(id), caller)
   }
 
-  readSummary(id: SharePartitionId): Completion<ShareStateSummary> {
-    return this.#call(this.#summary, id, { ...entryOf(id), leaderEpoch: -1 })
+  readSummary(id: SharePartitionId, hasDetails = false): Completion<ShareStateSummary> {
+    const unknownTaggedFields = hasDetails ? detailsRequestTag.encode(true) : null
+    return this.#call(this.#summary, id, { ...entryOf(id), leaderEpoch: -1, unknownTaggedFields })
   }
 
   /** Retries the waiting calls at once if `__share_group_state` has changed, because they may have a new coordinator. */

@@ -40,6 +40,7 @@ import type {
   ShareGroupDescribeResponseGroup,
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
+  ShareStartOffset,
   StreamsGroupDescribeResponseGroup,
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
@@ -89,6 +90,8 @@ export interface ShareOffsetsAccess {
   /** Filters the topics of a request for all topics. The caller must authorize named topics. */
   readonly mayDescribe: (topic: string) => boolean
   readonly readEndOffset: ReadEndOffset
+  /** Set if the client wants Samsa's details. Has the partition leader count the records that were deleted. */
+  readonly checkLogStart?: ((start: ShareStartOffset) => Promise<void>) | undefined
 }
 
 /**

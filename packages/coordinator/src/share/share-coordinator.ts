@@ -16,11 +16,16 @@ import {
   type MetadataPublisher,
 } from '@samsa/metadata'
 import {
+  appendUnfinishedTag,
   type BatchTools,
   encodeShareLogEpochs,
   ErrorCode,
   partitionForGroup,
   SHARE_GROUP_STATE,
+  type ShareStartOffset,
+  shareStateMissingTag,
+  type UnfinishedRange,
+  unfinishedRecordsTag,
   Writer,
 } from '@samsa/protocol'
 import type {
@@ -46,9 +51,11 @@ import {
   buildInitialSnapshot,
   buildSnapshot,
   buildUpdate,
+  findSkipped,
   replaceState,
   type ShareState,
   type StateWrite,
+  unfinishedOf,
   UNKNOWN,
 } from './share-state.ts'
 import { limitExistingGroups } from '../group/group-growth.ts'
@@ -67,6 +74,8 @@ export interface ShareCoordinatorOptions {
   readonly budget: MemoryBudget
   /** Whether this node's replica of a partition, given by name, has lost records before its end, and the loss is not accepted. */
   readonly hasGap?: (partition: string) => boolean
+  /** Called with the records that an offset reset has skipped. */
+  readonly reportUnfinished?: (id: SharePartitionId, range: UnfinishedRange) => void
 }
 
 /** Totals of the writes of partition leaders since the broker started. */
@@ -96,13 +105,16 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
   readonly #clock: Clock
   readonly #growth: GrowthLimit
   readonly #runtime: CoordinatorRuntime<ShareShard>
+  readonly #reportUnfinished: ShareCoordinatorOptions['reportUnfinished']
   #image: MetadataImage = emptyImage
   #partitionsCount: number
   #isClosed = false
 
-  constructor({ clock, wheel, config, logger, tools, budget, hasGap }: ShareCoordinatorOptions) {
+  constructor(options: ShareCoordinatorOptions) {
+    const { clock, wheel, config, logger, tools, budget, hasGap } = options
     let writer: Writer | undefined
     this.#clock = clock
+    this.#reportUnfinished = options.reportUnfinished
     this.#growth = limitExistingGroups(budget.accounts.groups, clock)
     this.#runtime = new CoordinatorRuntime<ShareShard>({
       topic: SHARE_GROUP_STATE,
@@ -176,6 +188,13 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
     }))
   }
 
+  /** Yields the share partitions that this node coordinates. The caller may pause between them. */
+  *startOffsets(): Generator<ShareStartOffset, void> {
+    for (const { state: shard } of this.#runtime.activeShards()) {
+      for (const { base, startOffset } of shard.states.values()) yield { ...base.id, startOffset }
+    }
+  }
+
   /** Returns the `__share_group_state` partition for a key of the form `group:topicId:partition`. */
   partitionFor(key: string): number {
     return partitionForGroup(key, this.#partitionsCount)
@@ -205,7 +224,9 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
       )
         return withoutRecords({ ...SUCCEEDED, errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS })
       const snapshot = buildInitialSnapshot(state, stateEpoch, startOffset, nowMs)
-      return { records: [shard.snapshotRecord(id, snapshot)], response: SUCCEEDED }
+      const skipped = findSkipped(state, startOffset)
+      const onCommitted = (): void => skipped && this.#reportUnfinished?.(id, skipped)
+      return { records: [shard.snapshotRecord(id, snapshot)], response: SUCCEEDED, onCommitted }
     })
   }
 
@@ -220,7 +241,8 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
       if (error !== undefined) return withoutRecords(failedRead(error))
       const { startOffset, stateBatches } = state
       const { stateEpoch } = state.base
-      const unknownTaggedFields = encodeShareLogEpochs(state)
+      const unfinished = state.unfinished?.counts.length === 0 ? undefined : state.unfinished
+      const unknownTaggedFields = appendUnfinishedTag(encodeShareLogEpochs(state), unfinished)
       const response = { ...SUCCEEDED, stateEpoch, startOffset, stateBatches, unknownTaggedFields }
       if (state.leaderEpoch === leaderEpoch) return withoutRecords(response)
       const unchangedState = buildUpdate(state, { ...state, stateEpoch, stateBatches: [] })
@@ -269,16 +291,21 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
   }
 
   /** Handles ReadShareGroupStateSummary. A share partition without state has the start offset −1. */
-  readSummary(id: SharePartitionId): MaybeCompletion<ShareStateSummary> {
-    return this.#run('readShareStateSummary', id, failedSummary, (shard, key) => {
+  readSummary(id: SharePartitionId, hasDetails = false): MaybeCompletion<ShareStateSummary> {
+    return this.#run('readShareStateSummary', id, failedSummary, (shard, key, nowMs) => {
       const error = checkNotNegative(id, 0, 0) ?? this.#checkPartition(id)
       const state = shard.states.get(key)
       if (error !== undefined) return withoutRecords(failedSummary(error))
+      const details = hasDetails && {
+        unknownTaggedFields: state
+          ? unfinishedRecordsTag.encode(unfinishedOf(state, nowMs))
+          : shareStateMissingTag.encode(true),
+      }
       if (state === undefined)
-        return withoutRecords({ ...failedSummary(SUCCEEDED), startOffset: UNKNOWN })
+        return withoutRecords({ ...failedSummary(SUCCEEDED), startOffset: UNKNOWN, ...details })
       const { base, leaderEpoch, startOffset, deliveryCompleteCount } = state
       const summary = { stateEpoch: base.stateEpoch, leaderEpoch, startOffset }
-      return withoutRecords({ ...SUCCEEDED, ...summary, deliveryCompleteCount })
+      return withoutRecords({ ...SUCCEEDED, ...summary, deliveryCompleteCount, ...details })
     })
   }
 

@@ -10,17 +10,24 @@
  * The start offset never falls, except through InitializeShareGroupState or the first write of a leader epoch.
  */
 import {
+  addUnfinished,
+  appendUnfinishedTag,
   decodeShareLogEpochs,
   encodeShareLogEpochs,
   type ShareLogEpochs,
   type ShareSnapshotValue,
   type ShareUpdateValue,
+  type UnfinishedRange,
+  type UnfinishedRecords,
+  unfinishedRecordsTag,
 } from '@samsa/protocol'
 import type { SharePartitionId } from '../group/share/share-state-admin.ts'
 import { mergeStateBatches, type StateBatch, type StoredBatch } from './state-batches.ts'
 
 /** The value of a start offset, leader epoch or delivery complete count that is not known. */
 export const UNKNOWN = -1
+/** The delivery states acknowledged and archived. */
+const COMPLETE_STATES: readonly number[] = [2, 4]
 
 /** A partition leader's change to the state of a share partition. */
 export interface StateWrite extends ShareLogEpochs {
@@ -29,6 +36,7 @@ export interface StateWrite extends ShareLogEpochs {
   readonly startOffset: number
   readonly deliveryCompleteCount: number
   readonly stateBatches: readonly StateBatch[]
+  readonly unfinished?: UnfinishedRecords | undefined
 }
 
 /** The part of a share partition's state that only a snapshot changes. */
@@ -56,6 +64,8 @@ export interface ShareState extends Required<ShareLogEpochs> {
   readonly startOffset: number
   readonly deliveryCompleteCount: number
   readonly stateBatches: StoredBatch[]
+  /** Undefined in a state that Apache Kafka or an earlier version has written. */
+  readonly unfinished: UnfinishedRecords | undefined
 }
 
 /** The share partition that a record belongs to, and the record's offset. */
@@ -83,6 +93,7 @@ export function applySnapshot(
     deliveryCompleteCount: snapshot.deliveryCompleteCount,
     stateBatches: mergeStateBatches([], snapshot.stateBatches, snapshot.startOffset),
     ...decodeShareLogEpochs(snapshot.unknownTaggedFields),
+    unfinished: unfinishedRecordsTag.decode(snapshot.unknownTaggedFields),
   }
 }
 
@@ -108,6 +119,7 @@ export function stateWithoutSnapshot(origin: RecordOrigin, snapshotEpoch: number
     stateBatches: [],
     logEpoch: undefined,
     earlierEpochs: undefined,
+    unfinished: undefined,
   }
 }
 
@@ -125,6 +137,7 @@ export function applyUpdate(before: ShareState, update: ShareUpdateValue): Share
     stateBatches: mergeStateBatches(before.stateBatches, update.stateBatches, startOffset),
     logEpoch,
     earlierEpochs: logEpoch === before.logEpoch ? before.earlierEpochs : undefined,
+    unfinished: unfinishedRecordsTag.decode(update.unknownTaggedFields) ?? before.unfinished,
   }
 }
 
@@ -142,15 +155,57 @@ export function buildUpdate(state: ShareState, write: StateWrite): ShareUpdateVa
     startOffset,
     deliveryCompleteCount: Math.max(countOf(write), countOf(state)),
     stateBatches: mergeStateBatches([], write.stateBatches, startOffset),
-    unknownTaggedFields: encodeShareLogEpochs({ logEpoch }),
+    unknownTaggedFields: appendUnfinishedTag(
+      encodeShareLogEpochs({ logEpoch }),
+      mergeUnfinished(state, write),
+    ),
   }
+}
+
+/** Keeps the higher count of each reason, because a write can be late or repeated. Undefined if nothing changes. */
+function mergeUnfinished(state: ShareState, write: StateWrite): UnfinishedRecords | undefined {
+  if (write.unfinished === undefined || state.unfinished === undefined) return write.unfinished
+  const counts = new Map(state.unfinished.counts.map((it) => [it.reason, it]))
+  const raised = write.unfinished.counts.filter(
+    (it) => it.count > (counts.get(it.reason)?.count ?? 0),
+  )
+  for (const count of raised) counts.set(count.reason, count)
+  return raised.length === 0 ? undefined : { ...state.unfinished, counts: [...counts.values()] }
+}
+
+/** Returns a state's counts. If it has none, counting begins now. */
+export const unfinishedOf = (state: ShareState | undefined, nowMs: number): UnfinishedRecords =>
+  state?.unfinished ?? { sinceMs: nowMs, counts: [] }
+
+/** Finds the incomplete records that a reset to this start offset skips. */
+export function findSkipped(
+  state: ShareState | undefined,
+  startOffset: number,
+): UnfinishedRange | undefined {
+  if (state === undefined || state.startOffset === UNKNOWN) return undefined
+  let count = startOffset - state.startOffset
+  for (const { firstOffset, lastOffset, deliveryState } of state.stateBatches) {
+    if (firstOffset < startOffset && COMPLETE_STATES.includes(deliveryState))
+      count -= Math.min(lastOffset + 1, startOffset) - firstOffset
+  }
+  if (count <= 0) return undefined
+  return { reason: 'reset', count, firstOffset: state.startOffset, lastOffset: startOffset - 1 }
 }
 
 /** Returns the state after a write that holds all of it. Unlike an update, such a write can remove truncated offsets. */
 export function replaceState(state: ShareState, write: StateWrite): ShareState {
   const { startOffset, deliveryCompleteCount, logEpoch, earlierEpochs } = write
   const stateBatches = mergeStateBatches([], write.stateBatches, startOffset)
-  return { ...state, startOffset, deliveryCompleteCount, stateBatches, logEpoch, earlierEpochs }
+  const unfinished = mergeUnfinished(state, write) ?? state.unfinished
+  return {
+    ...state,
+    startOffset,
+    deliveryCompleteCount,
+    stateBatches,
+    logEpoch,
+    earlierEpochs,
+    unfinished,
+  }
 }
 
 /** Builds the snapshot of a state. `createTimestamp` differs from `nowMs` only in the snapshot of an idle partition. */
@@ -168,7 +223,10 @@ export function buildSnapshot(
     createTimestamp,
     writeTimestamp: nowMs,
     stateBatches: state.stateBatches,
-    unknownTaggedFields: encodeShareLogEpochs(state),
+    unknownTaggedFields: appendUnfinishedTag(
+      encodeShareLogEpochs(state),
+      unfinishedOf(state, nowMs),
+    ),
   }
 }
 
@@ -179,6 +237,8 @@ export function buildInitialSnapshot(
   startOffset: number,
   nowMs: number,
 ): ShareSnapshotValue {
+  const skipped = findSkipped(before, startOffset)
+  const unfinished = unfinishedOf(before, nowMs)
   return {
     snapshotEpoch: before === undefined ? 0 : nextSnapshotEpoch(before),
     stateEpoch,
@@ -188,7 +248,9 @@ export function buildInitialSnapshot(
     createTimestamp: nowMs,
     writeTimestamp: nowMs,
     stateBatches: [],
-    unknownTaggedFields: null,
+    unknownTaggedFields: unfinishedRecordsTag.encode(
+      skipped ? addUnfinished(unfinished, skipped, nowMs) : unfinished,
+    ),
   }
 }
 

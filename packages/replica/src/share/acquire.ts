@@ -19,7 +19,7 @@ import {
 export interface BatchOffsets {
   readonly firstOffset: number
   readonly lastOffset: number
-  /** False for a transaction marker, an empty batch, and aborted records that the group must not see. */
+  /** False for a transaction marker, and for aborted records that the group must not see. */
   readonly isDeliverable: boolean
 }
 
@@ -87,13 +87,15 @@ export function acquire<Batch extends BatchOffsets>(
   const acquirer = new Acquirer<Batch>(ranges, params, rules, nowMs)
   let next = read.fromOffset
   for (const batch of read.batches) {
-    if (!batch.isDeliverable) continue
-    if (batch.firstOffset > next) acquirer.skip(next, batch.firstOffset - 1)
+    // The marker after the last acquired record is skipped too. Left unread, it would count once retention deletes it.
+    if (acquirer.isDone && (batch.isDeliverable || next > ranges.endOffset)) break
+    if (batch.firstOffset > next) acquirer.skip(next, batch.firstOffset - 1, 'compacted')
     next = Math.max(next, batch.lastOffset + 1)
-    acquirer.takeFrom(batch, read.logStartOffset)
-    if (acquirer.isDone) break
+    if (batch.isDeliverable) acquirer.takeFrom(batch, read.logStartOffset)
+    else acquirer.skip(batch.firstOffset, batch.lastOffset, null)
   }
-  if (!acquirer.isDone && read.nextOffset > next) acquirer.skip(next, read.nextOffset - 1)
+  if (!acquirer.isDone && read.nextOffset > next)
+    acquirer.skip(next, read.nextOffset - 1, 'compacted')
   ranges.normalize()
   return acquirer
 }
@@ -119,8 +121,8 @@ class Acquirer<Batch extends BatchOffsets> implements Acquisition<Batch> {
     this.#recordsMax = params.isRecordLimit ? params.recordsMax : Infinity
   }
 
-  skip(firstOffset: number, lastOffset: number): void {
-    archive(this.#ranges, firstOffset, lastOffset, AVAILABLE)
+  skip(firstOffset: number, lastOffset: number, reason: 'compacted' | null): void {
+    archive(this.#ranges, firstOffset, lastOffset, AVAILABLE, reason)
     // The start offset may advance now, which makes room for more locks.
     if (this.lock.recordCount === 0) this.#ranges.normalize()
   }

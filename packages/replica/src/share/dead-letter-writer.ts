@@ -1,4 +1,5 @@
 import { backoffMs, type Timer } from '@samsa/base'
+import type { UnfinishedReason } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import { archive } from './record-states.ts'
 import type { ShareEnvironment } from './share-environment.ts'
@@ -72,7 +73,8 @@ export class DeadLetterWriter {
     const { deadLetters } = this.#environment
     const isEnabled = deadLetters.isEnabled(this.#source.key.groupId)
     const writes = letters.map(async (it) => (isEnabled ? deadLetters.write(it) : undefined))
-    void Promise.all(writes).then((failures) => this.#onWritten(letters, failures))
+    const reason = isEnabled ? 'dead-letter' : 'dead-letter-abandoned'
+    void Promise.all(writes).then((failures) => this.#onWritten(letters, failures, reason))
   }
 
   #listPending(): DeadLetters[] {
@@ -88,11 +90,16 @@ export class DeadLetterWriter {
     return letters
   }
 
-  #onWritten(letters: readonly DeadLetters[], failures: readonly (string | undefined)[]): void {
+  #onWritten(
+    letters: readonly DeadLetters[],
+    failures: readonly (string | undefined)[],
+    reason: UnfinishedReason,
+  ): void {
     this.#isWriting = false
     if (this.#isClosed) return
     for (const [index, { firstOffset, lastOffset }] of letters.entries()) {
-      if (failures[index] === undefined) archive(this.#ranges, firstOffset, lastOffset, ARCHIVING)
+      if (failures[index] !== undefined) continue
+      archive(this.#ranges, firstOffset, lastOffset, ARCHIVING, reason)
     }
     this.#ranges.normalize()
     this.#failedLetters = letters.filter((_, index) => failures[index] !== undefined)

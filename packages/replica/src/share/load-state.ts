@@ -1,5 +1,5 @@
 import type { LeaderEpoch } from '@samsa/base'
-import { ErrorCode } from '@samsa/protocol'
+import { addUnfinished, ErrorCode, type UnfinishedRange } from '@samsa/protocol'
 import { codeOfLogFailure } from '../partition/find-partition.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import { EARLIEST, LATEST, lookUpOffset } from '../partition/look-up-offset.ts'
@@ -24,6 +24,9 @@ export interface LoadTarget {
   readonly isClosed: boolean
 }
 
+/** Only the group coordinator knows whether missing state is lost, or has not been initialized yet. */
+const NO_STATE_ADVICE =
+  'if this lasts, "samsa status" shows whether the state is lost, and what to do'
 const NOT_LEADER: ShareResult = { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: null }
 
 /** Makes one attempt to load a share partition's state. On success, the result fits this replica's log and is stored. */
@@ -56,6 +59,14 @@ async function readWithStartOffset(
         'this is normal in a failover; after a restore, see "samsa docs consumer-groups#reset-a-share-group"',
     })
   }
+  if (stored.errorCode === ErrorCode.INVALID_REQUEST) {
+    if (logThrottle.take('no state')) {
+      const fields = { group: key.groupId, partition: replica.name, advice: NO_STATE_ADVICE }
+      logger.log('warn', 'a share group fetches from a partition for which it has no state', fields)
+    }
+    const errorMessage = `The group has no state for this partition; ${NO_STATE_ADVICE}.`
+    return { errorCode: stored.errorCode, errorMessage }
+  }
   if (stored.errorCode !== ErrorCode.NONE || stored.startOffset >= 0) return stored
   return storeFirstOffset(target, stored, environment)
 }
@@ -71,7 +82,7 @@ async function readWithStartOffset(
 async function fitToLog(
   target: LoadTarget,
   stored: StoredShareState,
-  { logger, state }: ShareEnvironment,
+  { clock, logger, reportUnfinished, state }: ShareEnvironment,
 ): Promise<StoredShareState | ShareResult> {
   const { key, leaderEpoch, replica } = target
   const { log } = replica
@@ -82,6 +93,8 @@ async function fitToLog(
   const lastOffset = lastOffsetOf(stored)
   const isUnchanged = lastOffset < endOffset && stored.logEpoch === leaderEpoch
   const kept = truncateState(stored, endOffset)
+  const lost = findTruncated(stored, endOffset)
+  const unfinished = lost && addUnfinished(stored.unfinished, lost, clock.wallMs())
   const { startOffset, deliveryCompleteCount } = new StateRanges(
     kept.startOffset,
     kept.stateBatches,
@@ -93,6 +106,7 @@ async function fitToLog(
     deliveryCompleteCount,
     stateBatches: isUnchanged ? [] : kept.stateBatches,
     logEpoch: leaderEpoch,
+    unfinished,
     ...(isUnchanged ? {} : { earlierEpochs: listEarlierEpochs(log, leaderEpoch) }),
   }
   let result = await state.writeState(key, write).toPromise()
@@ -104,9 +118,24 @@ async function fitToLog(
       endOffset,
       startOffset,
     })
+    if (lost !== undefined) reportUnfinished(key, lost)
     result = await ensureRewound(target, write, endOffset, state)
   }
-  return result.errorCode === ErrorCode.NONE ? kept : result
+  if (result.errorCode !== ErrorCode.NONE) return result
+  return { ...kept, unfinished: unfinished ?? stored.unfinished }
+}
+
+/** Finds the incomplete records that a truncation has removed. Those above the stored state have left no trace. */
+function findTruncated(stored: StoredShareState, endOffset: number): UnfinishedRange | undefined {
+  const ranges = new StateRanges(Math.max(stored.startOffset, endOffset), stored.stateBatches)
+  const count = ranges.endOffset - ranges.startOffset - ranges.completeCount
+  if (count === 0) return undefined
+  return {
+    reason: 'lost',
+    count,
+    firstOffset: ranges.startOffset,
+    lastOffset: ranges.endOffset - 1,
+  }
 }
 
 const lastOffsetOf = ({ startOffset, stateBatches }: StoredShareState): number =>

@@ -9,7 +9,10 @@ export interface ReadBatch extends BatchOffsets {
   readonly end: number
 }
 
-/** Lists the batches of a read from their headers. */
+/**
+ * Lists the batches of a read from their headers. Those that compaction has emptied are left out, like those that it has
+ * removed. A run of transaction markers and aborted batches becomes one entry, so that skipping it takes one step.
+ */
 export function listBatches({ pieces, abortedTransactions }: LogRead): ReadBatch[] {
   const batches: ReadBatch[] = []
   const aborted =
@@ -24,16 +27,21 @@ export function listBatches({ pieces, abortedTransactions }: LogRead): ReadBatch
         aborted
           ?.get(view.producerId)
           ?.some((it) => it.firstOffset <= lastOffset && baseOffset <= it.lastOffset) === true
-      const isDeliverable = !view.isControl && view.recordsCount > 0 && !isAborted
+      const isDeliverable = !view.isControl && !isAborted
+      const isEmptied = isDeliverable && view.recordsCount === 0
+      view.position = endPosition
+      if (isEmptied) continue
+      const previous = isDeliverable ? undefined : batches.at(-1)
+      const isRun = previous?.isDeliverable === false && previous.lastOffset === baseOffset - 1
+      const firstOffset = isRun ? batches.pop()!.firstOffset : baseOffset
       batches.push({
-        firstOffset: baseOffset,
+        firstOffset,
         lastOffset,
         isDeliverable,
         piece,
         start: position,
         end: endPosition,
       })
-      view.position = endPosition
     }
   }
   return batches

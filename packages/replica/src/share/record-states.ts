@@ -13,7 +13,7 @@
  * | acquired | its response is not sent after all | available, with the earlier delivery count |
  * | archiving | its dead letter is written, or the dead-letter queue is removed | archived |
  */
-import { ErrorCode } from '@samsa/protocol'
+import { ErrorCode, type UnfinishedReason } from '@samsa/protocol'
 import { ACCEPT, type Acknowledgement, GAP, REJECT, RELEASE, RENEW } from './acknowledgements.ts'
 import type { ShareResult, StateBatch } from './share-services.ts'
 import {
@@ -56,9 +56,9 @@ export function acknowledge(
   for (const { firstOffset, lastOffset, type } of acknowledgements) {
     for (const range of ranges.isolate(firstOffset, lastOffset)) {
       if (type === ACCEPT) unlock(range, ACKNOWLEDGED)
-      else if (type === GAP) unlock(range, ARCHIVED)
-      else if (type === RELEASE) release(range, rules)
-      else if (type === REJECT) giveUp(range, rules, true)
+      else if (type === GAP) archiveRange(ranges, range, 'compacted')
+      else if (type === RELEASE) release(ranges, range, rules)
+      else if (type === REJECT) giveUp(ranges, range, rules, true)
       else range.lock = { memberId, expiresMs, recordCount: range.lock!.recordCount }
     }
   }
@@ -116,7 +116,7 @@ export function releaseLocks(
   for (const range of ranges.all) {
     if (range.lock === undefined || !isSelected(range.lock)) continue
     count += sizeOf(range)
-    release(range, rules)
+    release(ranges, range, rules)
   }
   if (count > 0) ranges.normalize()
   return count
@@ -133,15 +133,19 @@ export function cancelAcquisition(ranges: StateRanges, lock: Lock): void {
   ranges.normalize()
 }
 
-/** Archives those of the offsets that are in the given state. The caller must normalize the ranges afterwards. */
+/**
+ * Archives those of the offsets that are in the given state. The reason is null for offsets that the group was never
+ * meant to get. The caller must normalize the ranges afterwards.
+ */
 export function archive(
   ranges: StateRanges,
   firstOffset: number,
   lastOffset: number,
   state: typeof AVAILABLE | typeof ARCHIVING,
+  reason: UnfinishedReason | null,
 ): void {
   for (const range of ranges.isolate(firstOffset, lastOffset)) {
-    if (range.state === state) unlock(range, ARCHIVED)
+    if (range.state === state) archiveRange(ranges, range, reason)
   }
 }
 
@@ -173,16 +177,35 @@ export function restoreChanges(ranges: StateRanges, changes: readonly StateBatch
   ranges.normalize()
 }
 
-function release(range: StateRange, rules: DeliveryRules): void {
-  if (range.deliveryCount >= rules.deliveryCountLimit) return giveUp(range, rules, false)
+function release(ranges: StateRanges, range: StateRange, rules: DeliveryRules): void {
+  if (range.deliveryCount >= rules.deliveryCountLimit) return giveUp(ranges, range, rules, false)
   const { recordCount } = range.lock!
   unlock(range, AVAILABLE)
   range.lastDeliverySize = recordCount
 }
 
-function giveUp(range: StateRange, rules: DeliveryRules, isRejected: boolean): void {
-  unlock(range, rules.hasDeadLetterQueue ? ARCHIVING : ARCHIVED)
-  range.isRejected = isRejected && rules.hasDeadLetterQueue
+function giveUp(
+  ranges: StateRanges,
+  range: StateRange,
+  rules: DeliveryRules,
+  isRejected: boolean,
+): void {
+  if (!rules.hasDeadLetterQueue)
+    return archiveRange(ranges, range, isRejected ? 'rejected' : 'delivery-limit')
+  unlock(range, ARCHIVING)
+  range.isRejected = isRejected
+}
+
+/** The only transition to archived, so that no record leaves its group without a reason. */
+function archiveRange(
+  ranges: StateRanges,
+  range: StateRange,
+  reason: UnfinishedReason | null,
+): void {
+  const { firstOffset, lastOffset } = range
+  unlock(range, ARCHIVED)
+  if (reason !== null)
+    ranges.onUnfinished?.({ reason, count: sizeOf(range), firstOffset, lastOffset })
 }
 
 function unlock(range: StateRange, state: number): void {

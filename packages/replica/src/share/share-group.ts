@@ -79,6 +79,12 @@ export class LocalShareGroup implements PartitionGroup {
     } else if (this.sessions.size === 0) closePartition(partition)
   }
 
+  /** Moves a share partition past deleted records. Without sessions, it is loaded only for that. */
+  async skipDeleted(replica: LocalPartition): Promise<void> {
+    await this.open(replica)?.skipDeleted()
+    this.#reportIfEmpty()
+  }
+
   closePartitions(): void {
     for (const partition of [...this.partitions.values()]) closePartition(partition)
   }

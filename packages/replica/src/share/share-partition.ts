@@ -81,6 +81,8 @@ export class SharePartition extends Watcher {
   /** The oldest incomplete record, and since when that has been so. */
   #oldestOffset = -1
   #oldestSinceMs = 0
+  /** Resolves after the first attempt to load the state, whatever its result. */
+  readonly #firstLoad: Promise<void>
 
   constructor(
     groupId: string,
@@ -95,7 +97,7 @@ export class SharePartition extends Watcher {
     this.#group = group
     this.#environment = environment
     replica.watchers.add(this)
-    void this.#load(environment.clock.monotonicMs(), 0)
+    this.#firstLoad = this.#load(environment.clock.monotonicMs(), 0)
   }
 
   get rules(): GroupRules {
@@ -181,6 +183,11 @@ export class SharePartition extends Watcher {
       range.isRejected = range.deliveryCount < this.rules.deliveryCountLimit
     }
     const writer = new StateWriter(this, ranges, stored, this.#environment)
+    ranges.onUnfinished = (range) => {
+      // Without compaction, only a lost segment or a restore leaves a gap between a log's offsets.
+      const isLost = range.reason === 'compacted' && !this.replica.log.config.isCompacted
+      writer.countUnfinished(isLost ? { ...range, reason: 'lost' } : range)
+    }
     this.#active = { ranges, writer }
     writer.start(attemptMs)
     this.onChange()
@@ -192,6 +199,16 @@ export class SharePartition extends Watcher {
    */
   verify(isNewSession: boolean): void {
     this.#active?.writer.verifyIfDue(isNewSession, this.#wakeLater)
+  }
+
+  /** Archives the records below the log start offset without waiting for a fetch, and makes one attempt to store that. */
+  async skipDeleted(): Promise<void> {
+    await this.#firstLoad
+    if (this.closeUnlessLeading()) return
+    if (this.#active === undefined) return this.#group.onSettled(this)
+    this.#followLogStart()
+    const { writer } = this.#active
+    await new Promise((resolve) => writer.store(resolve))
   }
 
   /** Returns false if a write must first show that this is still the leader. Waiters are woken once it is stored. */
@@ -239,7 +256,8 @@ export class SharePartition extends Watcher {
   }
 
   #skipEmpty(fromOffset: number, nextOffset: number): void {
-    if (nextOffset > fromOffset) this.#archiveMissing(fromOffset, nextOffset - 1)
+    this.#followLogStart()
+    if (nextOffset > fromOffset) this.#archiveMissing(fromOffset, nextOffset - 1, 'compacted')
     else this.#pause(READ_RETRY_MS)
   }
 
@@ -253,9 +271,9 @@ export class SharePartition extends Watcher {
     this.#wakeLater()
   }
 
-  #archiveMissing(firstOffset: number, lastOffset: number): void {
+  #archiveMissing(firstOffset: number, lastOffset: number, reason: 'compacted' | 'deleted'): void {
     const { ranges, writer } = this.#active!
-    archive(ranges, firstOffset, lastOffset, AVAILABLE)
+    archive(ranges, firstOffset, lastOffset, AVAILABLE, reason)
     ranges.normalize()
     writer.store()
   }
@@ -356,7 +374,7 @@ export class SharePartition extends Watcher {
   #followLogStart(): void {
     const { nextOffset } = this.#active!.ranges
     const { logStartOffset } = this.replica.log
-    if (nextOffset < logStartOffset) this.#archiveMissing(nextOffset, logStartOffset - 1)
+    if (nextOffset < logStartOffset) this.#archiveMissing(nextOffset, logStartOffset - 1, 'deleted')
   }
 
   #noteOldest(): void {

@@ -14,6 +14,7 @@ import {
   type ShareFetchRequest,
   type ShareFetchResponse,
   shareFetchResponse,
+  type ShareStartOffset,
 } from '@samsa/protocol'
 import { fetchLimitsOf } from '../fetch/fetch-limits.ts'
 import type { Requester } from '../requester.ts'
@@ -95,10 +96,14 @@ export class SharePartitions implements MetadataPublisher {
     return sessions.reduce((count, { fetch }) => count + Number(fetch !== undefined), 0)
   }
 
+  get #isEnabled(): boolean {
+    return (this.#image.features.levels.get(SHARE_VERSION) ?? 0) > 0
+  }
+
   publish({ configs, featuresChanged }: MetadataDelta, image: MetadataImage): void {
     this.#image = image
     if (this.#groups.size === 0 || (configs.length === 0 && !featuresChanged)) return
-    if ((image.features.levels.get(SHARE_VERSION) ?? 0) === 0) return this.close()
+    if (!this.#isEnabled) return this.close()
     for (const group of this.#groups.values()) {
       group.rules = this.#rulesOf(group.id)
       for (const partition of group.partitions.values()) partition.onChange()
@@ -179,6 +184,17 @@ export class SharePartitions implements MetadataPublisher {
     return done
   }
 
+  /** Moves a share partition that this node leads to the log start offset, if its stored start offset is below that. */
+  async skipDeleted({ groupId, topicId, partition, startOffset }: ShareStartOffset): Promise<void> {
+    const replica = this.#environment.replicas.topicById(topicId)?.partitions[partition]
+    if (replica?.errorCode !== ErrorCode.NONE || !this.#isEnabled) return
+    // A share partition without a start offset must get it from the first fetch.
+    if (startOffset < 0 || startOffset >= replica.log.logStartOffset) return
+    // Closing a share partition of an earlier leader epoch can remove its group, so that comes first.
+    this.#groups.get(groupId)?.find(replica)
+    await this.#openGroup(groupId).skipDeleted(replica)
+  }
+
   /** Describes the share partitions that are loaded. */
   describe(): SharePartitionStatus[] {
     const partitions = this.#groups.values().flatMap((group) => group.partitions.values())
@@ -220,22 +236,27 @@ export class SharePartitions implements MetadataPublisher {
 
   /** A member that replaces its session keeps its locks. */
   #openSession({ groupId, memberId }: ShareMember): OpenSession | number {
-    let group = this.#groups.get(groupId)
-    const replaced = group?.sessions.get(memberId)
+    const replaced = this.#groups.get(groupId)?.sessions.get(memberId)
     const sessionsMax = this.#config.number('group.share.max.share.sessions')
     if (replaced === undefined && this.sessionCount >= sessionsMax)
       return ErrorCode.SHARE_SESSION_LIMIT_REACHED
+    const group = this.#openGroup(groupId)
+    const session = new ShareSession(memberId)
+    group.sessions.set(memberId, session)
+    this.sessionCount++
+    if (replaced !== undefined) this.#forget(replaced)
+    return { group, session }
+  }
+
+  #openGroup(groupId: string): LocalShareGroup {
+    let group = this.#groups.get(groupId)
     if (group === undefined) {
       group = new LocalShareGroup(groupId, this.#rulesOf(groupId), this.#environment, (empty) => {
         if (this.#groups.get(groupId) === empty) this.#groups.delete(groupId)
       })
       this.#groups.set(groupId, group)
     }
-    const session = new ShareSession(memberId)
-    group.sessions.set(memberId, session)
-    this.sessionCount++
-    if (replaced !== undefined) this.#forget(replaced)
-    return { group, session }
+    return group
   }
 
   #continueSession({ groupId, memberId }: ShareMember, epoch: number): OpenSession | number {

@@ -1,6 +1,6 @@
 /** What share partitions need from the rest of the node: the share coordinator and the dead-letter queues. */
 import type { Completion, LeaderEpoch, Uuid } from '@samsa/base'
-import type { ShareLogEpochs } from '@samsa/protocol'
+import type { ShareLogEpochs, UnfinishedRecords } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 
 export interface SharePartitionKey {
@@ -27,6 +27,7 @@ export interface StoredShareState extends ShareResult, ShareLogEpochs {
   /** The first offset whose delivery is not complete; −1 until a partition leader has applied the reset policy. */
   readonly startOffset: number
   readonly stateBatches: readonly StateBatch[]
+  readonly unfinished?: UnfinishedRecords | undefined
 }
 
 export interface ShareSummary extends ShareResult {
@@ -44,6 +45,8 @@ export interface ShareStateWrite extends ShareLogEpochs {
   readonly deliveryCompleteCount: number
   /** The ranges that have changed, in offset order and without overlaps. */
   readonly stateBatches: readonly StateBatch[]
+  /** The totals, if they have changed. A write may be repeated, so it cannot hold increments. */
+  readonly unfinished?: UnfinishedRecords | undefined
 }
 
 /**

@@ -1,4 +1,5 @@
 import { assert } from '@samsa/base'
+import type { UnfinishedRange } from '@samsa/protocol'
 import type { StateBatch } from './share-services.ts'
 
 /** The delivery states of a record, with the codes that the share coordinator stores. */
@@ -55,6 +56,8 @@ export class StateRanges {
   /** The number of complete offsets above the start offset, as of the last `normalize`. */
   completeCount = 0
   readonly all: StateRange[] = []
+  /** Called for the records that are archived, except for transaction markers and aborted records. */
+  onUnfinished: ((range: UnfinishedRange) => void) | undefined
 
   /** Offsets between the stored ranges were acquired under an earlier leader or never, so they are available. */
   constructor(startOffset: number, stored: readonly StateBatch[]) {

@@ -1,5 +1,11 @@
 import { backoffMs, type LeaderEpoch, type Timer } from '@samsa/base'
-import { ErrorCode, errorName } from '@samsa/protocol'
+import {
+  addUnfinished,
+  ErrorCode,
+  errorName,
+  type UnfinishedRange,
+  type UnfinishedRecords,
+} from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import { DeadLetterWriter } from './dead-letter-writer.ts'
 import { clientErrorOf, isTemporary } from './load-state.ts'
@@ -61,6 +67,8 @@ export class StateWriter {
   /** When the last stored write was sent. No later leader had read the state then, or the write would be fenced. */
   #confirmedMs = -Infinity
   #confirmed: Progress
+  #unfinished: UnfinishedRecords | undefined
+  #storedUnfinished: UnfinishedRecords | undefined
   #isDue = false
   #writeFailures = 0
   #writeRetry: Timer | undefined
@@ -76,13 +84,15 @@ export class StateWriter {
   constructor(
     owner: WriterOwner,
     ranges: StateRanges,
-    { stateEpoch, startOffset }: StoredShareState,
+    { stateEpoch, startOffset, unfinished }: StoredShareState,
     environment: ShareEnvironment,
   ) {
     this.#owner = owner
     this.#ranges = ranges
     this.#stateEpoch = stateEpoch
     this.#confirmed = { startOffset, deliveryCompleteCount: 0 }
+    this.#unfinished = unfinished
+    this.#storedUnfinished = unfinished
     this.#environment = environment
     this.#deadLetters = new DeadLetterWriter(owner, ranges, this, environment)
   }
@@ -106,6 +116,12 @@ export class StateWriter {
   /** Whether every change is stored and no dead letter is pending. */
   get isIdle(): boolean {
     return !this.#isDue && this.#inFlight === undefined && this.#deadLetters.isIdle
+  }
+
+  /** Counts archived records. The count is in the same write as their state, so a failover keeps both or neither. */
+  countUnfinished(range: UnfinishedRange): void {
+    this.#unfinished = addUnfinished(this.#unfinished, range, this.#environment.clock.wallMs())
+    this.#environment.reportUnfinished(this.#owner.key, range)
   }
 
   /** Stores the current state, together with all other changes of this event loop turn. */
@@ -229,6 +245,7 @@ export class StateWriter {
       deliveryCompleteCount: ranges.deliveryCompleteCount,
       stateBatches,
       logEpoch: leaderEpoch,
+      unfinished: this.#unfinished === this.#storedUnfinished ? undefined : this.#unfinished,
     }
     this.#environment.state.writeState(key, write).whenSettled(
       (result) => this.#written(result, write),
@@ -246,6 +263,7 @@ export class StateWriter {
     if (isStored) {
       this.#confirmedMs = this.#sentMs
       this.#confirmed = write
+      this.#storedUnfinished = write.unfinished ?? this.#storedUnfinished
       this.#writeFailures = 0
       this.#deadLetters.write()
       if (this.#isDue) this.#write()

@@ -157,7 +157,7 @@ describe('acquiring', () => {
     const partition = new Partition([batch(0, 9), batch(50, 59)], { recordLocksMax: 10 })
     partition.fetch()
     partition.logStartOffset = 52
-    archive(partition.ranges, 0, 51, AVAILABLE)
+    archive(partition.ranges, 0, 51, AVAILABLE, 'deleted')
     partition.ranges.normalize()
     expect(partition.ranges.startOffset).toBe(0)
     expect(partition.fetch()).toBe('52-59x1')

@@ -2,6 +2,7 @@ import type { StatePartitionStatus } from '@samsa/coordinator'
 import { SHARE_GROUP_STATE } from '@samsa/protocol'
 import type { SharePartitionStatus } from '@samsa/replica'
 import type { DeadLetterCounts } from '../../share/dead-letter-queues.ts'
+import type { UnfinishedTotal } from '../../share/unfinished-reports.ts'
 import { type MetricsSection, section, unlabeledSection } from '../section.ts'
 
 const COORDINATOR = 'kafka_server_share_coordinator_metrics'
@@ -74,6 +75,20 @@ const partitionsSection: MetricsSection = section<SharePartitionStatus>({
       type: 'gauge',
       help: 'Records that members of the share group have acquired and not yet acknowledged.',
       read: ({ acquiredRecords }) => acquiredRecords,
+    },
+  ],
+})
+
+const unfinishedSection: MetricsSection = section<UnfinishedTotal>({
+  labels: ['group', 'topic', 'reason'],
+  labelsOf: ({ group, topic, reason }) => [group, topic, reason],
+  rows: ({ node }) => node.serving?.share.unfinished.totals ?? [],
+  families: [
+    {
+      name: 'samsa_share_unfinished_records_total',
+      type: 'counter',
+      help: 'Records that left the share group unfinished since the broker started.',
+      read: ({ count }) => count,
     },
   ],
 })
@@ -165,6 +180,7 @@ export const shareSections: readonly MetricsSection[] = [
   leaderSection,
   acknowledgementsSection,
   partitionsSection,
+  unfinishedSection,
   deadLettersSection,
   coordinatorSection,
   statePartitionsSection,

@@ -30,7 +30,7 @@ import type { GroupRouter } from './group-router.ts'
 export function routeDescribeShareOffsets(
   router: GroupRouter,
   { groupId, topics }: DescribeShareGroupOffsetsRequestGroup,
-  { mayDescribe, readEndOffset }: ShareOffsetsAccess,
+  { mayDescribe, ...leaders }: ShareOffsetsAccess,
 ): MaybeCompletion<DescribeShareGroupOffsetsResponseGroup> {
   const errorResponse = (errorCode: number): DescribeShareGroupOffsetsResponseGroup =>
     describeShareGroupOffsetsResponseGroup({ groupId, errorCode })
@@ -48,7 +48,7 @@ export function routeDescribeShareOffsets(
   const sources = {
     topics: router.environment.image.topics,
     shareState: router.shareState,
-    readEndOffset,
+    ...leaders,
   }
   return toCompletion(readShareOffsets(sources, groupId, requested)).map((results) =>
     describeShareGroupOffsetsResponseGroup({ groupId, topics: results }),

@@ -99,26 +99,31 @@ export async function deleteShareOffsets(
 }
 
 /** Covers all partitions of the topic, because `deleting` does not list them. Deleting missing state succeeds. */
-function deleteTopicState(
+async function deleteTopicState(
   shard: GroupShard,
   groupId: string,
-  { id, partitions }: TopicImage,
+  { id, name, partitions }: TopicImage,
 ): Promise<Rejection | undefined> {
   // A share coordinator that does not know the partition has no state for it either.
   const ignoreUnknown = (result: ShareStateResult): ShareStateResult =>
     result.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
       ? { errorCode: ErrorCode.NONE, errorMessage: null }
       : result
-  return findFailure(
+  const failure = await findFailure(
     partitions.map((_, partition) =>
       shard.shareState.deleteState({ groupId, topicId: id, partition }, shard).map(ignoreUnknown),
     ),
   )
+  if (failure === undefined) {
+    const message = "deleted a share group's offsets, and with them its list of unfinished records"
+    shard.logger.log('info', message, { group: groupId, topic: name })
+  }
+  return failure
 }
 
 /** Returns the record that removes deleted topics from a share group's state partitions, if it has any of them. */
 export function forgetShareTopics(
-  { writer }: GroupShard,
+  { logger, writer }: GroupShard,
   group: ShareGroup,
   topicIds: ReadonlySet<Uuid>,
 ): CoordinatorRecord[] {
@@ -129,6 +134,12 @@ export function forgetShareTopics(
       .some((topicId) => topicIds.has(topicId))
   )
     return []
+  const topics = [...state.initialized].flatMap(([id, { name }]) => (topicIds.has(id) ? name : []))
+  if (topics.length > 0) {
+    const message =
+      'topics of a share group were deleted, with any records that it had not finished'
+    logger.log('info', message, { group: group.groupId, topics: topics.join(', ') })
+  }
   const rest = keepTopics(state, (topicId) => !topicIds.has(topicId))
   return [new ShareRecords(group.groupId, writer).statePartitions(rest)]
 }

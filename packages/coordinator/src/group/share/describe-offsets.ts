@@ -7,14 +7,13 @@ import {
   describeShareGroupOffsetsResponseGroupTopicPartition,
   ErrorCode,
 } from '@samsa/protocol'
-import type { ReadEndOffset } from '../group-coordinator.ts'
+import type { ShareOffsetsAccess } from '../group-coordinator.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import type { ShareStateAdmin } from './share-state-admin.ts'
 
-export interface ShareOffsetSources {
+export interface ShareOffsetSources extends Omit<ShareOffsetsAccess, 'mayDescribe'> {
   readonly topics: TopicsImage
   readonly shareState: ShareStateAdmin
-  readonly readEndOffset: ReadEndOffset
 }
 
 export interface RequestedTopic {
@@ -78,17 +77,20 @@ export function readShareOffsets(
 }
 
 async function readPartition(
-  { shareState, readEndOffset }: ShareOffsetSources,
+  { shareState, readEndOffset, checkLogStart }: ShareOffsetSources,
   groupId: string,
   topic: TopicImage,
   partition: number,
 ): Promise<PartitionOffset> {
-  const summary = await shareState
-    .readSummary({ groupId, topicId: topic.id, partition })
-    .toPromise()
+  const id = { groupId, topicId: topic.id, partition }
+  let summary = await shareState.readSummary(id).toPromise()
+  if (checkLogStart !== undefined && summary.errorCode === ErrorCode.NONE) {
+    await checkLogStart({ ...id, startOffset: summary.startOffset })
+    summary = await shareState.readSummary(id, true).toPromise()
+  }
   if (summary.errorCode !== ErrorCode.NONE) return noOffset(partition)
-  const { startOffset, leaderEpoch, deliveryCompleteCount } = summary
-  const result = { ...noOffset(partition), startOffset, leaderEpoch }
+  const { startOffset, leaderEpoch, deliveryCompleteCount, unknownTaggedFields = null } = summary
+  const result = { ...noOffset(partition), startOffset, leaderEpoch, unknownTaggedFields }
   if (startOffset === UNKNOWN || deliveryCompleteCount === UNKNOWN) return result
   const { errorCode, offset: endOffset } = await readEndOffset(topic.name, partition)
   if (errorCode === ErrorCode.NONE)

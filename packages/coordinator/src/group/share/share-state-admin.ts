@@ -1,4 +1,5 @@
 import type { Completion, Uuid } from '@samsa/base'
+import type { UnknownTaggedField } from '@samsa/protocol'
 
 export interface SharePartitionId {
   readonly groupId: string
@@ -16,6 +17,8 @@ export interface ShareStateSummary extends ShareStateResult {
   readonly leaderEpoch: number
   readonly startOffset: number
   readonly deliveryCompleteCount: number
+  /** Samsa's details, if they were requested: the unfinished records, or that there is no state. */
+  readonly unknownTaggedFields?: UnknownTaggedField[] | null
 }
 
 /**
@@ -39,5 +42,5 @@ export interface ShareStateAdmin {
     caller: StateCaller,
   ): Completion<ShareStateResult>
   deleteState(id: SharePartitionId, caller: StateCaller): Completion<ShareStateResult>
-  readSummary(id: SharePartitionId): Completion<ShareStateSummary>
+  readSummary(id: SharePartitionId, hasDetails?: boolean): Completion<ShareStateSummary>
 }
