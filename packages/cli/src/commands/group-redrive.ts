@@ -89,10 +89,11 @@ type Options = ValuesOf<typeof redriveOptions>
 export const groupRedriveCommand: Command = command({
   words: { group: groupWord },
   options: redriveOptions,
-  notes: `Appends each record to its original partition again, so every other group of the topic also gets it again. The new
-record has the current time, and the headers __dlq.redrive.group and __dlq.redrive.offset. It is read from the topic; if
-it was deleted there, the dead letter's copy is sent, and without a copy it is reported as gone. So is a record
-without a copy that is over 10 s newer than its dead letter, because the topic has probably been recreated.
+  notes: `Appends each record to its original partition again, so other groups also get it again; only their samsa/queue
+workers skip it. The new record has the current time, and the headers __dlq.redrive.group, __dlq.redrive.topic and
+__dlq.redrive.offset. It is read from the topic; if it was deleted there, the dead letter's copy is sent, and without a
+copy it is reported as gone. So is a record without a copy that is over 10 s newer than its dead letter, because the
+topic has probably been recreated.
 
 A record is sent only once: the command lists what it has sent in a topic that it creates, named like the dead-letter
 topic plus ".redriven". Ctrl-C is safe. After a kill or a timeout, the next run may repeat up to 500 records.
@@ -224,7 +225,7 @@ async function warnOfEffects(terminal: Terminal, admin: Admin, report: Report): 
   if (topics.length === 0) return
   const verb = report.isDryRun ? 'would' : 'will'
   terminal.printMessage(
-    `Every other group that reads ${topics.join(', ')} ${verb} get these records again.`,
+    `Every other group that reads ${topics.join(', ')} ${verb} get these records again; only samsa/queue workers skip them.`,
   )
   const { findCompacted } = await import('@samsa/client/redrive')
   for (const topic of await findCompacted(admin, topics))

@@ -7,6 +7,7 @@ import {
   findShareGroups,
   formatMissingGroup,
 } from '../checks/index.ts'
+import { defaultGroupOf, nameQueueTopics } from '../queue/queue-topics.ts'
 import { RedriveError, valueOrThrow } from './errors.ts'
 
 /** Describes the topic with a group's dead letters: the one that the user names, or else the group's own. */
@@ -18,12 +19,26 @@ export async function findDeadLetterTopic(
   const what = `cannot read the configs of group ${groupId}`
   const name = given ?? valueOrThrow(what, await fetchDeadLetterTopic(admin, groupId))
   if (name === null) {
+    const advice = await adviseQueueRetry(admin, groupId)
     throw new RedriveError(
-      `group ${escapeUnprintable(groupId)} has no dead-letter topic: its config ${DEAD_LETTER_TOPIC_KEY} is not set. To read one that it had earlier, use --from TOPIC.`,
+      `group ${escapeUnprintable(groupId)} has no dead-letter topic: its config ${DEAD_LETTER_TOPIC_KEY} is not set.${advice} To read a dead-letter topic that it had earlier, use --from TOPIC.`,
     )
   }
   const outcome = (await admin.describeTopics([name])).get(name)!
   return valueOrThrow(`cannot read dead-letter topic ${name}`, outcome)
+}
+
+/** A group belongs to a queue if it has the queue's default name, or a topic of failed jobs. Empty for other groups. */
+async function adviseQueueRetry(admin: Admin, groupId: string): Promise<string> {
+  const offsets = (await admin.listShareGroupOffsets([groupId])).get(groupId)!
+  for (const topic of new Set(offsets.ok ? offsets.value.map((it) => it.topic) : [])) {
+    const isDefault = groupId === defaultGroupOf(topic)
+    const { failed } = nameQueueTopics(topic, groupId)
+    if (!isDefault && !(await admin.describeTopics([failed])).get(failed)!.ok) continue
+    const option = isDefault ? '' : ` --group ${escapeUnprintable(groupId)}`
+    return ` To retry the failed jobs of its samsa/queue workers, run "samsa queue retry ${topic}${option}".`
+  }
+  return ''
 }
 
 /** Describes the topics that a redrive may write to: those that the user names, or else those that the group consumes. */

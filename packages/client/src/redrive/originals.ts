@@ -1,9 +1,9 @@
 import { partitionNameOf } from '@samsa/base'
-import { ErrorCode } from '@samsa/protocol'
+import { CODEC_NONE, ErrorCode } from '@samsa/protocol'
 import { ClientError, type ConsumedRecord } from '../index.ts'
 import { RedriveError } from './errors.ts'
 import type { DeadLetter } from './dead-letter.ts'
-import type { PageReader, Source } from './page-reader.ts'
+import type { PageReader, PageRecord, Source } from './page-reader.ts'
 
 /** How far a producer's clock may be ahead of the broker's. */
 const CLOCK_SKEW_MS_MAX = 10_000
@@ -12,7 +12,7 @@ const CLOCK_SKEW_MS_MAX = 10_000
 export type Content = Pick<ConsumedRecord, 'key' | 'value' | 'headers'>
 
 export type Found =
-  | { readonly from: 'original' | 'copy'; readonly content: Content }
+  | { readonly from: 'original' | 'copy'; readonly content: Content; readonly codec: number }
   | { readonly from: 'nowhere' }
 
 /**
@@ -25,7 +25,7 @@ export async function* findRecords(
   letters: readonly DeadLetter[],
 ): AsyncGenerator<readonly [DeadLetter, Found], void> {
   const { start, stable, end } = await reader.bounds(source)
-  let records = new Map<number, ConsumedRecord>()
+  let records = new Map<number, PageRecord>()
   let nextOffset = start
   for (const letter of letters.toSorted((one, other) => one.offset - other.offset)) {
     const { offset, copy } = letter
@@ -53,7 +53,7 @@ export async function* findRecords(
  * Dead letters have no topic ID, so the offset may belong to a recreated topic. A record is not the original if it
  * differs from the dead letter's copy or, without a copy, if it is newer than the dead letter.
  */
-function choose({ copy, timeMs }: DeadLetter, original: ConsumedRecord | undefined): Found {
+function choose({ copy, timeMs }: DeadLetter, original: PageRecord | undefined): Found {
   const isSame = (one: Uint8Array | null, other: Uint8Array | null): boolean =>
     one === null || other === null ? one === other : Buffer.compare(one, other) === 0
   if (original !== undefined) {
@@ -61,11 +61,11 @@ function choose({ copy, timeMs }: DeadLetter, original: ConsumedRecord | undefin
       copy === undefined
         ? original.timestamp <= timeMs + CLOCK_SKEW_MS_MAX
         : isSame(copy.key, original.key) && isSame(copy.value, original.value)
-    if (isOriginal) return { from: 'original', content: detach(original) }
+    if (isOriginal) return { from: 'original', content: detach(original), codec: original.codec }
   }
   return copy === undefined
     ? { from: 'nowhere' }
-    : { from: 'copy', content: { ...copy, headers: [] } }
+    : { from: 'copy', content: { ...copy, headers: [] }, codec: CODEC_NONE }
 }
 
 /** Copies a record, which would otherwise keep its whole Fetch response or decompressed batch in memory. */

@@ -16,8 +16,13 @@ export interface Source extends TopicPartition {
   readonly topicId: Uuid
 }
 
+export interface PageRecord extends ConsumedRecord {
+  /** The compression codec of the record's batch. */
+  readonly codec: number
+}
+
 export interface Page {
-  readonly records: readonly ConsumedRecord[]
+  readonly records: readonly PageRecord[]
   /** The offset after all that was read. Offsets below it without a record are deleted, aborted or markers. */
   readonly nextOffset: number
 }
@@ -92,9 +97,17 @@ export class PageReader {
 }
 
 function toPage(source: Source, result: Extract<ReadResult, { endOffset: number }>): Page {
-  const records: ConsumedRecord[] = []
+  const records: PageRecord[] = []
+  const batches = Array.from(result.batches(), ({ batch }) => ({
+    end: batch.nextOffset,
+    codec: batch.codec,
+  }))
+  let index = 0
   const { offset: nextOffset } = result.visit({
-    onRecord: (record) => records.push(record) > 0,
+    onRecord: (record) => {
+      while (index + 1 < batches.length && record.offset >= batches[index]!.end) index++
+      return records.push({ ...record, codec: batches[index]!.codec }) > 0
+    },
     onCorruptBatch: (offset, _, reason) => {
       throw new RedriveError(
         `${partitionNameOf(source)} has a corrupt batch at offset ${offset}: ${reason}`,

@@ -1,17 +1,19 @@
 import { formatCount, partitionNameOf } from '@samsa/base'
+import { CODEC_NONE } from '@samsa/protocol'
 import {
   type Admin,
   ClientError,
   type ConsumedRecord,
-  Producer,
   type ProducerOptions,
   type ProducerRecord,
   type TopicDescription,
 } from '../index.ts'
+import { isCausedByRecord, isTooLarge } from '../producer/produce-outcome.ts'
 import { RedriveError, RedriveLimitError } from './errors.ts'
 import { type DeadLetter, parseDeadLetter, toText } from './dead-letter.ts'
 import { type Content, findRecords } from './originals.ts'
 import { PageReader, type Source } from './page-reader.ts'
+import { RecordSender, type RecordWithCodec } from './record-sender.ts'
 import { type LogScope, RedriveLog } from './redrive-log.ts'
 import { Tally } from './tally.ts'
 
@@ -19,8 +21,8 @@ import { Tally } from './tally.ts'
 const CHUNK_RECORDS_MAX = 500
 const CHUNK_BYTES_MAX = 8 * 1024 * 1024
 const PASS_RECORDS_MAX = 5_000_000
-const GROUP_HEADER = '__dlq.redrive.group'
-const OFFSET_HEADER = '__dlq.redrive.offset'
+/** The most refused records of a partition that are named. */
+const REFUSED_LISTED_MAX = 10
 
 export interface RedriveOptions {
   readonly groupId: string
@@ -58,9 +60,8 @@ interface Range {
   readonly end: number
 }
 
-interface Outgoing {
+interface Outgoing extends RecordWithCodec {
   readonly letter: DeadLetter
-  readonly content: Content
   readonly isCopy: boolean
 }
 
@@ -68,7 +69,7 @@ interface Outgoing {
 export class Redrive {
   readonly #options: RedriveOptions
   readonly #reader: PageReader
-  readonly #producer: Producer
+  readonly #sender: RecordSender
   readonly #log: RedriveLog
   #ranges: readonly Range[] = []
 
@@ -76,14 +77,15 @@ export class Redrive {
     const { groupId, deadLetterTopic, timeoutMs } = options
     this.#options = options
     const reader = new PageReader(client, timeoutMs)
-    const producer = new Producer({
+    this.#sender = new RecordSender({
       ...client,
       allowsTopicCreation: false,
       deliveryMsMax: timeoutMs,
+      hasIndependentRecords: true,
       lingerMs: 0,
     })
     this.#reader = reader
-    this.#producer = producer
+    const producer = this.#sender.producerFor(CODEC_NONE)
     this.#log = new RedriveLog(deadLetterTopic.name, groupId, { admin, reader, producer }, client)
   }
 
@@ -123,7 +125,7 @@ export class Redrive {
   async close(): Promise<void> {
     // A lease that cannot be given back expires, so this failure must not hide the run's own result.
     await Promise.allSettled([this.#log.unlock()])
-    this.#producer.abort()
+    this.#sender.abort()
     this.#reader.close()
   }
 
@@ -164,7 +166,8 @@ export class Redrive {
       else if (found.from === 'nowhere') tally.addGone(letter, letter.offset)
       else {
         if (wasFound === false) tally.removeGone(letter, letter.offset)
-        chunk.push({ letter, content: found.content, isCopy: found.from === 'copy' })
+        const record = toRecord(letter, found.content)
+        chunk.push({ letter, record, codec: found.codec, isCopy: found.from === 'copy' })
         chunkBytes += sizeBytesOf(found.content)
         pass.leftCount--
       }
@@ -206,18 +209,21 @@ export class Redrive {
     const counts = tally.of(source)
     const unsent = chunk.filter(({ letter }) => !this.#log.has(letter, source.topicId))
     counts.alreadySent += chunk.length - unsent.length
-    const results = await this.#producer.sendAllSettled(unsent.map(toRecord))
-    const sent = unsent.filter((_, index) => results[index]!.error === undefined)
-    const failed = results.find(({ error }) => error !== undefined)
-    if (failed !== undefined && counts.failed === 0) {
-      const { offset } = unsent[failed.firstIndex]!.letter
-      failures.add(
-        `cannot send offset ${offset} of ${partitionNameOf(source)}: ${failed.error!.message}`,
-      )
+    const errors = await this.#sender.send(unsent)
+    for (const [{ letter }, error] of errors) {
+      // Any other error is the same for all records of the partition.
+      const listedMax = isCausedByRecord(error.errorCode) ? REFUSED_LISTED_MAX : 1
+      if (counts.failed++ < listedMax) failures.add(describeFailure(letter, error))
     }
-    counts.failed += unsent.length - sent.length
-    return sent
+    return unsent.filter((it) => !errors.has(it))
   }
+}
+
+function describeFailure(letter: DeadLetter, { errorCode, message }: ClientError): string {
+  const advice = isTooLarge(errorCode)
+    ? ` The record is too large even when compressed. Raise max.message.bytes of topic ${letter.topic}, and redrive again.`
+    : ''
+  return `cannot send offset ${letter.offset} of ${partitionNameOf(letter)}: ${message}${advice}`
 }
 
 function keyOf(letter: DeadLetter): string {
@@ -233,13 +239,18 @@ function sizeBytesOf({ key, value, headers }: Content): number {
   return (key?.length ?? 0) + (value?.length ?? 0) + headerBytes
 }
 
-/** The record gets the current time, because retention could delete it at once with its old one. */
-function toRecord({ letter, content }: Outgoing): ProducerRecord {
+/**
+ * The record gets the current time, because retention could delete it at once with its old one. The workers of other
+ * groups skip it only in the topic that its header names, because an application may copy headers to a new job.
+ */
+function toRecord(letter: DeadLetter, content: Content): ProducerRecord {
   const { topic, partition, groupId, offset } = letter
-  const headers = [
-    ...content.headers.filter(({ key }) => ![GROUP_HEADER, OFFSET_HEADER].includes(toText(key))),
-    { key: GROUP_HEADER, value: groupId },
-    { key: OFFSET_HEADER, value: String(offset) },
+  const added = [
+    { key: '__dlq.redrive.group', value: groupId },
+    { key: '__dlq.redrive.topic', value: topic },
+    { key: '__dlq.redrive.offset', value: String(offset) },
   ]
+  const kept = content.headers.filter(({ key }) => !added.some((it) => it.key === toText(key)))
+  const headers = [...kept, ...added]
   return { topic, partition, key: content.key, value: content.value, headers }
 }
