@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import {
   Admin,
   Consumer,
@@ -121,6 +122,30 @@ test('reset and delete change the start offsets of a share group', async () => {
   expect((await node.samsa('group redrive idle')).stderr).toContain('is not a share group')
 })
 
+test('describe counts the records that left the group unfinished, and says since when', async () => {
+  await createQueue('trimmed', 5)
+  expect(await succeed('group describe trimmed')).toMatch(/left unfinished +0 since 2.*Z\n/)
+  await admin.deleteRecords([{ topic: 'trimmed', partition: 0, beforeOffset: 3 }])
+  await expect
+    .poll(() => succeed('group describe trimmed'))
+    .toMatch(/left unfinished +3 since[^]*trimmed +0 +deleted +3 +0-2 [^]*deleted: retention/)
+  const counts = [{ reason: 'deleted', count: 3, firstOffset: 0, lastOffset: 2 }]
+  expect(await node.json('group describe trimmed')).toMatchObject([
+    { lag: 2, partitions: [{ share: { unfinished: { counts } } }] },
+  ])
+})
+
+test('delete says how many jobs the next worker runs again', async () => {
+  await createQueue('again', 5)
+  await succeed('group reset again --to-latest --execute')
+  await admin.deleteRecords([{ topic: 'again', partition: 0, beforeOffset: 1 }])
+  for (const options of ['--dry-run', '-t again --dry-run', '--yes']) {
+    const { stdout, stderr } = await node.samsa(`group delete again ${options} -o json`)
+    expect(stderr).toMatch(/samsa.queue worker runs every retained job again.* 4 jobs in again/)
+    expect(JSON.parse(stdout)).toMatchObject([{ retainedRecords: 4 }])
+  }
+})
+
 test('status fails until dead letters can be written, and redrive then delivers them again', async () => {
   await createQueue('jobs', 2)
   await succeed('config alter -g jobs errors.deadletterqueue.topic.name=dlq.jobs')
@@ -229,7 +254,10 @@ describe('redrive', () => {
       partitions: [{ sent: 0, alreadySent: 5 }],
     })
     expect(await readFrom('once', 4)).toEqual(
-      [3, 1, 2].map((at) => `v${at} trace=t __dlq.redrive.group=once __dlq.redrive.offset=${at}`),
+      [3, 1, 2].map(
+        (at) =>
+          `v${at} trace=t __dlq.redrive.group=once __dlq.redrive.topic=once __dlq.redrive.offset=${at}`,
+      ),
     )
   })
 
@@ -279,14 +307,45 @@ describe('redrive', () => {
     expect(await admin.endOffset({ topic: 'salaries', partition: 0 })).toBe(1)
   })
 
+  test('sends an original and a copy that fit into their topic only if compressed', async () => {
+    const value = 'row;'.repeat(20_000)
+    const redrive = await setUp('large', [letterOf('large', 4), letterOf('large', 99, { value })])
+    await succeed('config alter -t large max.message.bytes=60000')
+    // The repetitions are further apart than gzip can see.
+    const original = randomBytes(30_000).toString('base64').repeat(4)
+    await using compressing = new Producer({ ...node.client, codec: 'zstd' })
+    await compressing.send({ topic: 'large', value: original, timestamp: Date.now() - 60_000 })
+    expect(await succeed(`${redrive} --yes`)).toContain('Sent 2 records')
+    expect((await readFrom('large', 5)).map((it) => it.split(' ')[0])).toEqual([original, value])
+  })
+
+  test('refuses a record without a key for a compacted topic, and sends the others', async () => {
+    const keyed = { ...letterOf('keys', 9, { value: 'v9' }), key: 'k' }
+    const redrive = await setUp('keys', [letterOf('keys', 0), keyed])
+    await succeed('config alter -t keys cleanup.policy=compact')
+    const { stdout, stderr } = await node.samsa(`${redrive} --yes`)
+    expect(stderr).toMatch(/cannot send offset 0 of keys-0.*INVALID_RECORD/)
+    expect(stdout).toContain('Sent 1 record')
+  })
+
+  test("points to samsa queue retry only for a queue's group", async () => {
+    await createQueue('mail', 1)
+    await succeed('group reset mail-workers -t mail --to-earliest --share --execute')
+    const errorOf = async (group: string) => (await node.samsa(`group redrive ${group}`)).stderr
+    expect(await errorOf('mail-workers')).toContain('"samsa queue retry mail"')
+    expect(await errorOf('mail')).not.toContain('samsa queue')
+    await admin.createTopic({ name: 'mail.queue.mail.failed', partitions: 1 })
+    expect(await errorOf('mail')).toContain('"samsa queue retry mail --group mail"')
+  })
+
   test('sends nothing twice if two runs overlap, or if another record is rejected', async () => {
-    const large = letterOf('race', 9, { value: 'x'.repeat(2000) })
+    const large = letterOf('race', 9, { value: randomBytes(2000).toString('hex') })
     const redrive = await setUp('race', [letterOf('race', 0), letterOf('race', 1), large])
     await succeed('config alter -t race max.message.bytes=1000')
     const runs = await Promise.all([1, 2].map(() => node.samsa(`${redrive} --yes`)))
     expect(runs.map(({ code }) => code)).toEqual([1, 1])
-    expect((await node.samsa(`${redrive} --yes`)).stderr).toContain(
-      'cannot send offset 9 of race-0',
+    expect((await node.samsa(`${redrive} --yes`)).stderr).toMatch(
+      /cannot send offset 9 of race-0.*Raise max.message.bytes/,
     )
     expect(await readFrom('race', 4)).toHaveLength(2)
   })

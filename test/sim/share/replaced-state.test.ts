@@ -1,5 +1,6 @@
 /** A partition leader must notice that the state it has loaded no longer fits the group or the log. */
-import { Producer, ShareConsumer } from '@samsa/client'
+import { sleep } from '@samsa/base'
+import { Producer, ShareConsumer, valueOf } from '@samsa/client'
 import {
   readShareGroupStateApi,
   readShareGroupStateRequest,
@@ -147,6 +148,7 @@ class LossyPartition {
     'samsa.unclean.recovery.timeout.ms=1000',
     'offsets.topic.num.partitions=1',
     'share.coordinator.state.topic.num.partitions=3',
+    'log.retention.check.interval.ms=1000',
   ])
   readonly #id = { topic: 'lossy', partition: 0 }
 
@@ -174,6 +176,24 @@ class LossyPartition {
     await producer.sendAll(Array.from({ length: count }, () => ({ ...this.#id, value: 'job' })))
   }
 
+  /** Deletes offset 0, and returns the start offsets of groups without members, which have several share coordinators. */
+  async deleteUnderIdleGroups(): Promise<unknown> {
+    const { admin } = this.#cluster.world
+    const groupIds = ['a', 'b', 'c']
+    for (const id of groupIds) await admin.alterShareGroupOffsets(id, [{ ...this.#id, offset: 0 }])
+    await admin.deleteRecords([{ ...this.#id, beforeOffset: 1 }])
+    await sleep(this.#cluster.world.operator.options.clock, 3000)
+    const offsets = await admin.listShareGroupOffsets(groupIds)
+    return groupIds.map((id) => valueOf(offsets.get(id)!)[0]!.startOffset)
+  }
+
+  async listUnfinished(): Promise<unknown> {
+    const offsets = await this.#cluster.world.admin.listShareGroupOffsets([GROUP], {
+      hasDetails: true,
+    })
+    return valueOf(offsets.get(GROUP)!)[0]!.unfinished?.counts
+  }
+
   /** Returns the offsets of the next records, and accepts all but the first `skipped`. */
   async accept(count: number, skipped = 0): Promise<number[]> {
     const { options } = this.#cluster.world.operator
@@ -194,6 +214,23 @@ test('after an unclean election, new records are delivered even if the log has g
     expect(await partition.accept(4)).toEqual([0, 2, 3, 4])
   })
 })
+
+test(
+  'records that are truncated or deleted are counted across brokers',
+  { tags: 'thorough' },
+  () => {
+    const partition = new LossyPartition()
+    return partition.play(async () => {
+      await partition.accept(4, 3)
+      partition.failOver(1, 2)
+      expect(await partition.accept(2)).toEqual([0, 1])
+      expect(await partition.deleteUnderIdleGroups()).toEqual([1, 1, 1])
+      expect(await partition.listUnfinished()).toMatchObject([
+        { reason: 'lost', count: 1, firstOffset: 2 },
+      ])
+    })
+  },
+)
 
 test(
   'after a second unclean election, the records that the first one had lost are delivered',

@@ -1,4 +1,10 @@
-import { comparePartitions, escapeUnprintable, formatDuration, partitionNameOf } from '@samsa/base'
+import {
+  comparePartitions,
+  escapeUnprintable,
+  formatDuration,
+  isoTime,
+  partitionNameOf,
+} from '@samsa/base'
 import type {
   ActiveSharePartition,
   Admin,
@@ -6,7 +12,14 @@ import type {
   ShareGroupDescription,
   ShareGroupOffset,
 } from '@samsa/client'
-import { DEAD_LETTERS_OFF, fetchDeadLetterTopic, supportsDeadLetters } from '@samsa/client/checks'
+import {
+  DEAD_LETTERS_OFF,
+  fetchDeadLetterTopic,
+  formatLostShareState,
+  supportsDeadLetters,
+  unfinishedReasonTexts,
+  unreadReasons,
+} from '@samsa/client/checks'
 import { formatPairs, table } from '../frame/table.ts'
 import type { DescribedGroup, DescribedPartition } from './described-group.ts'
 import { type Failures, formatFailure } from './failures.ts'
@@ -38,7 +51,7 @@ export async function describeShareGroups(
       )
   }
   const isSupported = await supportsDeadLetters(admin)
-  const offsets = await admin.listShareGroupOffsets(groupIds)
+  const offsets = await admin.listShareGroupOffsets(groupIds, { hasDetails: true })
   return Promise.all(
     groups.map(async (group) => {
       const { groupId } = group
@@ -96,6 +109,8 @@ async function describePartitions(
                 deadLetterFailure: found.deadLetterFailure,
                 oldest: found.oldest,
               },
+        isStateLost: offsetsByName.get(name)?.isStateLost ?? false,
+        unfinished: offsetsByName.get(name)?.unfinished ?? null,
       },
     }
   })
@@ -142,6 +157,7 @@ export function formatShareGroup(group: DescribedGroup): string {
     ['type', 'share'],
     ['state', state],
     ['lag', partitions.some((it) => it.lag !== null) ? String(lag) : '-'],
+    ...summarizeUnfinished(partitions),
     ...(deadLetterTopic === null ? [] : [['dead letters', deadLetters] as const]),
   ])
   const ofMembers = table(
@@ -159,13 +175,62 @@ export function formatShareGroup(group: DescribedGroup): string {
       share!.memberIds.length,
     ]),
   )
+  const lost = partitions.filter(({ share }) => share!.isStateLost)
+  const isNew = partitions.some(({ share }) => share!.startOffset === null && !share!.isStateLost)
   return [
     head,
     ...(members.length === 0 ? [] : [ofMembers]),
     ...(partitions.length === 0 ? [] : [ofPartitions]),
-    ...(partitions.some(({ share }) => share!.startOffset === null) ? [NO_START_OFFSET] : []),
+    ...(isNew ? [NO_START_OFFSET] : []),
+    ...(lost.length === 0 ? [] : [`The ${formatLostShareState(groupId, lost)}.\n`]),
     ...formatDeliveries(partitions),
+    ...formatUnfinished(partitions),
   ].join('\n')
+}
+
+const formatTime = (timeMs: number): string => `${isoTime(timeMs).slice(0, 19)}Z`
+
+/** Returns no line if the brokers do not count, because 0 would claim that no record was left unfinished. */
+function summarizeUnfinished(
+  partitions: readonly DescribedPartition[],
+): readonly (readonly [string, string])[] {
+  const known = partitions.flatMap(({ share }) => share!.unfinished ?? [])
+  if (known.length === 0) return []
+  const total = known.flatMap(({ counts }) => counts).reduce((sum, { count }) => sum + count, 0)
+  const sinceMs = known.reduce((first, it) => Math.min(first, it.sinceMs), Infinity)
+  const scope =
+    known.length < partitions.length
+      ? `, in ${known.length} of ${partitions.length} partitions`
+      : ''
+  return [['left unfinished', `${total} since ${formatTime(sinceMs)}${scope}`]]
+}
+
+function formatUnfinished(partitions: readonly DescribedPartition[]): readonly string[] {
+  const rows = partitions.flatMap(({ topic, partition, share }) =>
+    (share!.unfinished?.counts ?? []).map((count) => ({ topic, partition, ...count })),
+  )
+  if (rows.length === 0) return []
+  const ofCounts = table(
+    ['TOPIC', 'PARTITION', 'REASON', 'RECORDS', '>LATEST-OFFSETS', 'LATEST-TIME'],
+    rows.map(({ topic, partition, reason, count, firstOffset, lastOffset, timeMs }) => [
+      topic,
+      partition,
+      reason,
+      count,
+      firstOffset === lastOffset ? String(firstOffset) : `${firstOffset}-${lastOffset}`,
+      formatTime(timeMs),
+    ]),
+  )
+  const reasons = new Set(rows.map(({ reason }) => reason))
+  const notes = Object.entries(unfinishedReasonTexts)
+    .filter(([reason]) => reasons.has(reason))
+    .map(([reason, text]) => `${reason}: ${text}.\n`)
+  const unread = unreadReasons.filter((reason) => reasons.has(reason))
+  if (unread.length > 0)
+    notes.push(
+      `In a topic with transactions, markers and aborted records can also count as ${unread.join(' or ')}.\n`,
+    )
+  return [`Records that left the group unfinished:\n${ofCounts}`, notes.join('')]
 }
 
 /** Formats the records that hold back the start offsets, and why dead letters cannot be written. */

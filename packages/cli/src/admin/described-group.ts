@@ -16,6 +16,17 @@ export interface DescribedSharePartition {
       readonly ageMs: number
     }
   } | null
+  readonly isStateLost: boolean
+  readonly unfinished: {
+    readonly sinceMs: number
+    readonly counts: readonly {
+      readonly reason: string
+      readonly count: number
+      readonly firstOffset: number
+      readonly lastOffset: number
+      readonly timeMs: number
+    }[]
+  } | null
 }
 
 export interface DescribedPartition {
@@ -75,6 +86,20 @@ const deliveriesShape = object(
   },
 )
 
+const unfinishedShape = object('records that left the group unfinished; null with Apache Kafka', {
+  sinceMs: number('when counting began', 1_777_627_800_000),
+  counts: list(
+    'totals, with the latest offsets and time',
+    object('', {
+      reason: string('', 'delivery-limit'),
+      count: number('', 3),
+      firstOffset: number('', 1170),
+      lastOffset: number('', 1171),
+      timeMs: number('', 1_777_631_400_000),
+    }),
+  ),
+})
+
 const shareShape = object('null unless the group is a share group', {
   startOffset: nullable(
     number(
@@ -84,6 +109,8 @@ const shareShape = object('null unless the group is a share group', {
   ),
   memberIds: list('the members that the partition is assigned to', string('', 'billing-3f2a')),
   deliveries: nullable(deliveriesShape),
+  isStateLost: boolean('', false),
+  unfinished: nullable(unfinishedShape),
 })
 
 const partitionShape = object('', {

@@ -5,6 +5,7 @@ import {
   formatMissingGroup,
   type GroupRef,
   listOffsetPartitions,
+  predictShareDeletion,
 } from '@samsa/client/checks'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { Failures, formatFailure } from '../admin/failures.ts'
@@ -14,7 +15,7 @@ import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { texts } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
-import { boolean, list, number, object, string } from '../frame/shape.ts'
+import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
 
 const json = list(
   'groups that were changed, or would be with --dry-run',
@@ -25,6 +26,7 @@ const json = list(
       true,
     ),
     offsets: number('number of deleted offsets', 3),
+    retainedRecords: nullable(number('how many records a share group can get again', 1200)),
   }),
 )
 
@@ -38,6 +40,14 @@ type Deleted = (typeof json)['example'][number]
 
 /** Asks for confirmation and rejects if the user declines. Undefined for a dry run. */
 type Confirm = ((question: string) => Promise<void>) | undefined
+
+/** Warns of the effect on a share group's next members, and returns how many records the partitions retain. */
+type Warn = (groupId: string, partitions: readonly TopicPartition[]) => Promise<number | null>
+
+interface Dialog {
+  readonly confirm: Confirm
+  readonly warn: Warn
+}
 
 export const groupDeleteCommand: Command = command({
   words: { groups: groupWords },
@@ -53,7 +63,8 @@ export const groupDeleteCommand: Command = command({
     ...brokerOptions,
   },
   notes: `Deletes groups and their offsets. A group must have no members. Consumers that join it later start from
-auto.offset.reset, or share.auto.offset.reset in a share group. On a terminal the command asks for confirmation.`,
+auto.offset.reset, or share.auto.offset.reset in a share group. A samsa/queue worker runs every retained job again.
+On a terminal the command asks for confirmation.`,
   examples: [
     { line: 'samsa group delete billing' },
     {
@@ -69,11 +80,16 @@ auto.offset.reset, or share.auto.offset.reset in a share group. On a terminal th
     const confirm: Confirm = isDryRun
       ? undefined
       : (question) => confirmOrThrow(terminal, question, options.yes)
-    const deleted = await withAdmin(terminal, options, (admin) =>
-      options.topic.length === 0
-        ? deleteGroups(admin, words.groups, confirm, failures)
-        : deleteOffsets(admin, words.groups, options.topic, confirm, failures),
-    )
+    const deleted = await withAdmin(terminal, options, (admin) => {
+      const warn: Warn = async (groupId, partitions) => {
+        const { retainedRecords, warning } = await predictShareDeletion(admin, groupId, partitions)
+        if (warning !== undefined) terminal.printMessage(warning)
+        return retainedRecords
+      }
+      return options.topic.length === 0
+        ? deleteGroups(admin, words.groups, { confirm, warn }, failures)
+        : deleteOffsets(admin, words.groups, options.topic, { confirm, warn }, failures)
+    })
     const done = isDryRun ? 'Would delete' : 'Deleted'
     await show(terminal, options.output, json, deleted, (all) =>
       all.map((one) => `${done} ${deletedText(one)}.\n`).join(''),
@@ -83,7 +99,7 @@ auto.offset.reset, or share.auto.offset.reset in a share group. On a terminal th
   },
 })
 
-function deletedText({ groupId, isDeleted, offsets }: Deleted): string {
+function deletedText({ groupId, isDeleted, offsets }: Omit<Deleted, 'retainedRecords'>): string {
   const what = formatCount(offsets, 'offset')
   const name = escapeUnprintable(groupId)
   return isDeleted ? `group ${name} with ${what}` : `${what} of ${name}`
@@ -92,7 +108,7 @@ function deletedText({ groupId, isDeleted, offsets }: Deleted): string {
 async function deleteGroups(
   admin: Admin,
   groupIds: readonly string[],
-  confirm: Confirm,
+  { confirm, warn }: Dialog,
   failures: Failures,
 ): Promise<readonly Deleted[]> {
   const listed = new Map((await admin.listGroups()).map((group) => [group.groupId, group]))
@@ -110,10 +126,14 @@ async function deleteGroups(
   const isShare = (groupId: string): boolean => listed.get(groupId)?.type === 'share'
   const committed = await admin.listGroupOffsets(deletable.filter((it) => !isShare(it)))
   const started = await admin.listShareGroupOffsets(deletable.filter(isShare))
-  const toDelete = deletable.map((groupId) => {
+  const toDelete: Deleted[] = []
+  for (const groupId of deletable) {
     const outcome = committed.get(groupId) ?? started.get(groupId)!
-    return { groupId, isDeleted: true, offsets: outcome.ok ? outcome.value.length : 0 }
-  })
+    const offsets = outcome.ok ? outcome.value.length : 0
+    const retainedRecords =
+      isShare(groupId) && outcome.ok ? await warn(groupId, outcome.value) : null
+    toDelete.push({ groupId, isDeleted: true, offsets, retainedRecords })
+  }
   if (confirm === undefined || toDelete.length === 0) return toDelete
   await confirm(`Delete ${toDelete.map(deletedText).join(', ')}?`)
   const outcomes = await admin.deleteGroups(deletable)
@@ -127,7 +147,7 @@ async function deleteOffsets(
   admin: Admin,
   groupIds: readonly string[],
   topics: readonly string[],
-  confirm: Confirm,
+  { confirm, warn }: Dialog,
   failures: Failures,
 ): Promise<readonly Deleted[]> {
   const deleted: Deleted[] = []
@@ -156,13 +176,14 @@ async function deleteOffsets(
       )
       continue
     }
+    const retainedRecords = isShare ? await warn(groupId, partitions) : null
     await confirm?.(`Delete ${deletedText(toDelete)}?`)
     const outcomes =
       confirm === undefined ? [] : await sendDeletion(admin, { groupId, isShare }, partitions)
     const rejected = outcomes.find((it) => !it.ok)
     if (rejected?.ok === false) {
       failures.add(formatFailure(`cannot delete ${deletedText(toDelete)}`, rejected.failure))
-    } else deleted.push(toDelete)
+    } else deleted.push({ ...toDelete, retainedRecords })
   }
   return deleted
 }

@@ -42,6 +42,7 @@ import {
   deleteShareGroupOffsets,
   listShareGroupOffsets,
   type ShareGroupOffset,
+  type ShareOffsetsOptions,
 } from './share-group-offsets.ts'
 import { describeShareGroups, type ShareGroupDescription } from './share-groups.ts'
 import { describeSharePartitions, type SharePartitionReports } from './share-partitions.ts'
@@ -219,8 +220,9 @@ export class Admin extends ClusterAdmin {
   /** Returns each share group's start offsets and lag. */
   listShareGroupOffsets(
     groupIds: readonly string[],
+    options?: ShareOffsetsOptions,
   ): Promise<Outcomes<readonly ShareGroupOffset[]>> {
-    return listShareGroupOffsets(this.cluster, groupIds)
+    return listShareGroupOffsets(this.cluster, groupIds, options)
   }
 
   /** Sets start offsets, which discards the partitions' delivery state. The group must have no members. */

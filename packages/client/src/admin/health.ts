@@ -1,5 +1,5 @@
 /** Collects the facts about a cluster's health. This module loads no codecs, so it is cheap to import. */
-import { BrokerError, partitionName } from '@samsa/base'
+import { BrokerError, partitionName, type TopicPartition } from '@samsa/base'
 import type { ActiveSharePartition } from '@samsa/protocol'
 import type { Admin } from './admin.ts'
 import type { BrokerLoads } from './diagnostics.ts'
@@ -108,6 +108,8 @@ export interface HealthReport {
   readonly groupFailures: ReadonlyMap<string, BrokerError>
   /** The share partitions with incomplete deliveries. Only Samsa brokers report them. */
   readonly sharePartitions: readonly ActiveSharePartition[]
+  /** The partitions whose state `__share_group_state` has lost, by group ID. */
+  readonly lostShareStates: ReadonlyMap<string, readonly TopicPartition[]>
   readonly failedChecks: ReadonlyMap<HealthCheck, BrokerError>
 }
 
@@ -252,7 +254,7 @@ interface Lag {
 async function fetchGroups(
   admin: Admin,
   listed: readonly GroupListing[],
-): Promise<Pick<HealthReport, 'groups' | 'groupFailures' | 'sharePartitions'>> {
+): Promise<Pick<HealthReport, 'groups' | 'groupFailures' | 'sharePartitions' | 'lostShareStates'>> {
   const shareIds = listed.filter(({ type }) => type === 'share').map(({ groupId }) => groupId)
   const otherIds = listed.filter(({ type }) => type !== 'share').map(({ groupId }) => groupId)
   const [ofOthers, reports] = await Promise.all([
@@ -260,7 +262,12 @@ async function fetchGroups(
     shareIds.length === 0 ? undefined : admin.describeSharePartitions(),
   ])
   // DescribeShareGroupOffsets blocks while a share coordinator is down, and would delay the requests behind it.
-  const ofShares = await admin.listShareGroupOffsets(shareIds)
+  const ofShares = await admin.listShareGroupOffsets(shareIds, { hasDetails: true })
+  const lostShareStates = new Map<string, readonly TopicPartition[]>()
+  for (const [groupId, offsets] of ofShares) {
+    const lost = offsets.ok ? offsets.value.filter(({ isStateLost }) => isStateLost) : []
+    if (lost.length > 0) lostShareStates.set(groupId, lost)
+  }
   const lags: Outcomes<readonly Lag[]> = new Map<string, Outcome<readonly Lag[]>>([
     ...ofOthers,
     ...ofShares,
@@ -280,7 +287,7 @@ async function fetchGroups(
   const sharePartitions = [...(reports?.values() ?? [])].flatMap((report) =>
     report.ok ? (report.value?.partitions ?? []) : [],
   )
-  return { groups, groupFailures: new Map(failures), sharePartitions }
+  return { groups, groupFailures: new Map(failures), sharePartitions, lostShareStates }
 }
 
 function toDirectoryUse(

@@ -3,6 +3,8 @@ export {
   mostCompleteReplicas,
   type ReplicaLogEnd,
   type SharePartitionReport,
+  type UnfinishedReason,
+  type UnfinishedRecords,
 } from '@samsa/protocol'
 export { type Acl, type AclFilter, deniesNetwork, supportsAclNetworks } from './acls.ts'
 export { Admin } from './admin.ts'

@@ -11,7 +11,11 @@ import {
   describeShareGroupOffsetsRequest,
   describeShareGroupOffsetsRequestGroup,
   type DescribeShareGroupOffsetsResponseGroup,
+  detailsRequestTag,
   ErrorCode,
+  shareStateMissingTag,
+  type UnfinishedRecords,
+  unfinishedRecordsTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
@@ -39,25 +43,39 @@ export interface ShareGroupOffset extends TopicPartition {
    * other partitions.
    */
   readonly failure?: RejectedError
+  /** With `hasDetails`: the records that have left the group without being accepted. */
+  readonly unfinished?: UnfinishedRecords
+  /** With `hasDetails`: set if `__share_group_state` has lost the partition's state, so that nothing is delivered. */
+  readonly isStateLost?: true
+}
+
+export interface ShareOffsetsOptions {
+  /** Requests what only Samsa reports. The broker then first moves the start offsets past deleted records. */
+  readonly hasDetails?: boolean
 }
 
 /** Fetches each share group's start offsets, sorted by topic and partition. A group that does not exist has none. */
 export function listShareGroupOffsets(
   cluster: Cluster,
   groupIds: readonly string[],
+  options?: ShareOffsetsOptions,
 ): Promise<Outcomes<readonly ShareGroupOffset[]>> {
-  return sendToGroupCoordinators(cluster, DESCRIBE, groupIds, listShareGroupOffsetsAt)
+  return sendToGroupCoordinators(cluster, DESCRIBE, groupIds, (connection, requested) =>
+    listShareGroupOffsetsAt(connection, requested, options),
+  )
 }
 
 /** Fetches start offsets from one broker, without retries. Outcomes are in input order. */
 export async function listShareGroupOffsetsAt(
   connection: ClientConnection,
   groupIds: readonly string[],
+  { hasDetails = false }: ShareOffsetsOptions = {},
 ): Promise<readonly Outcome<readonly ShareGroupOffset[]>[]> {
   const request = describeShareGroupOffsetsRequest({
     groups: groupIds.map((groupId) =>
       describeShareGroupOffsetsRequestGroup({ groupId, topics: null }),
     ),
+    unknownTaggedFields: hasDetails ? detailsRequestTag.encode(true) : null,
   })
   const { groups } = await connection.call(describeShareGroupOffsetsApi, request)
   return matchByName(DESCRIBE, groupIds, groups, ({ groupId }) => groupId, offsetsIn)
@@ -69,16 +87,24 @@ function offsetsIn({
   const orNull = (value: number): number | null => (value < 0 ? null : value)
   const offsets = topics.flatMap(({ topicName: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, errorCode, errorMessage, ...found }) => {
+      const unfinished = unfinishedRecordsTag.decode(found.unknownTaggedFields)
+      // The coordinator lists only the partitions whose state it has initialized.
+      const isStateLost = shareStateMissingTag.decode(found.unknownTaggedFields)
+      const common = {
+        topic,
+        partition,
+        ...(unfinished && { unfinished }),
+        ...(isStateLost && { isStateLost }),
+      }
       if (errorCode !== ErrorCode.NONE) {
         const what = `${DESCRIBE} for ${partitionName(topic, partition)}`
         const failure = new RejectedError(what, errorCode, errorMessage)
-        return { topic, partition, startOffset: null, leaderEpoch: null, lag: null, failure }
+        return { ...common, startOffset: null, leaderEpoch: null, lag: null, failure }
       }
       const startOffset = orNull(found.startOffset)
-      if (startOffset === null)
-        return { topic, partition, startOffset, leaderEpoch: null, lag: null }
+      if (startOffset === null) return { ...common, startOffset, leaderEpoch: null, lag: null }
       const leaderEpoch = orNull(found.leaderEpoch)
-      return { topic, partition, startOffset, leaderEpoch, lag: orNull(found.lag) }
+      return { ...common, startOffset, leaderEpoch, lag: orNull(found.lag) }
     }),
   )
   return offsets.sort(comparePartitions)

@@ -25,7 +25,11 @@ import {
   type NamedPartition,
   type Truncation,
 } from '../admin/health.ts'
-import { noWarningsOnFailure, warnOfUnusedDeadLetterTopics } from './share-groups.ts'
+import {
+  formatLostShareState,
+  noWarningsOnFailure,
+  warnOfUnusedDeadLetterTopics,
+} from './share-groups.ts'
 import { warnOfUnreadyGroups } from './streams-groups.ts'
 
 /**
@@ -72,6 +76,7 @@ export function listProblems(report: HealthReport, nowMs: number): readonly stri
     ...hangingProblems(report.hangingTransactions, nowMs),
     ...report.directories.flatMap(directoryProblems),
     ...deadLetterProblems(report.sharePartitions),
+    ...[...report.lostShareStates].map(([id, partitions]) => formatLostShareState(id, partitions)),
     ...[...groupFailures].map(
       ([id, error]) => `cannot fetch the offsets of group ${id}: ${shortReason(error)}`,
     ),

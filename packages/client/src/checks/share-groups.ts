@@ -1,10 +1,45 @@
-import { BrokerError, escapeUnprintable } from '@samsa/base'
-import type { Admin, Outcome, Outcomes, ShareGroupDescription } from '../admin/index.ts'
+import { BrokerError, escapeUnprintable, formatCount, type TopicPartition } from '@samsa/base'
+import type {
+  Admin,
+  Outcome,
+  Outcomes,
+  ShareGroupDescription,
+  UnfinishedReason,
+} from '../admin/index.ts'
 import { failedWith } from './failures.ts'
 
 export const DEAD_LETTER_TOPIC_KEY = 'errors.deadletterqueue.topic.name'
+const OFFSET_RESET_KEY = 'share.auto.offset.reset'
 export const UPGRADE_SHARE_VERSION = 'Run "samsa cluster upgrade --feature share.version=2"'
 export const DEAD_LETTERS_OFF: string = `share.version is below 2. ${UPGRADE_SHARE_VERSION}`
+
+/** What has happened to the records that left a share group for each reason. */
+export const unfinishedReasonTexts: Readonly<Record<UnfinishedReason, string>> = {
+  rejected: 'a member rejected them, and the group had no dead-letter topic',
+  'delivery-limit':
+    'they reached share.delivery.count.limit, and the group had no dead-letter topic',
+  'dead-letter': 'they were rejected or reached the delivery limit, and have dead letters',
+  'dead-letter-abandoned': "the group's dead letters were turned off before theirs were written",
+  deleted: 'retention or DeleteRecords removed them from the topic',
+  compacted: 'compaction removed them from the topic',
+  lost: 'the log no longer had them, as after an unclean election or a lost segment',
+  reset: 'an offset reset skipped them',
+}
+
+/** The reasons whose offsets the broker has not read, so that it cannot leave out those of transactions. */
+export const unreadReasons: readonly string[] = ['deleted', 'compacted', 'lost', 'reset']
+
+/** The remedy names the partitions, because a reset of the others would repeat their records without need. */
+export function formatLostShareState(groupId: string, lost: readonly TopicPartition[]): string {
+  const selections = [...Map.groupBy(lost, ({ topic }) => topic)].map(
+    ([topic, ofTopic]) => `--topic=${topic}:${ofTopic.map(({ partition }) => partition).join(',')}`,
+  )
+  return escapeUnprintable(
+    `share group ${groupId} gets no records from ${formatCount(lost.length, 'partition')}, whose state is missing from __share_group_state. ` +
+      `Stop its members, and run "samsa group reset ${groupId} ${selections.join(' ')} --to-earliest --execute". ` +
+      'That delivers finished records again; with --to-datetime instead, the group skips all records before a time',
+  )
+}
 
 /**
  * Describes those of the groups that are share groups. A group that could not be described is included with its
@@ -39,6 +74,50 @@ export async function fetchDeadLetterTopic(
   if (!outcome.ok) return outcome
   const entry = outcome.value.find(({ name }) => name === DEAD_LETTER_TOPIC_KEY)
   return { ok: true, value: entry?.value || null }
+}
+
+/** What deleting a share group's offsets leads to. */
+export interface ShareDeletionEffect {
+  /** The number of offsets that the partitions retain; null if some cannot be read. */
+  readonly retainedRecords: number | null
+  readonly warning: string | undefined
+}
+
+export async function predictShareDeletion(
+  admin: Admin,
+  groupId: string,
+  partitions: readonly TopicPartition[],
+): Promise<ShareDeletionEffect> {
+  if (partitions.length === 0) return { retainedRecords: 0, warning: undefined }
+  const sumOffsets = async (at: 'earliest' | 'latest'): Promise<number> => {
+    const found = await admin.listOffsets(
+      partitions.map(({ topic, partition }) => ({ topic, partition, at })),
+    )
+    return found.reduce((sum, it) => sum + (it.ok ? it.value.offset : NaN), 0)
+  }
+  const [starts, ends] = await Promise.all([sumOffsets('earliest'), sumOffsets('latest')])
+  const retainedRecords = Number.isNaN(ends - starts) ? null : Math.max(0, ends - starts)
+  if (retainedRecords === 0) return { retainedRecords, warning: undefined }
+  const [configs] = await admin.describeConfigs([
+    { type: 'group', name: groupId, keys: [OFFSET_RESET_KEY] },
+  ])
+  const reset = configs?.ok
+    ? configs.value.find(({ name }) => name === OFFSET_RESET_KEY)
+    : undefined
+  const topics = [...new Set(partitions.map(({ topic }) => topic))].join(', ')
+  // Transaction markers and compacted records have offsets too.
+  const count =
+    retainedRecords === null ? 'an unknown number' : `up to ${formatCount(retainedRecords, 'job')}`
+  const effect =
+    reset?.source === 'DYNAMIC_GROUP_CONFIG' && reset.value !== 'earliest'
+      ? `its next member starts at ${OFFSET_RESET_KEY}=${reset.value}, and skips all earlier records of ${topics}, finished or not`
+      : `its next samsa/queue worker runs every retained job again, finished or not: ${count} in ${topics}`
+  return {
+    retainedRecords,
+    warning: escapeUnprintable(
+      `Once the offsets of share group ${groupId} are deleted, ${effect}.`,
+    ),
+  }
 }
 
 /** Whether the cluster's `share.version` lets partition leaders write dead letters. */
