@@ -308,6 +308,7 @@ test('samsa/queue loads only its own script, and neither an idle queue nor a sto
     const queue = await openQueue({ brokers, topic: 'jobs' })
     await queue.send('fails')
     await queue.send('passes')
+    await queue.counts()
     const { promise, resolve } = Promise.withResolvers()
     const handler = ({ data }) => data === 'fails' ? Promise.reject('no stack') : resolve(data)
     const worker = await queue.work(handler, { retryDelayMs: 3_600_000 })

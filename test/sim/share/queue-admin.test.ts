@@ -3,8 +3,6 @@ import { type Job, RejectError } from '@samsa/client/queue'
 import { listQueueProblems, QueueAdmin } from '@samsa/client/queue-admin'
 import { fetchApi } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { FailedIndex } from '../../../packages/client/src/queue-admin/failed-index.ts'
-import { QueueReader } from '../../../packages/client/src/queue-admin/queue-reader.ts'
 import { TamperingNet, type TamperingRules } from '../support/tampering-net.ts'
 import { allow, AUTHORIZER, inQueueWorld, nameOf, type Opened } from './queue-world.ts'
 import { GROUP, pollRecords, type ShareSetUp, type ShareWorld, TOPIC } from './share-world.ts'
@@ -196,13 +194,15 @@ test(
   withAdmin({}, async ({ world, admin, failJobs }) => {
     await world.produce(5)
     await failJobs(5)
-    const reader = new QueueReader(world.client.options())
-    const index = new FailedIndex(reader, FAILED, 2)
-    await index.refresh()
-    expect([index.listOffsets(), index.isPartial]).toEqual([[0, 1], true])
-    await admin.discard(await admin.selectFailed(ref, { beforeOffset: 3 }))
-    await index.refresh()
-    expect([index.listOffsets(), index.isPartial]).toEqual([[3, 4], false])
-    reader.close()
+    const small = new QueueAdmin({ ...world.client.options(), failedJobsMax: 2 })
+    await admin.discard(await admin.selectFailed(ref, { beforeOffset: 1 }))
+    const oldest = await small.selectFailed(ref, 'all')
+    expect(oldest).toMatchObject({ offsets: [1, 2], isPartial: true })
+    expect(await small.discard(oldest)).toEqual({ count: 2 })
+    expect(await small.selectFailed(ref, 'all')).toMatchObject({
+      offsets: [3, 4],
+      isPartial: false,
+    })
+    small.close()
   }),
 )

@@ -17,6 +17,7 @@ import type {
   JobListing,
   JobStatus,
   ListedJob,
+  QueueAdminOptions,
   QueueDescription,
   QueueRef,
   ResolveOptions,
@@ -33,7 +34,7 @@ const OVERDUE_SAMPLE_JOBS = 20
 export class QueueAdmin extends QueueCounter {
   readonly #options: ProducerOptions
 
-  constructor(options: ProducerOptions) {
+  constructor(options: QueueAdminOptions) {
     super(options)
     this.#options = options
   }

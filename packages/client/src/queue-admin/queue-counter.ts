@@ -1,9 +1,8 @@
-import type { ProducerOptions } from '../producer/options.ts'
 import { nameQueueTopics } from '../queue/queue-topics.ts'
 import { type Backlog, countJobs, readBacklog } from './backlog.ts'
 import { FailedIndex } from './failed-index.ts'
 import { QueueReader } from './queue-reader.ts'
-import type { QueueCounts, QueueRef } from './types.ts'
+import type { QueueAdminOptions, QueueCounts, QueueRef } from './types.ts'
 
 /**
  * The part of `QueueAdmin` that `samsa/queue` and `samsa/testing` need. It has no timers between calls. Topics that do not
@@ -12,8 +11,10 @@ import type { QueueCounts, QueueRef } from './types.ts'
 export class QueueCounter {
   protected readonly reader: QueueReader
   readonly #indexes = new Map<string, FailedIndex>()
+  readonly #failedJobsMax: number | undefined
 
-  constructor(options: ProducerOptions) {
+  constructor(options: QueueAdminOptions) {
+    this.#failedJobsMax = options.failedJobsMax
     this.reader = new QueueReader(options)
   }
 
@@ -36,7 +37,7 @@ export class QueueCounter {
   protected async readFailed({ topic, groupId }: QueueRef): Promise<FailedIndex> {
     for (const [name, { isExpired }] of this.#indexes) if (isExpired) this.#indexes.delete(name)
     const name = nameQueueTopics(topic, groupId).failed
-    const index = this.#indexes.get(name) ?? new FailedIndex(this.reader, name)
+    const index = this.#indexes.get(name) ?? new FailedIndex(this.reader, name, this.#failedJobsMax)
     this.#indexes.set(name, index)
     try {
       await index.refresh()

@@ -1,7 +1,13 @@
 import type { Uuid } from '@samsa/base'
 import type { ClientError } from '../errors.ts'
+import type { ProducerOptions } from '../producer/options.ts'
 import type { JobError } from '../queue/job-record.ts'
 import type { QueueTopicKind } from '../queue/queue-topics.ts'
+
+export interface QueueAdminOptions extends ProducerOptions {
+  /** Limits the memory for each queue: newer failed jobs are neither counted nor listed. Defaults to 1,000,000. */
+  readonly failedJobsMax?: number
+}
 
 /** A topic as one group of workers sees it. */
 export interface QueueRef {
