@@ -169,6 +169,6 @@ describe('the fetch plan', () => {
 
   test('a fetch waits long only if it cannot delay an acknowledgement', () => {
     const leaders = [{}, { holdsRecords: true }, { hasPendingAcknowledgements: true }]
-    expect(plan(9, leaders, false)).toEqual(['9@500', '9@100', '9@0'])
+    expect(plan(9, leaders, false)).toEqual(['9@500', '9@100', '9@5'])
   })
 })

@@ -91,6 +91,15 @@ describe('a paused consumer', () => {
     }))
 })
 
+test('a record that seems expired after a jump of the wall clock is delivered again at once', () =>
+  inShareWorld({}, async (world) => {
+    await using consumer = world.consumer()
+    await world.produce(2)
+    await pollRecords(consumer, 1)
+    clientHost(world).jumpClock(LOCK_MS)
+    expect(await consumer.poll(1000)).toMatchObject([{ offset: 1, deliveryCount: 2 }])
+  }))
+
 test('a long fetch wait leaves a record most of its lock', () =>
   inShareWorld({}, async (world) => {
     await using consumer = world.consumer({ fetchWaitMsMax: LOCK_MS - 1000 })

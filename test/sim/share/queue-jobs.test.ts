@@ -124,9 +124,15 @@ describe('a delayed job', () => {
 })
 
 describe('a failing job', () => {
+  /** A worker counts locks on the wall clock too, so a test that speeds that clock up needs long ones. */
+  const longLocks = {
+    node: ['group.share.max.record.lock.duration.ms=3600000'],
+    group: { 'share.record.lock.duration.ms': '3600000' },
+  }
+
   test(
     'outlasts an outage of ten minutes by default, and is then kept with its error',
-    inQueueWorld({}, async (world) => {
+    inQueueWorld(longLocks, async (world) => {
       const skew = { ms: -DAY_MS }
       const { queue, errors } = await openSkewed(world, skew)
       await queue.send(7, { key: 'k', headers: [{ key: 'h', value: 'v' }] })

@@ -6,14 +6,17 @@
  *
  * | if | wait |
  * | --- | --- |
- * | it carries acknowledgements, whose result comes with its response | none |
  * | leaders share the limit, and one of them has a backlog | none |
+ * | it carries acknowledgements, whose result comes with its response | `ACKNOWLEDGING_WAIT_MS` |
  * | leaders share the limit, or records of its leader are held and may be acknowledged soon | `shortFetchWaitMsMax` |
  * | a partition is new to the session or backs off, so that its retry may be due soon | `shortFetchWaitMsMax` |
  * | otherwise | `fetchWaitMsMax` |
  */
 import type { ShareConsumerSettings } from './options.ts'
 import type { FetchLimits } from './share-session.ts'
+
+/** In a steady flow the next record arrives within this time, which saves every second request. */
+const ACKNOWLEDGING_WAIT_MS = 5
 
 /** A broker that leads assigned partitions. */
 export interface LeaderLoad {
@@ -57,9 +60,10 @@ export function planFetches(
     const rank = chosen.indexOf(leader)
     const share = isLimitShared ? Math.ceil((freeRecords - rank) / chosen.length) : recordsMax
     if (rank < 0 || share <= 0) return undefined
-    if (isDraining || leader.hasPendingAcknowledgements) return { recordsMax: share, waitMsMax: 0 }
+    if (isDraining) return { recordsMax: share, waitMsMax: 0 }
     const isShort = isLimitShared || leader.holdsRecords || leader.mayRetryPartition
     const waitMs = isShort ? shortFetchWaitMsMax : fetchWaitMsMax
-    return { recordsMax: share, waitMsMax: Math.min(waitMs, leftMs) }
+    const acknowledgeMs = leader.hasPendingAcknowledgements ? ACKNOWLEDGING_WAIT_MS : Infinity
+    return { recordsMax: share, waitMsMax: Math.min(waitMs, acknowledgeMs, leftMs) }
   })
 }

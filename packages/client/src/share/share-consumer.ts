@@ -136,7 +136,8 @@ export class ShareConsumer {
     delayMsMax: number = 0,
   ): Promise<readonly AcknowledgeResult[]> {
     const results = this.#fetcher.acknowledge(records, type, delayMsMax)
-    this.#schedulePump()
+    // Otherwise the next poll or the delay's timer sends them. A pump in between could split them over two requests.
+    if (delayMsMax === 0 || this.#demand !== undefined) this.#schedulePump()
     return results
   }
 

@@ -61,6 +61,8 @@ export class ShareFetcher {
     while (index < this.#buffered.length && records.length < recordsMax) {
       const record = this.#buffered[index++]!
       if (this.lockLeftMs(record, now) > 0) records.push(record)
+      // The leader may still have the lock, for example if only the wall clock has jumped.
+      else void this.acknowledge([record], 'release', 1)
     }
     this.#buffered.splice(0, index)
     return records

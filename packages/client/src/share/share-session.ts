@@ -11,7 +11,7 @@
  * Only one request may be in flight. Apache Kafka discards the response to a waiting ShareFetch, with the records that
  * it has acquired, if another request has raised the epoch in the meantime.
  */
-import { partitionNameOf } from '@samsa/base'
+import { partitionNameOf, type Uuid } from '@samsa/base'
 import {
   ErrorCode,
   shareAcknowledgeApi,
@@ -91,6 +91,7 @@ export class ShareSession {
   #partitions: SharePartitions = new Map()
   /** The lock duration in the last ShareFetch response that had one. */
   #lockMs = Infinity
+  #lastKey: { topicId: Uuid; partition: number; key: string } | undefined = undefined
 
   constructor(cluster: Cluster, settings: ShareConsumerSettings, memberId: string, nodeId: number) {
     this.#cluster = cluster
@@ -136,7 +137,10 @@ export class ShareSession {
 
   /** The locks in a record's partition; undefined if there are none. */
   heldIn({ topicId, partition }: SharePartitionId): HeldPartition | undefined {
-    return this.isConnected ? this.#held.get(partitionKey(topicId, partition)) : undefined
+    // This runs several times for each record, and building a key costs more than the rest of an acknowledgement.
+    if (this.#lastKey?.partition !== partition || this.#lastKey.topicId !== topicId)
+      this.#lastKey = { topicId, partition, key: partitionKey(topicId, partition) }
+    return this.isConnected ? this.#held.get(this.#lastKey.key) : undefined
   }
 
   /** Forgets the locks that have ended or were lost with the connection. Call this before each request. */
