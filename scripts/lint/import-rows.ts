@@ -280,5 +280,6 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^packages\/samsa\/src\//,
     may: only('base protocol security log raft client broker testkit cli', `node:.+ ${realDoors}`),
+    mayTypes: /^@opentelemetry\/api$/,
   },
 ]

@@ -17,6 +17,7 @@ import { defaultGroupOf, QueueCounter } from '@samsa/client/queue-admin'
 import type * as api from '../../types/queue.d.ts'
 import { checkFunction, checkInteger, checkText, rejectUnknownOptions } from '../options.ts'
 import { readSecurity } from './security.ts'
+import { QueueTracer } from './tracing.ts'
 
 const queueOptions = ['brokers', 'topic', 'clientId', 'ssl', 'sasl', 'codec', 'onError']
 const sendOptions = ['key', 'headers', 'delayMs', 'at', 'timeoutMs']
@@ -64,13 +65,14 @@ export const openQueue: typeof api.openQueue = async <Data>(options: api.QueueOp
     operationMsMax: COUNT_MS_MAX,
     requestMsMax: COUNT_MS_MAX,
   })
-  return publishQueue(queue, topic, counter, clock)
+  return publishQueue(queue, topic, counter, new QueueTracer(topic, clientId), clock)
 }
 
 function publishQueue<Data>(
   queue: Queue<Data>,
   topic: string,
   counter: QueueCounter,
+  tracer: QueueTracer,
   clock: Clock,
 ): api.Queue<Data> {
   const close = (timeoutMs?: number): Promise<void> =>
@@ -82,12 +84,18 @@ function publishQueue<Data>(
       if (key !== undefined && typeof key !== 'string') checkText('send', 'key', key)
       if (timeoutMs !== undefined) checkInteger('send', 'timeoutMs', timeoutMs, 1, TIMEOUT_MS_MAX)
       const dueMs = parseDueTime(options, clock)
-      return queue.send(data, { key, headers: parseHeaders(headers), dueMs, timeoutMs })
+      const parsed = parseHeaders(headers)
+      return tracer.send(data, key, headers, (traced) => {
+        const all = traced === headers ? parsed : parseHeaders(traced)
+        return queue.send(data, { key, headers: all, dueMs, timeoutMs })
+      })
     },
     async work(handler, options = {}) {
       checkFunction('work', 'the handler', handler)
       checkWorkOptions(options)
-      return publishWorker(await queue.work(handler, { ...options }))
+      const { group = defaultGroupOf(topic) } = options
+      const starting = tracer.work(group, handler, (traced) => queue.work(traced, { ...options }))
+      return publishWorker(await starting)
     },
     async counts(options = {}) {
       rejectUnknownOptions('counts', options, ['group'])
