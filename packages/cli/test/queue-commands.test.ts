@@ -59,6 +59,11 @@ test('queue create adds the missing topics, and a mistyped topic or group is an 
   expect(await json('queue create reports -g a --dry-run')).toEqual(['reports', ...names])
   expect(await json('queue create reports -g a')).toEqual(['reports', ...names])
   expect(await json('queue create reports -g a')).toEqual([])
+  expect((await samsa('queue jobs reports.queue.a.failed')).stderr).toContain(
+    'main topic, reports.',
+  )
+  expect((await samsa('queue jobs reports failed')).stderr).toContain('use --state failed')
+  expect((await samsa('queue create reports --group=')).code).toBe(2)
   expect((await samsa('queue describe report')).stderr).toContain('did you mean reports?')
   expect((await samsa('queue jobs reports -g b')).stderr).toContain('Choose one with --group: a.')
 })

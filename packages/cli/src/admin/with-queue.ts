@@ -4,21 +4,28 @@ import type { QueueAdmin, QueueRef } from '@samsa/client/queue-admin'
 import type { ConnectionArgs } from '../connection/broker-options.ts'
 import { createStallReporter } from '../connection/stall-reporter.ts'
 import { CommandError } from '../frame/command-error.ts'
-import { type Option, text, type Word, word } from '../frame/option.ts'
+import { type Option, valued, type Word, word } from '../frame/option.ts'
 import type { Terminal } from '../frame/terminal.ts'
+import { UsageError } from '../frame/usage-error.ts'
 import { Failures } from './failures.ts'
 import { resolveTopics } from './resolve-topics.ts'
 import { withAdmin } from './with-admin.ts'
 
 export const queueWord: Word<string> = word('TOPIC', "the queue's topic", { completes: 'topic' })
 
-export const queueGroupOption: Option<string | undefined> = text({
-  short: 'g',
-  value: 'GROUP',
-  about: "the workers' group",
-  without: "the topic's only group, or TOPIC-workers",
-  completes: 'group',
-})
+export const queueGroupOption: Option<string | undefined> = valued(
+  {
+    short: 'g',
+    value: 'GROUP',
+    about: "the workers' group",
+    without: "the topic's only group, or TOPIC-workers",
+    completes: 'group',
+  },
+  (group, label) => {
+    if (group !== '') return group
+    throw new UsageError(`${label} must not be empty.`)
+  },
+)
 
 export function withQueueAdmin<Value>(
   terminal: Terminal,
@@ -51,8 +58,7 @@ export function withQueue<Value>(
   task: (queues: QueueAdmin, queue: QueueRef) => Promise<Value>,
 ): Promise<Value> {
   return withQueueAdmin(terminal, options, async (queues, admin) => {
-    const { defaultGroupOf } = await import('@samsa/client/queue-admin')
-    const named = { topic, groupId: options.group ?? defaultGroupOf(topic) }
+    const named = await parseQueue(topic, options.group)
     if (await queues.isInUse(named)) return task(queues, named)
     const others = (await queues.listQueues()).filter((it) => it.topic === topic)
     if (others.length === 0) {
@@ -70,6 +76,13 @@ export function withQueue<Value>(
       ),
     )
   })
+}
+
+export async function parseQueue(topic: string, group: string | undefined): Promise<QueueRef> {
+  const { defaultGroupOf, parseQueueTopic } = await import('@samsa/client/queue-admin')
+  const owner = parseQueueTopic(topic)
+  if (owner === undefined) return { topic, groupId: group ?? defaultGroupOf(topic) }
+  throw new UsageError(`Topic ${topic} is part of a queue. Specify its main topic, ${owner.topic}.`)
 }
 
 export function formatQueue({ topic, groupId }: QueueRef): string {

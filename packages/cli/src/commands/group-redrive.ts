@@ -4,6 +4,7 @@ import type { DeadLetter, Redrive, Tally } from '@samsa/client/redrive'
 import { requiredConfirmationOptions, confirmOnTerminal } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
 import { groupWord } from '../admin/group-words.ts'
+import { createProgressLine } from '../admin/progress-line.ts'
 import { isSelected, parseTopicSelection } from '../admin/reset-plan.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
@@ -14,12 +15,9 @@ import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { drawBar } from '../frame/text.ts'
 import { time } from '../frame/time.ts'
 import { StopSignal } from '../records/stop-signal.ts'
 
-const PROGRESS_LINE_INTERVAL_MS = 5000
-const BAR_COLUMNS = 10
 const GONE_SHOWN_MAX = 20
 
 const json = object('', {
@@ -165,7 +163,6 @@ async function createRedrive(
   return { redrive, deadLetterTopic: deadLetterTopic.name }
 }
 
-/** Shows progress on a terminal in one line that is updated, and otherwise in a new line now and then. */
 async function runPass(
   terminal: Terminal,
   redrive: Redrive,
@@ -174,15 +171,10 @@ async function runPass(
 ): Promise<Tally> {
   // A pass that sends nothing needs no orderly stop, so Ctrl-C ends the process.
   const stop = isDryRun ? undefined : new StopSignal(terminal)
-  let printedAtMs = performance.now()
+  const showProgress = createProgressLine(terminal)
   const onProgress = (tally: Tally, readCount: number, totalCount: number): void => {
     const line = `read ${readCount} of ${formatCount(totalCount, 'dead letter')}, ${tally.sentCount} ${isDryRun ? 'to send' : 'sent'}`
-    if (terminal.showStatus !== undefined)
-      terminal.showStatus(`[${drawBar(readCount, totalCount, BAR_COLUMNS)}] ${line}`)
-    else if (performance.now() - printedAtMs >= PROGRESS_LINE_INTERVAL_MS) {
-      printedAtMs = performance.now()
-      terminal.printMessage(line)
-    }
+    showProgress(line, readCount, totalCount)
   }
   try {
     const isStopped = (): boolean => stop?.reason !== undefined

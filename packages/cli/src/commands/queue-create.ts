@@ -1,7 +1,13 @@
 import type { Admin } from '@samsa/client'
 import { confirmationOptions } from '../admin/confirm.ts'
 import { formatFailure } from '../admin/failures.ts'
-import { formatQueue, queueGroupOption, queueWord, withQueueAdmin } from '../admin/with-queue.ts'
+import {
+  formatQueue,
+  parseQueue,
+  queueGroupOption,
+  queueWord,
+  withQueueAdmin,
+} from '../admin/with-queue.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -24,8 +30,7 @@ broker's defaults.`,
 
   async run({ words: { topic }, options, terminal }) {
     const isDryRun = options['dry-run']
-    const { defaultGroupOf } = await import('@samsa/client/queue-admin')
-    const queue = { topic, groupId: options.group ?? defaultGroupOf(topic) }
+    const queue = await parseQueue(topic, options.group)
     const created = await withQueueAdmin(terminal, options, async (queues, admin) => [
       ...((await createIfMissing(admin, topic, isDryRun)) ? [topic] : []),
       ...(await queues.createTopics(queue, isDryRun)),

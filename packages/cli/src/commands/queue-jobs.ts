@@ -15,6 +15,7 @@ import { integer, oneOf, optionalWord } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, map, nullable, number, object, string } from '../frame/shape.ts'
 import { formatPairs, table } from '../frame/table.ts'
+import { UsageError } from '../frame/usage-error.ts'
 
 const CELL_LENGTH_MAX = 48
 const JOBS_MAX = 1000
@@ -81,6 +82,8 @@ may be among them are marked.`,
 
   async run({ words: { topic, id }, options, terminal }) {
     const { state, output } = options
+    if (states.some((it) => it === id))
+      throw new UsageError(`To list ${id} jobs, use --state ${id}.`)
     const adjective = state === undefined ? 'waiting, delayed or failed' : state
     await withQueue(terminal, topic, options, async (queues, queue) => {
       if (id !== undefined) {

@@ -58,7 +58,9 @@ function defineCommand(action: Action, help: Pick<Command, 'notes' | 'examples'>
       await withQueue(terminal, topic, options, async (queues, queue) => {
         const selection = await queues.selectFailed(queue, all ? 'all' : { ids })
         for (const id of selection.missingIds)
-          failures.add(`${formatQueue(queue)} has no failed job ${id}.`)
+          failures.add(
+            `${formatQueue(queue)} has no failed job ${id}. Run "samsa queue jobs" with this ID to see its state.`,
+          )
         if (selection.isPartial && (all || failures.count > 0))
           failures.add(
             'there are too many failed jobs for one run, so the newest were left out. Run the command again once the oldest are gone.',

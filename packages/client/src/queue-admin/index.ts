@@ -1,5 +1,5 @@
 export { defaultGroupOf, nameQueueTopics, queueTopicPrefix } from '../queue/queue-topics.ts'
-export { listQueuesOfGroup } from './list-queues.ts'
+export { listQueuesOfGroup, parseQueueTopic } from './list-queues.ts'
 export { listQueueProblems, QueueAdmin } from './queue-admin.ts'
 export { QueueCounter } from './queue-counter.ts'
 export type * from './types.ts'

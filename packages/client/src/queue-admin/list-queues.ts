@@ -15,6 +15,15 @@ const skippedErrors: readonly number[] = [
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
 ]
 
+/**
+ * Returns the queue to which a topic for delayed, retried or failed jobs belongs. A group ID that was changed to fit the
+ * topic's name cannot be restored, but the changed ID leads to the same topics.
+ */
+export function parseQueueTopic(name: string): QueueRef | undefined {
+  const [, topic, groupId] = QUEUE_TOPIC.exec(name) ?? []
+  return topic === undefined ? undefined : { topic, groupId: groupId ?? defaultGroupOf(topic) }
+}
+
 /** Returns the queues of a share group that has offsets in these topics, of which some may be retry topics. */
 export function listQueuesOfGroup(
   groupId: string,
@@ -43,9 +52,8 @@ export async function listQueues(cluster: Cluster): Promise<readonly QueueRef[]>
     name.endsWith('.delayed') ? 'shared' : 'own',
   )
   for (const { name } of [...own, ...shared]) {
-    const [, topic, groupId] = QUEUE_TOPIC.exec(name) ?? []
-    if (topic === undefined || known.has(name)) continue
-    const queue = { topic, groupId: groupId ?? defaultGroupOf(topic) }
+    const queue = parseQueueTopic(name)
+    if (queue === undefined || known.has(name)) continue
     queues.push(queue)
     for (const it of listTopicNames(queue)) known.add(it)
   }
