@@ -62,7 +62,7 @@ async function readWithStartOffset(
   if (stored.errorCode === ErrorCode.INVALID_REQUEST) {
     if (logThrottle.take('no state')) {
       const fields = { group: key.groupId, partition: replica.name, advice: NO_STATE_ADVICE }
-      logger.log('warn', 'a share group fetches from a partition for which it has no state', fields)
+      logger.log('info', 'a share group fetches from a partition for which it has no state', fields)
     }
     const errorMessage = `The group has no state for this partition; ${NO_STATE_ADVICE}.`
     return { errorCode: stored.errorCode, errorMessage }
