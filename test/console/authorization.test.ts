@@ -24,7 +24,7 @@ const users = {
 }
 /** The names of resources are secret too, but an error may repeat one that the caller has sent. */
 const SECRET =
-  /secret[-_](topic|group|share|connector|user|transaction|record|field|config|client)/g
+  /secret[-_](topic|group|share|connector|user|transaction|record|field|config|client|job)/g
 const fieldValues = {
   topic: ['secret-topic', 'new-topic'],
   toTopic: ['secret-topic'],
@@ -39,6 +39,8 @@ const fieldValues = {
   value: ['86400000'],
   partitions: [3],
   offset: ['0', '1'],
+  endOffset: ['1'],
+  id: ['0-0'],
   limit: [10],
   countMax: [10],
   newestMs: [Date.now() + 3_600_000],
@@ -81,6 +83,9 @@ beforeAll(async () => {
     topic: 'secret-topic',
     count: 2,
   })
+  const failedTopic = 'secret-topic.queue.secret-group.failed'
+  await kafka.createTopic(failedTopic, 1)
+  await kafka.produce(failedTopic, [{ key: 'failure', value: 'secret-job' }])
   await admin.alterClientQuotas([
     { entity: { 'client-id': 'secret-client' }, set: { producer_byte_rate: 1e6 } },
   ])
@@ -116,7 +121,8 @@ beforeAll(async () => {
   const asAdmin = await logIn(urls.readOnly, 'admin')
   const record = { topic: 'secret-topic', partition: 0, offset: '0', form: 'preview' } as const
   fieldValues.fingerprint.push((await asAdmin.call('records.get', record)).fingerprint)
-  fieldValues.topicId.push((await admin.describeTopic('secret-topic')).topicId)
+  for (const topic of ['secret-topic', failedTopic])
+    fieldValues.topicId.push((await admin.describeTopic(topic)).topicId)
 }, 180_000)
 afterAll(() => resources.disposeAsync())
 
@@ -310,6 +316,21 @@ test("dead letters need Read on their topic, their values Read on the original's
   const { limits } = await api.call('deadLetters.preview', { groupId })
   await expect(api.call('deadLetters.redrive', { groupId, ...limits })).rejects.toThrow(/authoriz/i)
   expect(await kafka.read('secret-topic')).toHaveLength(2)
+})
+
+test("failed jobs need Read on the queue's topics, and a retry or discard Write", async () => {
+  const queue = { topic: 'secret-topic', groupId: 'secret-group' }
+  const api = await logIn(urls.writable, 'worker')
+  const listFailed = () => api.call('jobs.list', { ...queue, status: 'failed' })
+  await expect(listFailed()).rejects.toThrow(/403.*the prefix \\"secret-topic\.queue\.\\"/)
+  expect(await api.call('queues.counts', { queues: [queue] })).toEqual({
+    rows: [{ ...queue, counts: null }],
+  })
+  await grant('worker', ['topic', 'secret-topic.queue.secret-group.failed', 'read'])
+  const { limits } = await api.call('jobs.preview', queue)
+  for (const name of ['jobs.retry', 'jobs.discard'] as const)
+    await expect(api.call(name, { ...queue, ...limits! })).rejects.toThrow(/403.*need Write/)
+  expect((await listFailed()).rows).toMatchObject([{ data: { text: 'secret-job' } }])
 })
 
 test('a denied subject is not reached through a repeated context prefix or an alias', async () => {

@@ -250,7 +250,9 @@ test('dead letters are sent back one at a time or all together, and each only on
     .getByRole('row', { name: 'jobs-0, offset 1' })
     .getByRole('button', { name: 'Redrive' })
     .click()
-  await page.getByText('Every other group that reads jobs').waitFor()
+  await page
+    .getByText(/Every other group that reads jobs.*only samsa.queue workers skip it/)
+    .waitFor()
   expect((await admin.listTopics()).map(({ name }) => name)).not.toContain('dlq.workers.redriven')
   await page.getByRole('button', { name: 'Redrive 1 record' }).click()
   await page.getByRole('row', { name: 'jobs-0, offset 1' }).getByText('Redriven').waitFor()
@@ -267,6 +269,16 @@ test('dead letters are sent back one at a time or all together, and each only on
   await expect
     .poll(async () => (await tab.readTable('Partitions'))[0]?.slice(2, 5))
     .toEqual(['3', '6', '3'])
+  expect(await tab.readTable('Records that left the group unfinished')).toEqual([
+    [
+      expect.stringContaining('have dead letters'),
+      '3',
+      expect.stringContaining('jobs-0, offset 2'),
+    ],
+  ])
+  await tab.check('share-group')
+  await page.getByRole('button', { name: 'Delete' }).click()
+  await page.getByText(/runs every retained job again.*up to 6 jobs/).waitFor()
 })
 
 test('with 700 topics and 1,000 groups, the list appears before its lag, and requests are batched', async () => {

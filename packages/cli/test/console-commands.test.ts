@@ -57,6 +57,11 @@ function listSamples(topic: string, name: string): Samples {
       [name, undefined],
       [name, record],
     ],
+    showJob: [[{ ...group, topic }, '0-7']],
+    changeJobs: [
+      ['retry', { ...group, topic }, undefined],
+      ['discard', { groupId: 'workers', topic }, name],
+    ],
     showSchema: [[name, 1]],
     diffSchemas: [[name, 1, 2]],
     checkSchema: [[name, 'schema.avsc']],

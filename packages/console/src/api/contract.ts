@@ -5,6 +5,7 @@ import type { ConfigContract } from './configs/types.ts'
 import type { GroupContract } from './groups/types.ts'
 import type { SessionContract } from './frame/types.ts'
 import type { LoadContract } from './load/types.ts'
+import type { QueueContract } from './queues/types.ts'
 import type { SchemaContract } from './schemas/types.ts'
 import type { SecurityContract } from './security/types.ts'
 import type { TransactionContract } from './transactions/types.ts'
@@ -17,6 +18,7 @@ export interface Contract
     ClusterContract,
     ConfigContract,
     GroupContract,
+    QueueContract,
     RecordContract,
     TopicContract,
     SchemaContract,

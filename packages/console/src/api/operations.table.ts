@@ -8,6 +8,9 @@ import type { Contract } from './contract.ts'
 import type { Operations } from './frame/operation.ts'
 import type { SessionContract } from './frame/types.ts'
 import { listLoad } from './load/list-load.ts'
+import { changeJobs, previewJobs } from './queues/change-jobs.ts'
+import { findFailedJob, listJobs } from './queues/read-jobs.ts'
+import { countQueues, getQueue, listQueues } from './queues/read-queues.ts'
 import { checkSchema, getSchema, listSchemas } from './schemas/subjects.ts'
 import { listAcls, listQuotas, listUsers } from './security/list-security.ts'
 import { listTransactions } from './transactions/list-transactions.ts'
@@ -25,7 +28,7 @@ import {
   listClients,
 } from './cluster/cluster.ts'
 import { alterConfig, getConfigs } from './configs/configs.ts'
-import { deleteGroup, previewReset, resetOffsets } from './groups/change-group.ts'
+import { deleteGroup, previewDeletion, previewReset, resetOffsets } from './groups/change-group.ts'
 import { listDeadLetters, readLetterValues } from './groups/list-dead-letters.ts'
 import { previewRedrive, redriveDeadLetters } from './groups/redrive.ts'
 import { getGroup } from './groups/get-group.ts'
@@ -59,11 +62,20 @@ export const operations: Operations<Omit<Contract, keyof SessionContract>> = {
   'groups.get': getGroup,
   'groups.previewReset': previewReset,
   'groups.reset': resetOffsets,
+  'groups.previewDelete': previewDeletion,
   'groups.delete': deleteGroup,
   'deadLetters.list': listDeadLetters,
   'deadLetters.values': readLetterValues,
   'deadLetters.preview': previewRedrive,
   'deadLetters.redrive': redriveDeadLetters,
+  'queues.list': listQueues,
+  'queues.counts': countQueues,
+  'queues.get': getQueue,
+  'jobs.list': listJobs,
+  'jobs.findFailed': findFailedJob,
+  'jobs.preview': previewJobs,
+  'jobs.retry': changeJobs('retry'),
+  'jobs.discard': changeJobs('discard'),
   'cluster.status': getStatus,
   'cluster.traffic': getTraffic,
   'cluster.brokers': listBrokers,

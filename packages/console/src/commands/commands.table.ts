@@ -1,6 +1,7 @@
 /** Every `samsa` command that a page shows. A test gives each to the command line's parser. */
 import type { ConfigOwner } from '../api/configs/types.ts'
 import type { RecordRef, ResetQuery } from '../api/groups/types.ts'
+import type { JobAction, QueueName } from '../api/queues/types.ts'
 import type { Selection } from '../api/records/types.ts'
 import type { Invocation } from './format-command.ts'
 
@@ -100,6 +101,18 @@ export const shownCommands = {
     invoke('group redrive', [groupId], {
       '--topic': only && `${only.topic}:${only.partition}`,
       '--offset': only?.offset,
+    }),
+
+  showJob: ({ topic, groupId }: QueueName, id: string): Invocation =>
+    invoke('queue jobs', [topic, id], { '--group': groupId }),
+  changeJobs: (
+    action: JobAction,
+    { topic, groupId }: QueueName,
+    id: string | undefined,
+  ): Invocation =>
+    invoke(`queue ${action}`, id === undefined ? [topic] : [topic, id], {
+      '--all': id === undefined,
+      '--group': groupId,
     }),
 
   showSchema: (subject: string, version: number): Invocation =>

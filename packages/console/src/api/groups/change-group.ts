@@ -4,6 +4,7 @@ import {
   type GroupRef,
   listOffsetPartitions,
   type OffsetMove,
+  predictShareDeletion,
   protectRepartitionTopics,
   runOffsetReset,
 } from '@samsa/client/checks'
@@ -95,6 +96,17 @@ export const resetOffsets: Operation<GroupContract['groups.reset']> = {
       'conflict',
       `${failures.length} of ${formatCount(resets.length, 'offset')} could not be reset; the others were. ${failures[0]!.message}`,
     )
+  },
+}
+
+export const previewDeletion: Operation<GroupContract['groups.previewDelete']> = {
+  kind: 'read',
+  input: object<GroupName>({ groupId: groupIdShape }),
+  async run({ groupId }, context) {
+    const { admin, group } = await openGroup(context, groupId)
+    if (!group.isShare) return { warning: null }
+    const partitions = valueOf(await listOffsetPartitions(admin, group))
+    return { warning: (await predictShareDeletion(admin, groupId, partitions)).warning ?? null }
   },
 }
 

@@ -1,12 +1,18 @@
 import { Buffer } from 'node:buffer'
 import type { ActiveSharePartition, Admin } from '@samsa/client'
-import { warnOfUnreadyGroups, warnOfUnusedDeadLetterTopics } from '@samsa/client/checks'
+import {
+  formatLostShareState,
+  unfinishedReasonTexts,
+  unreadReasons,
+  warnOfUnreadyGroups,
+  warnOfUnusedDeadLetterTopics,
+} from '@samsa/client/checks'
 import type { Operation } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
 import { object } from '../frame/shape.ts'
 import { measureLag, sumLag } from './lag.ts'
-import { findGroup, groupIdShape, type Member, readGroups } from './read-groups.ts'
-import type { GroupContract, GroupName, MemberRow } from './types.ts'
+import { findGroup, groupIdShape, type Member, type Position, readGroups } from './read-groups.ts'
+import type { GroupContract, GroupName, MemberRow, UnfinishedSummary } from './types.ts'
 
 const SHOWN_BYTES_MAX = 256
 
@@ -16,7 +22,9 @@ export const getGroup: Operation<GroupContract['groups.get']> = {
   async run({ groupId }, context) {
     const { admin } = context.kafka
     const { clock } = context.service.doors
-    const group = (await readGroups(context, [await findGroup(context, groupId)]))[0]!
+    const group = (
+      await readGroups(context, [await findGroup(context, groupId)], { hasDetails: true })
+    )[0]!
     if (group.failure !== undefined) throw group.failure
     const { type, state, protocolType, members = [] } = group
     const sampledAtMs = clock.wallMs()
@@ -33,6 +41,7 @@ export const getGroup: Operation<GroupContract['groups.get']> = {
       partitions.length > 0 && used.every((it) => it.offset !== null && it.endOffset !== null)
     const sum = (field: 'offset' | 'endOffset'): string | null =>
       isKnown ? String(used.reduce((total, it) => total + BigInt(it[field]!), 0n)) : null
+    const lost = group.positions.filter(({ isStateLost }) => isStateLost)
     return {
       ...sumLag(group, partitions),
       type,
@@ -43,10 +52,46 @@ export const getGroup: Operation<GroupContract['groups.get']> = {
       partitions,
       offsetSum: sum('offset'),
       endOffsetSum: sum('endOffset'),
-      warnings: [...unused, ...warnOfUnreadyGroups([group])],
+      unfinished: sumUnfinished(group.positions),
+      warnings: [
+        ...(lost.length === 0 ? [] : [formatLostShareState(groupId, lost)]),
+        ...unused,
+        ...warnOfUnreadyGroups([group]),
+      ],
       sampledAtMs,
     }
   },
+}
+
+function sumUnfinished(positions: readonly Position[]): UnfinishedSummary | null {
+  const counted = positions.flatMap(({ unfinished }) => unfinished ?? [])
+  if (counted.length === 0) return null
+  const counts = positions
+    .flatMap(({ topic, partition, unfinished }) =>
+      (unfinished?.counts ?? []).map((it) => ({ ...it, topic, partition })),
+    )
+    .sort((one, other) => other.timeMs - one.timeMs)
+  const rows = [...Map.groupBy(counts, ({ topic, reason }) => `${topic} ${reason}`).values()].map(
+    (same) => {
+      const { topic, partition, lastOffset, reason, timeMs } = same[0]!
+      return {
+        reason,
+        // A newer broker may know further reasons.
+        explanation: (unfinishedReasonTexts[reason] ?? reason).replace(/^./, (it) =>
+          it.toUpperCase(),
+        ),
+        count: same.reduce((sum, { count }) => sum + count, 0),
+        mayIncludeMarkers: unreadReasons.includes(reason),
+        latest: { topic, partition, offset: String(lastOffset) },
+        timeMs,
+      }
+    },
+  )
+  return {
+    rows,
+    sinceMs: counted.reduce((first, { sinceMs }) => Math.min(first, sinceMs), Infinity),
+    uncountedPartitions: positions.length - counted.length,
+  }
 }
 
 async function readDeliveries(

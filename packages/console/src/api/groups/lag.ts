@@ -168,6 +168,12 @@ function explainOffset(
     )
   if (position.failure !== undefined)
     return createCause('warning', 'Unavailable', position.failure.message)
+  if (position.isStateLost)
+    return createCause(
+      'neutral',
+      'State lost',
+      'No records are delivered until the offset is reset.',
+    )
   if (offset === null)
     return range.endOffset === range.startOffset
       ? null

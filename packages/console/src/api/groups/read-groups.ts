@@ -6,6 +6,7 @@ import {
   type GroupListing,
   type GroupMember,
   type Outcome,
+  type ShareGroupOffset,
 } from '@samsa/client'
 import type { OperationContext } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
@@ -18,7 +19,8 @@ export const groupIdShape: Shape<string> = text(32_767)
 export type Member = Pick<GroupMember, 'memberId' | 'clientId' | 'host' | 'assignment'> &
   Partial<GroupMember>
 
-export interface Position extends TopicPartition {
+export interface Position
+  extends TopicPartition, Pick<ShareGroupOffset, 'unfinished' | 'isStateLost'> {
   /** The committed offset or start offset. */
   readonly offset: number | null
   /** The lag that a share coordinator reports. */
@@ -81,6 +83,7 @@ type Described = { readonly state: string; readonly members: readonly Member[] }
 export async function readGroups(
   context: OperationContext,
   listings: readonly GroupListing[],
+  shareOptions?: { readonly hasDetails: boolean },
 ): Promise<readonly GroupState[]> {
   const { admin } = context.kafka
   const shareIds = listings.filter(({ type }) => type === 'share').map(({ groupId }) => groupId)
@@ -91,7 +94,7 @@ export async function readGroups(
     admin.describeShareGroups(shareIds),
     orUnknown(
       context.service.doors.clock,
-      selectAdmin(context, 'share').listShareGroupOffsets(shareIds),
+      selectAdmin(context, 'share').listShareGroupOffsets(shareIds, shareOptions),
     ),
   ])
   const late = failure(
@@ -111,6 +114,8 @@ export async function readGroups(
       offset: 'offset' in it ? it.offset : it.startOffset,
       shareLag: 'lag' in it ? it.lag : null,
       failure: 'failure' in it ? it.failure : undefined,
+      ...('unfinished' in it && { unfinished: it.unfinished }),
+      ...('isStateLost' in it && { isStateLost: it.isStateLost }),
     }))
     return {
       ...listing,

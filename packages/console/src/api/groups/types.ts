@@ -7,6 +7,7 @@ export interface GroupContract {
   'groups.get': Read<GroupName, GroupDetails>
   'groups.previewReset': Read<ResetQuery, ResetPlan>
   'groups.reset': Write<ResetInput, Empty>
+  'groups.previewDelete': Read<GroupName, { readonly warning: string | null }>
   'groups.delete': Write<GroupName, Empty>
   'deadLetters.list': Read<GroupName, DeadLetterList>
   'deadLetters.values': Read<ValuesInput, { readonly rows: readonly LetterValue[] }>
@@ -93,6 +94,24 @@ export interface MemberRow {
   } | null
 }
 
+/** The records of one topic that have left a share group for one reason, without being accepted. */
+export interface UnfinishedRow {
+  readonly reason: string
+  readonly explanation: string
+  readonly count: number
+  /** Whether the broker has counted offsets that it has not read. */
+  readonly mayIncludeMarkers: boolean
+  readonly latest: RecordRef
+  readonly timeMs: number
+}
+
+export interface UnfinishedSummary {
+  /** The latest first. */
+  readonly rows: readonly UnfinishedRow[]
+  readonly sinceMs: number
+  readonly uncountedPartitions: number
+}
+
 export interface GroupDetails extends GroupRow, GroupLag {
   readonly assignor: string
   readonly members: readonly MemberRow[]
@@ -100,6 +119,8 @@ export interface GroupDetails extends GroupRow, GroupLag {
   /** The sums whose growth gives the rates. Null unless the group has an offset in all its partitions. */
   readonly offsetSum: Int64Text | null
   readonly endOffsetSum: Int64Text | null
+  /** Null unless this is a share group whose brokers count such records, which Apache Kafka's do not. */
+  readonly unfinished: UnfinishedSummary | null
   readonly warnings: readonly string[]
   readonly sampledAtMs: number
 }

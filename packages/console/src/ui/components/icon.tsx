@@ -29,6 +29,7 @@ const paths = {
   pause: 'M8 5v14m8-14v14',
   play: 'M7 5v14l12-7z',
   plus: 'M12 5v14M5 12h14',
+  queues: 'M4 13v7h16v-7M8 16h8M8 11h8M8 6h8',
   refresh: 'M20 5v5h-5m4.5 0A8 8 0 1 0 19 16',
   schemas: 'M8 4C4 4 8 12 3 12c5 0 1 8 5 8m8-16c4 0 0 8 5 8-5 0-1 8-5 8',
   search: 'M17.5 11a6.5 6.5 0 1 1-13 0 6.5 6.5 0 0 1 13 0M16 16l4 4',

@@ -91,7 +91,7 @@ export function GoTo({ entries, onClose }: GoToProps) {
           aria-expanded
           aria-controls="go-to-list"
           aria-activedescendant={destinations.length > 0 ? `go-to-${selected}` : undefined}
-          placeholder="Go to a topic, group, schema, connector or page"
+          placeholder="Go to a topic, group, queue, schema, connector or page"
           value={text}
           onInput={({ currentTarget }) => {
             setText(currentTarget.value)

@@ -1,5 +1,6 @@
 /** Paths in this file and in all screens leave out the console's base path. */
 import { signal } from '@preact/signals'
+import type { RecordAddress } from '../../api/records/types.ts'
 
 export const basePath = document.documentElement.dataset['base'] ?? ''
 
@@ -23,6 +24,10 @@ export function pathTo(...segments: readonly (string | number)[]): string {
   return segments
     .map((segment) => `/${encodeURIComponent(segment).replace(/^(?=\.{0,2}$|~)/, '~')}`)
     .join('')
+}
+
+export function pathToRecord({ topic, partition, offset }: RecordAddress): string {
+  return `${pathTo('topics', topic)}?partition=${partition}&offset=${offset}&record=${partition}-${offset}`
 }
 
 /** Returns the values of the pattern's `:name` segments, or undefined if the path does not match. */

@@ -2,6 +2,9 @@ import { access, call } from '../frame/api.ts'
 import { pathTo } from '../frame/router.ts'
 import type { Destination, SearchSource } from '../frame/screen.ts'
 
+/** Listing queues blocks while a share coordinator is down, and must not hold back the other results. */
+const QUEUES_WAIT_MS = 2000
+
 /** A key often begins like the name of its topic, as `order-17` does in `orders`. */
 async function suggestSearches(text: string, signal: AbortSignal): Promise<Destination[]> {
   const stem = /^[a-z]{3,}(?=[^a-z])/i.exec(text)?.[0]
@@ -38,6 +41,20 @@ const searchGroups: SearchSource = async (text, signal) => {
   }))
 }
 
+const searchQueues: SearchSource = async (text, signal) => {
+  if (text === '') return []
+  const { rows } = await call(
+    'queues.list',
+    { search: text, pageSize: 4 },
+    AbortSignal.any([signal, AbortSignal.timeout(QUEUES_WAIT_MS)]),
+  )
+  return rows.map(({ topic, groupId }) => ({
+    label: `${topic} (${groupId})`,
+    kind: 'Queue',
+    path: pathTo('queues', topic, groupId),
+  }))
+}
+
 const searchSchemas: SearchSource = async (text, signal) => {
   if (text === '' || !access.value.services.includes('registry')) return []
   const { rows } = await call('schemas.list', { search: text, pageSize: 4 }, signal)
@@ -61,6 +78,7 @@ const searchConnectors: SearchSource = async (text, signal) => {
 /** What "Go to" finds besides the sidebar's entries. */
 export const searchSources: readonly SearchSource[] = [
   searchTopics,
+  searchQueues,
   searchGroups,
   searchSchemas,
   searchConnectors,

@@ -20,14 +20,11 @@ import { type Column, Pager, Table } from '../../components/table.tsx'
 import { showToast } from '../../components/toast.tsx'
 import { Time, Unknown } from '../../components/values.tsx'
 import { useQuery, write } from '../../frame/query.ts'
-import { pathTo } from '../../frame/router.ts'
+import { pathToRecord } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { GroupPage } from './group-page.tsx'
 
 const causes = { rejected: 'Rejected by a consumer', 'delivery-limit': 'Too many deliveries' }
-
-const pathOf = ({ topic, partition, offset }: RecordRef): string =>
-  `${pathTo('topics', topic)}?partition=${partition}&offset=${offset}&record=${partition}-${offset}`
 
 export function Screen({ params }: ScreenProps) {
   return (
@@ -65,8 +62,8 @@ function NoTopic({ groupId }: { groupId: string }) {
     <Card>
       <EmptyState icon="send" title="No dead-letter topic">
         <p>
-          Without one, the group drops the records that are rejected or delivered too often. To keep
-          them:
+          Without one, the group drops the records that are rejected or delivered too often. Workers
+          of samsa/queue keep their failed jobs anyway, under Jobs. For other consumers, run:
         </p>
         <Command
           text={samsaCommand('createTopic', `dlq.${groupId}`, '', '', [
@@ -112,7 +109,7 @@ function listColumns(
     {
       label: 'Original record',
       cell: ({ original }) => (
-        <Link class="row-link" to={pathOf(original)}>
+        <Link class="row-link" to={pathToRecord(original)}>
           {original.topic}-{original.partition}, offset {original.offset}
         </Link>
       ),
@@ -131,7 +128,7 @@ function listColumns(
       label: 'Failed',
       isSecondary: true,
       cell: ({ letter, timeMs }) => (
-        <Link to={pathOf(letter)}>
+        <Link to={pathToRecord(letter)}>
           <Time ms={timeMs} isRelative />
         </Link>
       ),
@@ -261,7 +258,8 @@ function Plan({
       {sent > 0 && (
         <Notice tone="warning">
           Every other group that reads {topics.join(', ')} gets{' '}
-          {sent === 1 ? 'this record' : 'these records'} again too.
+          {sent === 1 ? 'this record' : 'these records'} again; only samsa/queue workers skip{' '}
+          {sent === 1 ? 'it' : 'them'}.
           {compactedTopics.map(
             (topic) =>
               ` Topic ${topic} is compacted, so each record replaces any newer value of its key.`,

@@ -10,10 +10,11 @@ import { EmptyState, Notice } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
 import { Count, Offset, Unknown } from '../../components/values.tsx'
 import { useQuery } from '../../frame/query.ts'
-import { pathTo } from '../../frame/router.ts'
+import { pathTo, pathToRecord } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { GroupPage } from './group-page.tsx'
 import { LagRecords, LagTime } from './group-values.tsx'
+import { UnfinishedRecords } from './unfinished-records.tsx'
 
 /** Consumers commit every 5 s by default, so a shorter window would show a sawtooth as a trend. */
 const CURRENT_MS_MAX = 15_000
@@ -97,6 +98,7 @@ function Lag(group: GroupDetails) {
         />
       </Stats>
       <Partitions {...group} />
+      {group.unfinished && <UnfinishedRecords {...group.unfinished} />}
       <div class="columns">
         <Card title="Lag" isPadded>
           <LineChart label="Lag" series={[{ label: 'Records', points: lags }]} />
@@ -216,11 +218,7 @@ function GroupOffset({ topic, partition, offset, nextRecordOffset }: GroupPartit
   if (nextRecordOffset === null) return <Offset value={offset} />
   return (
     <span class="number" title="Show the next record to process">
-      <Link
-        to={`${pathTo('topics', topic)}?partition=${partition}&offset=${nextRecordOffset}&record=${partition}-${nextRecordOffset}`}
-      >
-        {offset}
-      </Link>
+      <Link to={pathToRecord({ topic, partition, offset: nextRecordOffset })}>{offset}</Link>
     </span>
   )
 }

@@ -10,6 +10,7 @@ import { Loaded, Notice } from '../../components/states.tsx'
 import { showToast } from '../../components/toast.tsx'
 import { useQuery, write } from '../../frame/query.ts'
 import { navigate, pathTo } from '../../frame/router.ts'
+import { QueueLink } from '../queues/queue-link.tsx'
 import { formatType, StateBadge } from './group-values.tsx'
 import { ResetDialog, StopMembers } from './reset-dialog.tsx'
 
@@ -41,6 +42,7 @@ export function GroupPage({
       actions={
         data && (
           <>
+            {data.type === 'share' && <QueueLink groupId={groupId} />}
             <Button writes icon="refresh" onClick={() => setDialog('reset')}>
               Reset offsets
             </Button>
@@ -85,6 +87,10 @@ function listTabs({ groupId, type, members }: GroupDetails) {
 function DeleteDialog({ group, onClose }: { group: GroupDetails; onClose: () => void }) {
   const { groupId, type, members, partitions } = group
   const offsets = formatPlural(partitions.filter(({ offset }) => offset !== null).length, 'offset')
+  const isShare = type === 'share'
+  const preview = useQuery('groups.previewDelete', isShare ? { groupId } : undefined, {
+    isPreview: true,
+  })
   const submit = async (): Promise<void> => {
     await write('groups.delete', { groupId }, () => navigate('/groups'))
     showToast(`Deleted group ${groupId}`)
@@ -94,12 +100,19 @@ function DeleteDialog({ group, onClose }: { group: GroupDetails; onClose: () => 
       title={`Delete group ${groupId}`}
       action="Delete the group"
       command={samsaCommand('deleteGroup', groupId)}
-      destroys={`This deletes the group and its ${offsets} for good. Consumers that join it later start from ${type === 'share' ? 'share.' : ''}auto.offset.reset, and may skip or repeat records.`}
+      destroys={`This deletes the group and its ${offsets} for good. Consumers that join it later start from ${isShare ? 'share.' : ''}auto.offset.reset, and may skip or repeat records.`}
       typedName={groupId}
-      isReady={members.length === 0}
+      isReady={members.length === 0 && !(isShare && preview.isLoading)}
       onClose={onClose}
       onSubmit={submit}
     >
+      {preview.data?.warning && <Notice tone="warning">{preview.data.warning}</Notice>}
+      {preview.problem && (
+        <Notice tone="warning">
+          A samsa/queue worker runs every retained job again. The jobs could not be counted.{' '}
+          {preview.problem.message}
+        </Notice>
+      )}
       <StopMembers group={group} />
     </ConfirmDialog>
   )

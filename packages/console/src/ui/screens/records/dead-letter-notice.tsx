@@ -2,7 +2,7 @@ import type { RecordView } from '../../../api/records/types.ts'
 import { Link } from '../../components/link.tsx'
 import { Notice } from '../../components/states.tsx'
 import { useQuery } from '../../frame/query.ts'
-import { pathTo } from '../../frame/router.ts'
+import { pathTo, pathToRecord } from '../../frame/router.ts'
 
 interface DeadLetter {
   readonly groupId: string
@@ -29,9 +29,7 @@ export function DeadLetterNotice({ groupId, topic, partition, offset }: DeadLett
   return (
     <Notice>
       <strong>A dead letter.</strong> Group {groupId} could not process{' '}
-      <Link
-        to={`${pathTo('topics', topic)}?partition=${partition}&offset=${offset}&record=${partition}-${offset}`}
-      >
+      <Link to={pathToRecord({ topic, partition: Number(partition), offset })}>
         {topic}-{partition}, offset {offset}
       </Link>
       . To send that record back, open{' '}

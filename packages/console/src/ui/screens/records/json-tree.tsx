@@ -17,6 +17,8 @@ interface NodeProps {
   /** The node's field in a filter, such as `value.user.id`. */
   path: string
   texts: readonly string[]
+  /** Whether each value has a button that searches the shown topic for it. */
+  hasSearch?: boolean
   depth?: number
 }
 
@@ -29,7 +31,7 @@ function Name({ span: { name } }: { span: JsonSpan }) {
   return name === undefined ? null : <span class="json-name">{name.slice(0, STRING_STEP)}: </span>
 }
 
-function Leaf({ text, span, path, texts }: NodeProps) {
+function Leaf({ text, span, path, texts, hasSearch = true }: NodeProps) {
   const [shown, setShown] = useState(STRING_STEP)
   const token = text.slice(span.start, span.end)
   // A filter has fewer escapes than JSON.
@@ -45,7 +47,7 @@ function Leaf({ text, span, path, texts }: NodeProps) {
           {formatInteger(token.length - shown)} more characters
         </button>
       )}
-      {isSearchable && (
+      {hasSearch && isSearchable && (
         <IconButton
           icon="search"
           label={`Search for ${path} = ${token}`}
@@ -56,7 +58,7 @@ function Leaf({ text, span, path, texts }: NodeProps) {
   )
 }
 
-function Branch({ text, span, path, texts, depth = 0 }: NodeProps) {
+function Branch({ text, span, path, texts, hasSearch = true, depth = 0 }: NodeProps) {
   const isSmall = span.end - span.start < OPEN_LENGTH_MAX && depth < OPEN_DEPTH_MAX
   const [isOpen, setOpen] = useState(depth === 0 || isSmall)
   const [shown, setShown] = useState(CHILDREN_STEP)
@@ -101,6 +103,7 @@ function Branch({ text, span, path, texts, depth = 0 }: NodeProps) {
                 span={child}
                 path={pathOf(child, index)}
                 texts={texts}
+                hasSearch={hasSearch}
                 depth={depth + 1}
               />
             ))}

@@ -8,6 +8,7 @@ import { Page, Tabs } from '../../components/page.tsx'
 import { ErrorState } from '../../components/states.tsx'
 import { type Query, useQuery } from '../../frame/query.ts'
 import { pathTo } from '../../frame/router.ts'
+import { QueueLink } from '../queues/queue-link.tsx'
 import { DeleteTopicDialog, EmptyTopicDialog } from './topic-dialogs.tsx'
 
 export function useTopic(topic: string): Query<TopicDetails> {
@@ -48,6 +49,7 @@ export function TopicPage({
       actions={
         !isAbsent && (
           <>
+            {data && <QueueLink topic={topic} />}
             {actions}
             {data && !data.isSystem && (
               <>

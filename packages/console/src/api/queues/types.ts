@@ -1,0 +1,114 @@
+import type { Int64Text, Page, PageQuery, Read, Write } from '../frame/types.ts'
+import type { Content, RecordAddress } from '../records/types.ts'
+
+export interface QueueContract {
+  'queues.list': Read<QueueListInput, Page<QueueName>>
+  'queues.counts': Read<CountsInput, { readonly rows: readonly QueueRow[] }>
+  'queues.get': Read<QueueName, QueueDetails>
+  'jobs.list': Read<JobListInput, JobList>
+  'jobs.findFailed': Read<FindInput, { readonly job: JobRow | null }>
+  'jobs.preview': Read<FailedQuery, FailedPlan>
+  'jobs.retry': Write<FailedInput, FailedStep>
+  'jobs.discard': Write<FailedInput, FailedStep>
+}
+
+/** A topic and one group of its workers. */
+export interface QueueName {
+  readonly topic: string
+  readonly groupId: string
+}
+
+export type JobStatus = 'waiting' | 'delayed' | 'failed'
+export type JobAction = 'retry' | 'discard'
+export type QueueColumn = 'topic' | 'group'
+
+export interface QueueFilter {
+  /** A queue's main topic, or one of those for its delayed and failed jobs. */
+  readonly topic?: string | undefined
+  readonly groupId?: string | undefined
+}
+
+export interface QueueListInput extends PageQuery<QueueColumn>, QueueFilter {}
+
+export interface CountsInput {
+  readonly queues: readonly QueueName[]
+}
+
+export interface QueueCounts extends Readonly<Record<JobStatus, number>> {
+  readonly workers: number
+}
+
+export interface QueueRow extends QueueName {
+  /** Null if the user may not read the queue's topics, or if counting has not finished yet. */
+  readonly counts: QueueCounts | null
+}
+
+export interface QueueDetails extends QueueCounts {
+  readonly hasGroup: boolean
+  readonly warnings: readonly string[]
+}
+
+export interface JobListInput extends QueueName {
+  readonly status: JobStatus
+  /** Lists the failed jobs before this offset. The other lists have only one page. */
+  readonly before?: Int64Text | undefined
+}
+
+/** A job with the start of each of its texts. The job's record has them whole. */
+export interface JobRow {
+  readonly id: string
+  readonly record: RecordAddress
+  /** When the job was queued, is due or failed; null if its record does not say. */
+  readonly timeMs: number | null
+  readonly attempts: number
+  readonly key: string | null
+  readonly data: Content | null
+  readonly headers: readonly { readonly key: string; readonly value: string | null }[]
+  readonly headerCount: number
+  /** The last attempt's error. Only a failed job's has a stack. */
+  readonly error: {
+    readonly name: string
+    readonly message: string
+    readonly stack: string | null
+  } | null
+  /** Kafka reports how many jobs after a partition's oldest waiting one are finished, but not which. */
+  readonly mayBeFinished: boolean
+}
+
+export interface JobList {
+  readonly rows: readonly JobRow[]
+  /** The number of all jobs with this status. */
+  readonly total: number
+  /** Whether further jobs follow the last row. */
+  readonly hasMore: boolean
+}
+
+export interface FindInput extends QueueName {
+  readonly id: string
+}
+
+export interface FailedQuery extends QueueName {
+  /** One job, with its offset in the topic of failed jobs; all jobs if omitted. */
+  readonly only?: { readonly id: string; readonly offset: Int64Text } | undefined
+}
+
+/** Keeps an action to the jobs of its preview. Both fields refer to the topic of failed jobs. */
+export interface FailedLimits {
+  readonly topicId: string
+  readonly endOffset: Int64Text
+}
+
+export interface FailedPlan {
+  readonly count: number
+  /** Null if no job matches. */
+  readonly limits: FailedLimits | null
+}
+
+export interface FailedInput extends FailedQuery, FailedLimits {}
+
+export interface FailedStep {
+  /** The jobs that this request has retried or discarded. */
+  readonly count: number
+  /** If false, the request's time was up, and the same input continues with the rest. */
+  readonly isComplete: boolean
+}

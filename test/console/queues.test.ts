@@ -1,0 +1,237 @@
+import { Admin } from '@samsa/client'
+import type { Browser } from 'playwright-core'
+import { openQueue, RejectError } from 'samsa/queue'
+import { startKafka } from 'samsa/testing'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { ApiClient } from './support/api-client.ts'
+import { launchBrowser, Tab } from './support/browser.ts'
+import { createClientOptions } from './support/clients.ts'
+import { quickShareConfigs } from './support/group-data.ts'
+import { startConsole } from './support/start-console.ts'
+
+const HOUR_MS = 3_600_000
+const MARKUP = '<img src=x onerror=alert(1)>'
+
+const resources = new AsyncDisposableStack()
+let browser: Browser
+let kafka: Awaited<ReturnType<typeof startKafka>>
+let url: string
+let api: ApiClient
+
+beforeAll(async () => {
+  browser = resources.use(await launchBrowser())
+  kafka = resources.use(await startKafka({ storage: 'memory', configs: quickShareConfigs }))
+  ;({ url } = resources.use(await startConsole(kafka.brokers)))
+  api = new ApiClient(url)
+})
+afterAll(() => resources.disposeAsync())
+
+const poll = <Value>(read: () => Value) => expect.poll(read, { timeout: 30_000, interval: 200 })
+
+async function createQueue<Data>(topic: string) {
+  await kafka.createTopic(topic, 1)
+  const queue = await openQueue<Data>({ brokers: kafka.brokers, topic, onError() {} })
+  onTestFinished(() => queue.close())
+  return { queue, name: { topic, groupId: `${topic}-workers` } }
+}
+
+/** Writes failed jobs without a worker. Their IDs are 0-0, 0-1 and so on. */
+async function createFailedJobs(topic: string, count: number) {
+  await kafka.createTopic(`${topic}.queue.failed`, 1)
+  const records = Array.from({ length: count }, (_, index) => ({
+    key: `${index}`,
+    value: `${index}`,
+  }))
+  await kafka.produce(`${topic}.queue.failed`, records)
+  return { topic, groupId: `${topic}-workers` }
+}
+
+test('a queue is found from its topic and its group, shows its jobs as text, and retries or discards failed ones', async () => {
+  const { queue, name } = await createQueue<{ to: string; template?: string }>('emails')
+  const sent: string[] = []
+  let isFixed = false
+  const worker = await queue.work(
+    ({ data: { to } }) => {
+      if (isFixed) return sent.push(to)
+      throw to.includes('busy')
+        ? new Error('the server is busy')
+        : new RejectError(`unknown address ${to}`)
+    },
+    { retryDelayMs: HOUR_MS },
+  )
+  for (const to of [
+    'ada@example.com',
+    'bob@example.com',
+    MARKUP,
+    'eve@example.com',
+    'max@busy.example',
+  ])
+    await queue.send({ to, template: 'welcome' }, { key: 'acme', headers: { locale: 'en-GB' } })
+  await queue.send({ to: 'later@example.com' }, { delayMs: 48 * HOUR_MS })
+  await poll(() => api.call('queues.get', name)).toMatchObject({
+    waiting: 0,
+    delayed: 2,
+    failed: 4,
+  })
+  await worker.pause()
+  await queue.send({ to: 'new@example.com' })
+
+  await using tab = await Tab.open(browser, `${url}/queues`)
+  const { page } = tab
+  const click = (role: 'link' | 'button', label: string) =>
+    page.getByRole(role, { name: label, exact: true }).last().click()
+  await poll(async () => (await tab.readTable('Queues'))[0]?.slice(3)).toEqual(['1', '2', '4'])
+  await tab.check('queues')
+  for (const path of ['topics/emails', 'topics/emails.queue.failed', 'groups/emails-workers']) {
+    await page.goto(`${url}/${path}`)
+    await click('link', 'Jobs')
+    await page.waitForURL('**/queues/emails/emails-workers/failed')
+  }
+  await click('link', 'Waiting')
+  await poll(() => tab.readTable('Waiting jobs')).toEqual([
+    ['0-5', '{"to":"new@example.com"}', '0', expect.any(String)],
+  ])
+  await click('link', 'Delayed')
+  await poll(() => tab.readTable('Delayed jobs')).toEqual([
+    [
+      '0-4',
+      expect.stringContaining('the server is busy'),
+      '1',
+      expect.stringMatching(/^in \d\d min/),
+    ],
+    [expect.any(String), '{"to":"later@example.com"}', '0', 'in 2 days'],
+  ])
+  await click('link', 'Failed')
+  await page.getByText(`unknown address ${MARKUP}`).waitFor()
+  await tab.check('failed-jobs')
+  await click('button', '0-2')
+  await page.reload()
+  await page.getByRole('region', { name: 'Last error' }).getByText('queues.test.ts').waitFor()
+  await page.getByRole('region', { name: 'Data' }).getByText(MARKUP).waitFor()
+  expect(await page.locator('main img').count()).toBe(0)
+  await tab.check('job')
+  await click('button', 'Discard')
+  await page.getByText('This deletes 1 failed job of group emails-workers for good').waitFor()
+  await page.getByText('samsa queue discard emails 0-2 --group emails-workers').waitFor()
+  await click('button', 'Discard 1 job')
+  await poll(() => tab.readTable('Failed jobs')).toHaveLength(3)
+
+  isFixed = true
+  worker.resume()
+  await page.getByRole('row', { name: 'bob@' }).getByRole('button', { name: 'Retry' }).click()
+  await click('button', 'Retry 1 job')
+  await poll(() => sent.toSorted()).toEqual(['bob@example.com', 'new@example.com'])
+  await click('button', 'Retry all')
+  await page.getByText('samsa queue retry emails --all --group emails-workers').waitFor()
+  await tab.check('retry-all')
+  await click('button', 'Retry 2 jobs')
+  await page.getByText('No failed jobs').waitFor()
+  await poll(() => sent.slice(2).sort()).toEqual(['ada@example.com', 'eve@example.com'])
+})
+
+test('two retries at once run each job once, only in its group, and leave out later failures', async () => {
+  const { queue, name } = await createQueue<number>('invoices')
+  const runs: string[] = []
+  await queue.work(({ data }) => {
+    runs.push(`failed ${data}`)
+    throw new RejectError()
+  })
+  await queue.work(({ data }) => runs.push(`audited ${data}`), { group: 'audit' })
+  const waitForFailed = (failed: number) =>
+    poll(() => api.call('queues.get', name)).toMatchObject({
+      waiting: 0,
+      delayed: 0,
+      failed,
+      workers: 1,
+    })
+  await queue.send(1)
+  await waitForFailed(1)
+  const { limits } = await api.call('jobs.preview', name)
+  await queue.send(2)
+  await waitForFailed(2)
+  const steps = await Promise.all([1, 2].map(() => api.call('jobs.retry', { ...name, ...limits! })))
+  expect(steps[0]!.count + steps[1]!.count).toBe(1)
+  await waitForFailed(2)
+  await kafka.waitForNoLag('audit')
+  expect(runs.sort()).toEqual(['audited 1', 'audited 2', 'failed 1', 'failed 1', 'failed 2'])
+  expect(await api.call('jobs.discard', { ...name, ...limits! })).toEqual({
+    count: 0,
+    isComplete: true,
+  })
+})
+
+test('a preview does not apply to a new topic of the same name, and a queue without topics is not found', async () => {
+  const name = await createFailedJobs('replaced', 1)
+  const { limits } = await api.call('jobs.preview', name)
+  const admin = resources.adopt(new Admin(createClientOptions(kafka.brokers)), (it) => it.close())
+  await admin.deleteTopics(['replaced.queue.failed'])
+  await poll(() => api.send('queues.get', name)).toMatchObject({ status: 404 })
+  await createFailedJobs('replaced', 1)
+  expect(await api.send('jobs.discard', { ...name, ...limits })).toMatchObject({ status: 409 })
+  expect(await api.call('queues.get', name)).toMatchObject({ failed: 1 })
+})
+
+test('a large job is shortened and stays text, and binary data is Base64', async () => {
+  await kafka.createTopic('large', 1)
+  const headers = Object.fromEntries(
+    Array.from({ length: 100 }, (_, index) => [`h${index}`, 'x'.repeat(2000)]),
+  )
+  await kafka.produce('large', [
+    { key: 'k'.repeat(50_000), value: '€'.repeat(100_000), headers },
+    { value: Uint8Array.of(0, 255) },
+  ])
+  const { rows } = await api.call('jobs.list', {
+    topic: 'large',
+    groupId: 'new',
+    status: 'waiting',
+  })
+  expect(rows).toMatchObject([
+    { data: { encoding: 'text', sizeBytes: 300_000, isTruncated: true }, headerCount: 100 },
+    { data: { encoding: 'base64', text: 'AP8=', isTruncated: false } },
+  ])
+  expect(JSON.stringify(rows).length).toBeLessThan(10_000)
+})
+
+test('a read-only console pages through failed jobs and finds one by its ID, but offers no action', async () => {
+  await createFailedJobs('paged', 60)
+  await using readOnly = await startConsole(kafka.brokers, { 'samsa.console.read.only': 'true' })
+  await using tab = await Tab.open(browser, `${readOnly.url}/queues/paged/paged-workers`)
+  const { page } = tab
+  await page.getByText('50 of 60').waitFor()
+  await page.getByRole('button', { name: 'Older' }).click()
+  await page.getByText('10 of 60').waitFor()
+  expect((await tab.readTable('Failed jobs'))[0]![0]).toBe('0-9')
+  for (const [id, shown] of [
+    ['0-55', 'offset 55'],
+    ['0-99', 'No failed job has this ID'],
+  ] as const) {
+    await page.getByRole('searchbox').fill(id)
+    await page.keyboard.press('Enter')
+    await page.getByRole('dialog').getByText(shown).waitFor()
+    expect(
+      await page
+        .locator('main')
+        .getByRole('button', { name: /Retry|Discard/ })
+        .count(),
+    ).toBe(0)
+    await page.getByRole('button', { name: 'Close', exact: true }).click()
+  }
+})
+
+test('a slow discard of all jobs takes several requests, shows its progress, and keeps a job that failed later', async () => {
+  await createFailedJobs('slow', 600)
+  await using tab = await Tab.open(browser, `${url}/queues/slow/slow-workers/failed`)
+  const { page } = tab
+  await page.getByRole('button', { name: 'Discard all' }).click()
+  const submit = page.getByRole('button', { name: 'Discard 600 jobs' })
+  expect(await submit.isDisabled()).toBe(true)
+  await page.getByLabel('Type “slow” to confirm').fill('slow')
+  await kafka.produce('slow.queue.failed', [{ key: 'later', value: 'later' }])
+  using _ = kafka.delay('Produce', 3000)
+  await submit.click()
+  await page.getByText('Discarded 500 of 600 failed jobs').waitFor()
+  await page.getByText('Discarded 600 jobs of slow').waitFor()
+  await poll(async () => (await tab.readTable('Failed jobs')).map((row) => row[1])).toEqual([
+    'later',
+  ])
+})
