@@ -1,0 +1,41 @@
+import { mkdtemp } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { KafkaCluster } from '../../peers/kafka-cluster.ts'
+import { fastStartOptions } from '../../peers/kafka.ts'
+import { ClusterProcesses } from '../../support/cluster-processes.ts'
+
+export const LOCK_MS = 3000
+
+/** Three nodes of Samsa or of Apache Kafka, with the IDs 1 to 3. */
+export type Brokers = Pick<ClusterProcesses, 'folder' | 'bootstrap' | 'start' | 'kill' | 'remove'>
+
+/** Short timeouts, so that the partitions and locks of a killed process soon go to another. */
+const config = [
+  'broker.heartbeat.interval.ms=500',
+  'broker.session.timeout.ms=4000',
+  // The checks must know of every change of a leader.
+  'auto.leader.rebalance.enable=false',
+  'offsets.topic.num.partitions=3',
+  'share.coordinator.state.topic.num.partitions=3',
+  'group.share.assignment.interval.ms=0',
+  ...Object.entries({
+    'record.lock.duration': LOCK_MS,
+    'heartbeat.interval': 500,
+    'session.timeout': 6000,
+  }).flatMap(([name, ms]) => [`group.share.min.${name}.ms=${ms}`, `group.share.${name}.ms=${ms}`]),
+]
+
+export async function startBrokers(isApache: boolean): Promise<Brokers> {
+  if (!isApache) return ClusterProcesses.start(config)
+  const folder = await mkdtemp(join(tmpdir(), 'samsa-kafka-'))
+  const jvm = { heap: ['-Xms512m', '-Xmx512m'], options: fastStartOptions }
+  const cluster = await KafkaCluster.start(folder, { nodeCount: 3, config, jvm })
+  return {
+    folder,
+    bootstrap: cluster.bootstrap,
+    start: (id) => cluster.restart(id),
+    kill: (id) => cluster.killNode(id),
+    remove: () => cluster.remove(),
+  }
+}
