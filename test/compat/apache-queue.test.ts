@@ -1,10 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
+import { setTimeout } from 'node:timers/promises'
 import { Admin, valueOf } from '@samsa/client'
-import { openQueue, RejectError } from 'samsa/queue'
-import { expect, onTestFinished, test } from 'vitest'
+import { QueueAdmin } from '@samsa/client/queue-admin'
+import { openQueue, RejectError, RetryLaterError } from 'samsa/queue'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { createClientOptions } from '../chaos/support/client-options.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { ApacheKafka } from './support/apache-tools.ts'
 import { addressOf } from './support/both-brokers.ts'
@@ -17,73 +19,134 @@ const configs = [
   'group.share.min.record.lock.duration.ms=1000',
   `group.share.record.lock.duration.ms=${LOCK_MS}`,
   'group.share.delivery.count.limit=3',
+  'group.share.min.heartbeat.interval.ms=500',
+  'group.share.heartbeat.interval.ms=500',
 ]
 
-test('samsa/queue runs earlier jobs on Apache Kafka, with delays, renewals and dead letters', async () => {
+const POLL = { interval: 200 }
+
+const resources = new AsyncDisposableStack()
+let brokers: string[]
+let admin: Admin
+let queueAdmin: QueueAdmin
+
+afterAll(() => resources.disposeAsync())
+
+beforeAll(async () => {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-queue-'))
-  onTestFinished(() => rm(directory, { recursive: true, force: true }))
+  resources.defer(() => rm(directory, { recursive: true, force: true }))
   const kafka = await ApacheKafka.start(join(directory, 'apache'), await freePortPair(), configs)
-  onTestFinished(() => kafka.stop())
-  const doors = { net: new NodeNet(), clock: new NodeClock(), random: new NodeRandom() }
-  const admin = new Admin({ ...doors, bootstrap: [addressOf(kafka.bootstrap)], clientId: 'test' })
-  onTestFinished(() => admin.close())
-  const configure = async (name: string, set: Record<string, string>): Promise<void> =>
-    valueOf((await admin.alterConfigs([{ type: 'group', name, set }]))[0]!)
+  resources.defer(() => kafka.stop())
+  brokers = [kafka.bootstrap]
+  const options = createClientOptions([addressOf(kafka.bootstrap)], 'test')
+  admin = resources.adopt(new Admin(options), (it) => it.close())
+  queueAdmin = resources.adopt(new QueueAdmin(options), (it) => it.close())
+})
+
+/** Waits until the broker has the configs, because the controller responds earlier. */
+async function configureGroup(name: string, key: string, value: string): Promise<void> {
+  valueOf((await admin.alterConfigs([{ type: 'group', name, set: { [key]: value } }]))[0]!)
+  const describe = async () =>
+    valueOf((await admin.describeConfigs([{ type: 'group', name, keys: [key] }]))[0]!)
+  await expect.poll(describe).toMatchObject([{ value, source: 'DYNAMIC_GROUP_CONFIG' }])
+}
+
+async function open(topic: string) {
+  const codes: string[] = []
+  const queue = await openQueue<string>({ brokers, topic, onError: ({ code }) => codes.push(code) })
+  onTestFinished(() => queue.close({ timeoutMs: 0 }))
+  const waitUntilEmpty = (failed: number, group?: string) =>
+    expect.poll(() => queue.counts({ group }), POLL).toEqual({ waiting: 0, delayed: 0, failed })
+  return { queue, codes, waitUntilEmpty }
+}
+
+test('jobs that are given up are listed and dead-lettered, and their retries reach no other group', async () => {
+  const letters = { topic: 'dlq.jobs', partition: 0 }
   await admin.createTopic({
-    name: 'dlq.jobs',
+    name: letters.topic,
     configs: { 'errors.deadletterqueue.group.enable': 'true' },
   })
-  await configure('jobs-workers', { 'errors.deadletterqueue.topic.name': 'dlq.jobs' })
-  await configure('unrenewed', { 'share.renew.acknowledge.enable': 'false' })
-
-  const errors: string[] = []
-  const onError = ({ code, message }: { code: string; message: string }) =>
-    errors.push(`${code}: ${message}`)
-  await using queue = await openQueue<string>({
-    brokers: [kafka.bootstrap],
-    topic: 'jobs',
-    onError,
-  })
+  await configureGroup('jobs-workers', 'errors.deadletterqueue.topic.name', letters.topic)
+  const { queue, waitUntilEmpty } = await open('jobs')
   for (const data of ['slow', 'failing', 'invalid', 'fine']) await queue.send(data)
-  const runs: string[] = []
-  const handler = async ({
-    data,
-    deliveryCount,
-  }: {
-    data: string
-    deliveryCount: number
-  }): Promise<void> => {
-    runs.push(`${data} ${deliveryCount}`)
-    if (data === 'failing') throw new Error('busy')
-    if (data === 'invalid') throw new RejectError('invalid')
-    if (data === 'slow')
-      await new Promise<void>((resolve) => doors.clock.setTimer(2 * LOCK_MS, resolve))
+  const [runs, audited]: [string[], string[]] = [[], []]
+  let isFixed = false
+  const handler = async (job: { data: string; deliveryCount: number }): Promise<void> => {
+    runs.push(`${job.data} ${job.deliveryCount}`)
+    if (isFixed) return
+    if (job.data === 'failing') throw new Error('busy')
+    if (job.data === 'invalid') throw new RejectError('invalid')
+    if (job.data === 'slow') await setTimeout(2 * LOCK_MS)
   }
-  const options = { concurrency: 2, retryDelayMs: 1.5 * LOCK_MS }
-  const workers = await Promise.all([queue.work(handler, options), queue.work(handler, options)])
-  const listOffsets = async () =>
-    valueOf((await admin.listShareGroupOffsets(['jobs-workers'])).get('jobs-workers')!)
-  await expect.poll(listOffsets, { interval: 500 }).toMatchObject([{ lag: 0 }])
-  await expect
-    .poll(() => admin.endOffset({ topic: 'dlq.jobs', partition: 0 }), { interval: 500 })
-    .toBe(2)
-  await Promise.all(workers.map((worker) => worker.stop()))
-  expect(runs.sort()).toEqual([
-    'failing 1',
-    'failing 2',
-    'failing 3',
-    'fine 1',
+  // The attempts exceed the group's delivery limit.
+  const options = { concurrency: 2, attempts: 4, retryDelayMs: 100 }
+  await Promise.all([queue.work(handler, options), queue.work(handler, options)])
+  await queue.work(({ data }) => audited.push(data), { group: 'audit' })
+  await waitUntilEmpty(2)
+  await expect.poll(() => admin.endOffset(letters), POLL).toBe(2)
+  const failing = [1, 2, 3, 4].map((attempt) => `failing ${attempt}`)
+  expect(runs.splice(0).sort()).toEqual([...failing, 'fine 1', 'invalid 1', 'slow 1'])
+  const target = { topic: 'jobs', groupId: 'jobs-workers' }
+  const { jobs } = await queueAdmin.listJobs(target, 'failed', 10)
+  expect(jobs.map((it) => `${it.error?.message} ${it.attempts}`).sort()).toEqual([
+    'busy 4',
     'invalid 1',
-    'slow 1',
   ])
-  expect(errors.at(-1)).toContain('failed on attempt 3 of 3, and is given up')
 
-  // A refused renewal is not taken for a lost lock: the job is aborted only when its lock expires.
+  isFixed = true
+  await queueAdmin.retry(await queueAdmin.selectFailed(target, 'all'))
+  await waitUntilEmpty(0)
+  await waitUntilEmpty(0, 'audit')
+  expect(runs.sort()).toEqual(['failing 1', 'invalid 1'])
+  expect(audited.sort()).toEqual(['failing', 'fine', 'invalid', 'slow'])
+})
+
+test('a delay and a postponed job outlast their worker, and neither starts early', async () => {
+  const { queue, codes } = await open('delays')
+  const dueMs = Date.now() + 1500
+  await queue.send('tomorrow', { delayMs: 24 * 3600 * 1000 })
+  const { id } = await queue.send('soon', { at: new Date(dueMs) })
+  const runs: { id: string; deliveryCount: number; startMs: number }[] = []
+  const handler = (job: { id: string; deliveryCount: number }): void => {
+    if (runs.push({ ...job, startMs: Date.now() }) === 1) throw new RetryLaterError(1500)
+  }
+  const first = await queue.work(handler)
+  await expect.poll(() => runs).not.toEqual([])
+  await first.stop()
+  await queue.work(handler)
+  await expect
+    .poll(() => runs)
+    .toMatchObject([1, 1].map((deliveryCount) => ({ id, deliveryCount })))
+  expect(runs[0]!.startMs).toBeGreaterThanOrEqual(dueMs)
+  expect(runs[1]!.startMs).toBeGreaterThanOrEqual(runs[0]!.startMs + 1500)
+  await expect.poll(() => queue.counts(), POLL).toEqual({ waiting: 0, delayed: 1, failed: 0 })
+  expect(codes).toEqual([])
+})
+
+test('a group with latest skips earlier jobs, but no later job and no retry', async () => {
+  await admin.createTopic({ name: 'recent', partitions: 3 })
+  await configureGroup('recent-workers', 'share.auto.offset.reset', 'latest')
+  const { queue, waitUntilEmpty } = await open('recent')
+  await queue.send('earlier')
+  const runs: string[] = []
+  await queue.work(
+    ({ data, deliveryCount }) => {
+      runs.push(`${data} ${deliveryCount}`)
+      if (deliveryCount === 1) throw new Error('busy')
+    },
+    { retryDelayMs: 0 },
+  )
+  await Promise.all(['a', 'b', 'c'].map((data) => queue.send(data)))
+  await waitUntilEmpty(0)
+  expect(runs.sort()).toEqual(['a 1', 'a 2', 'b 1', 'b 2', 'c 1', 'c 2'])
+})
+
+test('after a refused renewal, a job is aborted only when its lock expires', async () => {
+  await configureGroup('unrenewed-workers', 'share.renew.acknowledge.enable', 'false')
+  const { queue, codes } = await open('unrenewed')
+  await queue.send('slow')
   const { promise: aborted, resolve } = Promise.withResolvers<unknown>()
-  await queue.work(({ signal }) => ((signal.onabort = resolve), aborted), { group: 'unrenewed' })
+  await queue.work(({ signal }) => ((signal.onabort = resolve), aborted))
   await aborted
-  expect(errors.slice(-2).map((text) => text.split(':')[0])).toEqual([
-    'QUEUE_RENEWAL_FAILED',
-    'QUEUE_LOCK_LOST',
-  ])
+  expect(codes).toEqual(['QUEUE_RENEWAL_FAILED', 'QUEUE_LOCK_LOST'])
 })
