@@ -14,6 +14,7 @@ import type { QueueReader } from './queue-reader.ts'
 import type { JobListing, JobStatus, ListedJob } from './types.ts'
 
 const LISTED_BYTES_MAX = 64 * 1024
+const SEARCH_STEP_JOBS = 10_000
 
 type PendingStatus = Exclude<JobStatus, 'failed'>
 
@@ -67,9 +68,13 @@ export async function listFailed(
   return { jobs: jobs.reverse(), total: index.count }
 }
 
+/** Begins with the newest failures, which are the ones that users look for most. */
 export async function findFailed(index: FailedIndex, id: string): Promise<ListedJob | undefined> {
-  for await (const records of index.read(index.listOffsets())) {
-    const record = records.find((it) => readJob(it).state.id === id)
+  const offsets = index.listOffsets()
+  for (let end = offsets.length; end > 0; end -= SEARCH_STEP_JOBS) {
+    let record: ConsumedRecord | undefined
+    for await (const records of index.read(offsets.slice(Math.max(0, end - SEARCH_STEP_JOBS), end)))
+      record = records.findLast((it) => readJob(it).state.id === id) ?? record
     if (record !== undefined)
       return toListedJob({ record, job: readFailedJob(record) }, 'failed', Infinity)
   }
