@@ -415,9 +415,9 @@ export const suites: readonly Suite[] = [
     description: "The web console in a browser, and its figures against Apache Kafka's tools",
     command: 'vitest run --project console',
     short:
-      'test/console/groups.test.ts test/console/login.test.ts test/console/records.test.ts test/console/topics.test.ts',
+      'test/console/groups.test.ts test/console/login.test.ts test/console/queues.test.ts test/console/records.test.ts test/console/topics.test.ts',
     long: '',
-    budgetSeconds: 105,
+    budgetSeconds: 125,
     kind: 'real',
     requires: [chromium, apacheKafka],
     packages: ['console'],

@@ -171,6 +171,12 @@ test('a preview does not apply to a new topic of the same name, and a queue with
   expect(await api.call('queues.get', name)).toMatchObject({ failed: 1 })
 })
 
+test('a search by ID finds the oldest and the newest of many failed jobs', async () => {
+  const name = await createFailedJobs('searched', 10_002)
+  for (const id of ['0-0', '0-1', '0-2', '0-10001'])
+    expect(await api.call('jobs.findFailed', { ...name, id })).toMatchObject({ job: { id } })
+})
+
 test('a large job is shortened and stays text, and binary data is Base64', async () => {
   await kafka.createTopic('large', 1)
   const headers = Object.fromEntries(

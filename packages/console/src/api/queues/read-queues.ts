@@ -10,6 +10,8 @@ import { queueFields, queuesOf, withQueue } from './user-queues.ts'
 
 /** Counting one queue takes about ten requests, so a page is shorter than those of other lists. */
 const PAGE_SIZE = 20
+/** Every page of a topic asks for its queue, and a listing reads the offsets of all share groups. */
+const LINK_CACHE_MS = 20_000
 
 /** Reads no records. The page asks for the shown queues' counts afterwards. */
 export const listQueues: Operation<QueueContract['queues.list']> = {
@@ -20,7 +22,8 @@ export const listQueues: Operation<QueueContract['queues.list']> = {
     groupId: optional(queueFields.groupId),
   }),
   async run(input, context) {
-    const all = await context.kafka.cached('queues', CACHE_MS, () =>
+    const ageMsMax = (input.topic ?? input.groupId) === undefined ? CACHE_MS : LINK_CACHE_MS
+    const all = await context.kafka.cached(`queues for ${ageMsMax} ms`, ageMsMax, () =>
       queuesOf(context).run((admin) => admin.listQueues()),
     )
     const matches = createMatcher(input.search)
