@@ -1,4 +1,4 @@
-import { type Job, Queue, RejectError } from '@samsa/client/queue'
+import { type Job, Queue } from '@samsa/client/queue'
 import { afterAll, expect, test } from 'vitest'
 import { startCommandNode } from './support/command-node.ts'
 
@@ -11,13 +11,16 @@ const { samsa, json } = node
 
 afterAll(() => node.stop())
 
-/** Sends jobs, and has a group reject each with its data as the message. */
+/** Sends jobs, and has a group fail each with its data as the message. */
 async function failJobs(topic: string, group: string, texts: readonly string[]): Promise<void> {
   const codec = { encode: (text: string) => text, decode: String }
   let failures = 0
   const queue = await Queue.open({ ...node.client, topic, codec, onError: () => void failures++ })
   for (const text of texts) await queue.send(text)
-  await queue.work(({ data }: Job<string>) => Promise.reject(new RejectError(data)), { group })
+  await queue.work(({ data }: Job<string>) => Promise.reject(new Error(data)), {
+    group,
+    attempts: 1,
+  })
   await expect.poll(() => failures).toBeGreaterThanOrEqual(texts.length)
   await queue.close()
 }
@@ -32,7 +35,7 @@ test("failed jobs are shown with users' text escaped, and are retried or discard
   expect(one.stdout).toContain('queue-commands.test.ts')
   expect(one.stdout).not.toContain('\u001B')
   expect(await json('queue jobs mail --state failed')).toMatchObject([
-    { id: '0-2', data: 'third', attempts: 1, error: { name: 'RejectError', message: 'third' } },
+    { id: '0-2', data: 'third', attempts: 1, error: { name: 'Error', message: 'third' } },
     { data: '€'.repeat(21_845), dataBytes: 90_000 },
     { id: '0-0' },
   ])
@@ -54,16 +57,20 @@ test("failed jobs are shown with users' text escaped, and are retried or discard
   })
 })
 
-test('queue create adds the missing topics, and a mistyped topic or group is an error', async () => {
-  const names = ['delayed', 'a.retry', 'a.backoff', 'a.failed'].map((it) => `reports.queue.${it}`)
-  expect(await json('queue create reports -g a --dry-run')).toEqual(['reports', ...names])
-  expect(await json('queue create reports -g a')).toEqual(['reports', ...names])
-  expect(await json('queue create reports -g a')).toEqual([])
-  expect((await samsa('queue jobs reports.queue.a.failed')).stderr).toContain(
-    'main topic, reports.',
-  )
-  expect((await samsa('queue jobs reports failed')).stderr).toContain('use --state failed')
-  expect((await samsa('queue create reports --group=')).code).toBe(2)
-  expect((await samsa('queue describe report')).stderr).toContain('did you mean reports?')
-  expect((await samsa('queue jobs reports -g b')).stderr).toContain('Choose one with --group: a.')
-})
+test(
+  'queue create adds the missing topics, and a mistyped topic or group is an error',
+  { tags: 'thorough' },
+  async () => {
+    const names = ['delayed', 'a.retry', 'a.backoff', 'a.failed'].map((it) => `reports.queue.${it}`)
+    expect(await json('queue create reports -g a --dry-run')).toEqual(['reports', ...names])
+    expect(await json('queue create reports -g a')).toEqual(['reports', ...names])
+    expect(await json('queue create reports -g a')).toEqual([])
+    expect((await samsa('queue jobs reports.queue.a.failed')).stderr).toContain(
+      'main topic, reports.',
+    )
+    expect((await samsa('queue jobs reports failed')).stderr).toContain('use --state failed')
+    expect((await samsa('queue create reports --group=')).code).toBe(2)
+    expect((await samsa('queue describe report')).stderr).toContain('did you mean reports?')
+    expect((await samsa('queue jobs reports -g b')).stderr).toContain('Choose one with --group: a.')
+  },
+)
