@@ -55,6 +55,10 @@ test(
       delayed: 0,
       failed: 0,
     })
+    expect(await admin.summarize(GROUP, ['missing', TOPIC])).toMatchObject([
+      { waiting: 0 },
+      { waiting: 3 },
+    ])
     await world.configure('group', GROUP, { 'share.auto.offset.reset': 'latest' })
     expect(await admin.describe(ref)).toMatchObject({ waiting: 0, workers: null })
     await admin.retry(await admin.selectFailed(ref, 'all'))

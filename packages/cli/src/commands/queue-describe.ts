@@ -1,20 +1,14 @@
 import { escapeUnprintable, forEachLimited } from '@samsa/base'
 import type { QueueRef, QueueTopic } from '@samsa/client/queue-admin'
 import { Failures, formatFailure } from '../admin/failures.ts'
-import {
-  formatQueue,
-  queueGroupOption,
-  queueWord,
-  withQueue,
-  withQueueAdmin,
-} from '../admin/with-queue.ts'
+import { queueGroupOption, queueWord, withQueue, withQueueAdmin } from '../admin/with-queue.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { keepDocumented, list, nullable, number, object, string } from '../frame/shape.ts'
 import { formatPairs, table } from '../frame/table.ts'
 
-const CONCURRENT_QUEUES_MAX = 8
+const CONCURRENT_GROUPS_MAX = 4
 
 const summary = {
   topic: string('', 'emails'),
@@ -40,13 +34,15 @@ export const queueListCommand: Command = command({
       if (all.length === 0)
         terminal.printMessage('No queues found. A topic is listed once a worker has started.')
       const summaries = new Map<QueueRef, (typeof listJson)['example'][number]>()
-      await forEachLimited(all, CONCURRENT_QUEUES_MAX, async (queue) => {
+      const byGroup = [...Map.groupBy(all, ({ groupId }) => groupId)]
+      await forEachLimited(byGroup, CONCURRENT_GROUPS_MAX, async ([groupId, ofGroup]) => {
         try {
-          const workers = await queues.countWorkers(queue)
-          summaries.set(queue, { ...queue, workers, ...(await queues.count(queue)) })
+          const topics = ofGroup.map(({ topic }) => topic)
+          const counted = await queues.summarize(groupId, topics)
+          ofGroup.forEach((queue, index) => summaries.set(queue, counted[index]!))
         } catch (error) {
           if (!(error instanceof ClientError)) throw error
-          failures.add(formatFailure(`cannot count the jobs of ${formatQueue(queue)}`, error))
+          failures.add(formatFailure(`cannot count the jobs of group ${groupId}`, error))
         }
       })
       return all.flatMap((queue) => summaries.get(queue) ?? [])

@@ -1,11 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import {
-  escapeControls,
-  escapeUnprintable,
-  formatCount,
-  partitionNameOf,
-  toBuffer,
-} from '@samsa/base'
+import { escapeUnprintable, formatCount, partitionNameOf, toBuffer } from '@samsa/base'
 import type { JobListing, JobStatus, ListedJob } from '@samsa/client/queue-admin'
 import { formatQueue, queueGroupOption, queueWord, withQueue } from '../admin/with-queue.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
@@ -177,7 +171,7 @@ function formatJob(job: ListedJob): string {
     ['data', formatData(job)],
     ['error', error === null ? '' : `${error.name}: ${error.message}`],
   ])
-  return error?.stack === undefined ? pairs : `${pairs}\n${escapeControls(error.stack)}\n`
+  return error?.stack === undefined ? pairs : `${pairs}\n${error.stack}\n`
 }
 
 function formatData(job: ListedJob): string {

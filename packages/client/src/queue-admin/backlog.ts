@@ -32,14 +32,23 @@ export async function readBacklog(
   reader: QueueReader,
   { topic, groupId }: QueueRef,
 ): Promise<Backlog> {
-  const { retry, delayed, backoff } = nameQueueTopics(topic, groupId)
-  const names = [topic, retry, delayed, backoff]
+  return (await readBacklogs(reader, groupId, [topic]))[0]!
+}
+
+/** Reads several queues of a group together, because each response with the group's offsets has all of its topics. */
+export async function readBacklogs(
+  reader: QueueReader,
+  groupId: string,
+  topics: readonly string[],
+): Promise<readonly Backlog[]> {
+  const queues = topics.map((main) => ({ main, ...nameQueueTopics(main, groupId) }))
+  const consumed = queues.flatMap(({ main, retry }) => [main, retry])
+  const delayTopics = queues.flatMap(({ delayed, backoff }) => [delayed, backoff])
+  const names = [...consumed, ...delayTopics]
   const before = await reader.listRanges(names)
-  const [offsets, delayedPositions, backoffPositions] = await Promise.all([
-    readGroupOffsets(reader, groupId, names),
-    readPositions(reader, before.get(delayed)),
-    readPositions(reader, before.get(backoff)),
-  ])
+  const offsets = await readGroupOffsets(reader, groupId, new Set(consumed))
+  const positions = new Map<string, readonly number[]>()
+  for (const name of delayTopics) positions.set(name, await readPositions(reader, before.get(name)))
   const after = await reader.listRanges(names)
 
   const offsetOf = (range: OffsetRange) =>
@@ -51,18 +60,25 @@ export async function readBacklog(
       const added = Math.max(0, range.end - (before.get(name)?.[range.partition]?.end ?? 0))
       return { ...unfinished, count: Math.min(unfinished.count, (offset?.lag ?? Infinity) + added) }
     })
-  const listUnmoved = (name: string, positions: readonly number[]): readonly JobRange[] =>
-    listLevels(after.get(name)).map((level) => skipTo(level, positions[level.partition] ?? 0))
+  const listUnmoved = (name: string): readonly JobRange[] =>
+    listLevels(after.get(name)).map((level) =>
+      skipTo(level, positions.get(name)![level.partition] ?? 0),
+    )
 
-  const main = listUnfinished(topic)
-  const isNew = main.every((range) => offsetOf(range) === undefined)
-  const skipsAll = isNew && countJobs(main) > 0 && (await startsAtLatest(reader, groupId))
-  return {
-    main: skipsAll ? main.map((range) => skipTo(range, range.end)) : main,
-    retry: listUnfinished(retry),
-    delayed: listUnmoved(delayed, delayedPositions),
-    backoff: listUnmoved(backoff, backoffPositions),
+  let isLatest: boolean | undefined
+  const backlogs: Backlog[] = []
+  for (const queue of queues) {
+    const main = listUnfinished(queue.main)
+    const isNew = countJobs(main) > 0 && main.every((range) => offsetOf(range) === undefined)
+    const skipsAll = isNew && (isLatest ??= await startsAtLatest(reader, groupId))
+    backlogs.push({
+      main: skipsAll ? main.map((range) => skipTo(range, range.end)) : main,
+      retry: listUnfinished(queue.retry),
+      delayed: listUnmoved(queue.delayed),
+      backoff: listUnmoved(queue.backoff),
+    })
   }
+  return backlogs
 }
 
 function skipTo(range: OffsetRange, offset: number): JobRange {
@@ -87,12 +103,12 @@ async function readPositions(
 function readGroupOffsets(
   { cluster }: QueueReader,
   groupId: string,
-  topics: readonly string[],
+  topics: ReadonlySet<string>,
 ): Promise<ReadonlyMap<string, ShareGroupOffset>> {
   return withRetries(`the offsets of group ${groupId}`, cluster.settings, async () => {
     const outcome = (await listShareGroupOffsets(cluster, [groupId])).get(groupId)!
     const isMissing = !outcome.ok && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
-    const offsets = isMissing ? [] : valueOf(outcome).filter(({ topic }) => topics.includes(topic))
+    const offsets = isMissing ? [] : valueOf(outcome).filter(({ topic }) => topics.has(topic))
     for (const { failure } of offsets) if (failure !== undefined) throw failure
     const started = offsets.filter(({ startOffset }) => startOffset !== null)
     return new Map(started.map((it) => [partitionNameOf(it), it]))

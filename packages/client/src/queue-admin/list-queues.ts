@@ -39,8 +39,11 @@ export function listQueuesOfGroup(
  * have topics for delayed or failed jobs.
  */
 export async function listQueues(cluster: Cluster): Promise<readonly QueueRef[]> {
-  const [groups, topics] = await Promise.all([listGroups(cluster), listTopics(cluster)])
-  const groupIds = groups.filter(({ type }) => type === 'share').map(({ groupId }) => groupId)
+  const [groups, topics] = await Promise.all([
+    listGroups(cluster, { types: ['share'] }),
+    listTopics(cluster),
+  ])
+  const groupIds = groups.map(({ groupId }) => groupId)
   const queues = [...(await listShareGroupOffsets(cluster, groupIds))]
     .filter(([, outcome]) => outcome.ok || !skippedErrors.includes(outcome.failure.errorCode))
     .flatMap(([groupId, outcome]) => listQueuesOfGroup(groupId, valueOf(outcome)))

@@ -6,7 +6,7 @@ import { describeTopics } from '../admin/topics.ts'
 import type { ProducerOptions } from '../producer/options.ts'
 import { readJob } from '../queue/job-record.ts'
 import { nameQueueTopics, QueueTopics } from '../queue/queue-topics.ts'
-import { countJobs, readBacklog } from './backlog.ts'
+import { countJobs, readBacklog, readBacklogs } from './backlog.ts'
 import { findFailed, findPending, listFailed, listPending } from './list-jobs.ts'
 import { listQueues } from './list-queues.ts'
 import { QueueCounter, toCounts } from './queue-counter.ts'
@@ -20,11 +20,13 @@ import type {
   QueueAdminOptions,
   QueueDescription,
   QueueRef,
+  QueueSummary,
   ResolveOptions,
   ResolveResult,
 } from './types.ts'
 
 const LISTED_JOBS_MAX = 1000
+const QUEUES_PER_REQUEST_MAX = 1000
 /** Running workers may be this late, because the lock of one that has crashed during a move must expire first. */
 const LATE_MS_MAX = 15_000
 /** A level is not sorted by due time, so more than its first job is checked for being overdue. */
@@ -84,11 +86,31 @@ export class QueueAdmin extends QueueCounter {
     }
   }
 
+  /** Counts the jobs and workers of many queues of one group, with far fewer requests than one `count` for each. */
+  async summarize(groupId: string, topics: readonly string[]): Promise<readonly QueueSummary[]> {
+    const workersOf = await this.#readWorkers(groupId)
+    const summaries: QueueSummary[] = []
+    for (let first = 0; first < topics.length; first += QUEUES_PER_REQUEST_MAX) {
+      const batch = topics.slice(first, first + QUEUES_PER_REQUEST_MAX)
+      const backlogs = await readBacklogs(this.reader, groupId, batch)
+      for (const [index, topic] of batch.entries()) {
+        const counts = toCounts(backlogs[index]!, await this.readFailed({ topic, groupId }))
+        summaries.push({ topic, groupId, workers: workersOf(topic), ...counts })
+      }
+    }
+    return summaries
+  }
+
   /** Resolves with null if the group does not exist. */
   async countWorkers({ topic, groupId }: QueueRef): Promise<number | null> {
+    return (await this.#readWorkers(groupId))(topic)
+  }
+
+  async #readWorkers(groupId: string): Promise<(topic: string) => number | null> {
     const outcome = (await describeShareGroups(this.reader.cluster, [groupId])).get(groupId)!
-    if (!outcome.ok && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null
-    return valueOf(outcome).members.filter((it) => it.subscribedTopics.includes(topic)).length
+    if (!outcome.ok && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return () => null
+    const subscriptions = valueOf(outcome).members.map((it) => new Set(it.subscribedTopics))
+    return (topic) => subscriptions.filter((topics) => topics.has(topic)).length
   }
 
   /** For the next page of failed jobs, pass the offset of the last one as `beforeOffset`. */

@@ -33,9 +33,12 @@ export interface QueueTopic {
   readonly jobs: number
 }
 
-export interface QueueDescription extends QueueRef, QueueCounts {
+export interface QueueSummary extends QueueRef, QueueCounts {
   /** The group's members that subscribe to the topic; null if the group does not exist. */
   readonly workers: number | null
+}
+
+export interface QueueDescription extends QueueSummary {
   /** The due time of a delayed job that a worker should have moved by now; null if none was found. */
   readonly overdueSinceMs: number | null
   /** Whether there are too many failed jobs to count them all. */
