@@ -25,6 +25,7 @@ import { measureMemory } from './memory/command.ts'
 import { micro } from './micro/command.ts'
 import { compareMirror } from './mirror/command.ts'
 import { compareOperations } from './operations/command.ts'
+import { compareQueue } from './queue/command.ts'
 import { records } from './records/command.ts'
 import { compareRegistry } from './registry/command.ts'
 import { saturate } from './saturate/command.ts'
@@ -71,6 +72,9 @@ Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set KAFKA_VERSION for a
 Comparison with Strimzi's HTTP Bridge (set SAMSA_STRIMZI_BRIDGE):
   compare-bridge       single-record POSTs, startup time and idle memory
 
+Comparison with BullMQ on Redis:
+  compare-queue        jobs per second, time from send to start, delayed jobs
+
 Comparison with AxonOps Schema Registry:
   compare-registry     lookups by ID, startup time and idle memory
 
@@ -110,6 +114,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['compare-targets', withProgramOptions(compareTargets)],
   ['compare-saturation', withProgramOptions(compareSaturation)],
   ['compare-registry', withProgramOptions(compareRegistry)],
+  ['compare-queue', withProgramOptions(compareQueue)],
   ['compare-tools', withProgramOptions(compareTools)],
   ['compare-cli', withProgramOptions(compareCommandLines)],
   ['compare-cluster', withProgramOptions(compareCluster)],

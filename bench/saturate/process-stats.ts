@@ -71,7 +71,16 @@ export function isRunning(pid: number): boolean {
 
 /** Resident memory in MB of 10^6 bytes. */
 export function residentMegabytesOf(pid: number): number {
-  const match = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))
+  return readMegabytes(pid, /VmRSS:\s+(\d+) kB/)
+}
+
+/** The highest resident memory since the process started, in MB. */
+export function peakMegabytesOf(pid: number): number {
+  return readMegabytes(pid, /VmHWM:\s+(\d+) kB/)
+}
+
+function readMegabytes(pid: number, field: RegExp): number {
+  const match = field.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))
   return (Number(match?.[1]) * 1024) / 1e6
 }
 

@@ -46,6 +46,8 @@ export const COSTS: readonly ShownLoad[] = [
 type Product =
   | 'hangs'
   | 'shares'
+  | 'queue'
+  | 'delays'
   | 'tiered'
   | 'connect'
   | 'mirror'
@@ -69,6 +71,13 @@ export const PRODUCT_ROWS: Readonly<Record<Product, readonly string[]>> = {
     'Producer to member, p99 ms',
     'Redelivery after the leader is killed, ms',
   ],
+  queue: [
+    'Backlog, jobs/s',
+    'Backlog, CPU µs per job',
+    'Send to start, p99 ms',
+    'Send to start, longest ms',
+  ],
+  delays: ['Due to start, longest ms', 'Jobs that started early', "Worker's peak memory (RSS), MB"],
   tiered: [
     'Produce at saturation, folder: MB/s',
     'Produce at saturation, S3: MB/s',

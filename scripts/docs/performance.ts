@@ -70,7 +70,9 @@ export function performancePage(page: string, results: BenchmarkResults): string
     ...selectOperations(broker),
     ...selectSteadyLoads(broker, [...THROUGHPUTS, ...COSTS]),
   ]
-  return (Object.keys(PRODUCT_ROWS) as Product[]).reduce(
+  // A new benchmark's section stays empty until its first run is recorded.
+  const products = (Object.keys(PRODUCT_ROWS) as Product[]).filter((name) => name in results)
+  return products.reduce(
     (text, name) => replaceSection(text, name, formatProduct(name, results[name].table)),
     replaceSection(page, 'broker', [
       `These figures are from one run of \`${broker.command}\`.`,

@@ -98,12 +98,7 @@ export async function prepareMariadb(setup: PeerSetup): Promise<[Launch, Databas
   const installation = join(setup.directory, 'installation')
   if (!existsSync(installation)) await symlink(await installPeer('mariadb'), installation)
   const base = join(installation, 'usr')
-  const architectures = (await readdir(join(base, 'lib'))).filter((name) => name.endsWith('-gnu'))
-  const libraries = architectures.flatMap((name) => [
-    join(base, 'lib', name),
-    join(base, '../lib', name),
-  ])
-  const environment = { LD_LIBRARY_PATH: libraries.join(':') }
+  const environment = await buildLibraryEnvironment(base)
   return prepareBinlogServer(setup, {
     base,
     server: join(base, 'sbin/mariadbd'),
@@ -184,4 +179,32 @@ export async function runSql(database: DatabaseInfo, sql: string): Promise<strin
   // The client exits before it reads its input if the database is down, and its exit code reports that.
   running.child.stdin!.on('error', () => {}).end(sql)
   return (await running).stdout.trimEnd()
+}
+
+export async function prepareRedis({
+  config,
+  directory,
+  port,
+}: PeerSetup): Promise<[Launch, Pick<DatabaseInfo, 'host' | 'port'>]> {
+  const base = join(await installPeer('redis'), 'usr')
+  const settings = Object.entries({ bind: HOST, port, dir: directory, save: '', ...config })
+  const launch: Launch = {
+    command: [
+      join(base, 'bin/redis-server'),
+      settings.flatMap(([key, value]) => [`--${key}`, String(value)]),
+    ],
+    environment: await buildLibraryEnvironment(base),
+    isReady: (readLog) => readLog().includes('Ready to accept connections'),
+  }
+  return [launch, { host: HOST, port }]
+}
+
+/** Lets a program find the libraries of unpacked Debian packages. `base` is their `usr` directory. */
+async function buildLibraryEnvironment(base: string): Promise<Record<string, string>> {
+  // The directory is missing if the system already has all libraries.
+  const names = await readdir(join(base, 'lib')).catch(() => [])
+  const libraries = names
+    .filter((name) => name.endsWith('-gnu'))
+    .flatMap((name) => [join(base, 'lib', name), join(base, '../lib', name)])
+  return { LD_LIBRARY_PATH: libraries.join(':') }
 }

@@ -20,6 +20,8 @@ export type ReleaseName =
   | 'postgres'
   | 'mysql'
   | 'mariadb'
+  | 'redis'
+  | 'bullmq'
   | 's3'
   | 'minio'
   | 'gcs'
@@ -88,6 +90,15 @@ export const releases: Readonly<Record<ReleaseName, Release>> = {
         'mariadb-client-core',
         'libmariadb3',
       ]),
+  },
+  redis: {
+    version: 'debian',
+    install: (directory) => unpackDebianPackages(directory, ['redis-server', 'redis-tools']),
+  },
+  bullmq: {
+    version: '6.9.0',
+    install: (directory, version) =>
+      installNpmPackages(directory, `bullmq@${version}`, 'ioredis@6.2.0'),
   },
   s3: {
     version: '4.18',

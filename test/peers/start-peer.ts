@@ -8,6 +8,7 @@ import {
   prepareMariadb,
   prepareMysql,
   preparePostgres,
+  prepareRedis,
 } from './databases.ts'
 import { type Launch, PeerProcess } from './peer-process.ts'
 import {
@@ -31,6 +32,7 @@ interface PeerInfos extends Record<DatabaseName, DatabaseInfo> {
   minio: S3Info
   mirror: object
   prometheus: HttpInfo
+  redis: Pick<DatabaseInfo, 'host' | 'port'>
   registry: HttpInfo
   s3: S3Info
 }
@@ -70,6 +72,7 @@ const preparations: {
   mysql: prepareMysql,
   postgres: preparePostgres,
   prometheus: preparePrometheus,
+  redis: prepareRedis,
   registry: prepareRegistry,
   s3: prepareS3,
 }
