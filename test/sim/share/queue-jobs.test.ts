@@ -217,6 +217,32 @@ describe('a failing job', () => {
   )
 
   test(
+    'that one more crash would give up is accepted before the next such job starts',
+    inQueueWorld({ group: { 'share.auto.offset.reset': 'earliest' } }, async (world, { queue }) => {
+      const name = 'jobs.queue.workers.retry'
+      await world.client.admin.createTopic({ name })
+      const retries = (await open(world.client.options(), name)).queue
+      const headers = [{ key: 'samsa.job', value: '{"id":"a","crashes":4}' }]
+      await retries.send(0, { headers })
+      const worker = await openProcess(world, 'w')
+      let hasCrashed = false
+      const handler = async ({ data }: Job<number>): Promise<void> => {
+        // The first job's accept waits for the ShareFetch that returns the second job.
+        if (data === 0) return world.sleep(5).then(() => void retries.send(1, { headers }))
+        hasCrashed = true
+        worker.kill()
+        return never()
+      }
+      await worker.queue.work(handler, { group, concurrency: 2 })
+      await world.until('the worker has crashed', () => hasCrashed)
+      await queue.work(() => {}, { group })
+      await world.sleep(5000)
+      expect((await readFailedJobs(world)).map(({ value }) => textOf(value))).toEqual(['1'])
+      await retries.close()
+    }),
+  )
+
+  test(
     'loses no attempt to clean stops or RetryLaterError, but one to its timeout, which frees its slot',
     inQueueWorld({}, async (world, { queue }) => {
       await queue.send(0)

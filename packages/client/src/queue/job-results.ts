@@ -46,13 +46,12 @@ export interface ResultsEnvironment<Data> {
 }
 
 export class JobResults<Data> {
-  /** Resolves when the latest acknowledgement has its response. */
-  acknowledged: Promise<void> = Promise.resolve()
   readonly #environment: ResultsEnvironment<Data>
   readonly #locks: LockKeeper
   readonly #options: RetryOptions<Data>
   /** The records that stay locked for a retry delay. */
   readonly #held = new Map<ShareRecord, Timer>()
+  readonly #acknowledging = new Set<Promise<unknown>>()
   #isClosed = false
 
   constructor(
@@ -65,8 +64,13 @@ export class JobResults<Data> {
     this.#options = options
   }
 
+  /** Resolves when all acknowledgements so far have their responses, which each leader sends separately. */
+  get acknowledged(): Promise<unknown> {
+    return Promise.all(this.#acknowledging)
+  }
+
   accept(delivered: DeliveredJob, job?: Job<Data>): void {
-    this.acknowledged = this.#complete(delivered, 'accept', job)
+    void this.#complete(delivered, 'accept', job)
   }
 
   /** Stores the job for a later delivery, at no cost of an attempt. Resolves with false if that is not possible. */
@@ -181,7 +185,7 @@ export class JobResults<Data> {
     // At the delivery limit, a release gives the broker's dead letter the right cause.
     if (kind === 'delivery-limit' && !isKept && record.deliveryCount >= group.deliveryLimit)
       this.#release(record)
-    else this.acknowledged = this.#complete(delivered, 'reject', undefined)
+    else void this.#complete(delivered, 'reject', undefined)
   }
 
   #chooseDelayMs(job: Job<Data>, error: unknown): number {
@@ -215,8 +219,10 @@ export class JobResults<Data> {
   ): Promise<void> {
     const { consumer, reportJob } = this.#environment
     this.#locks.delete(delivered.record)
-    const cause = (await consumer.acknowledge([delivered.record], type, ACKNOWLEDGE_DELAY_MS))[0]!
-      .error
+    const results = consumer.acknowledge([delivered.record], type, ACKNOWLEDGE_DELAY_MS)
+    this.#acknowledging.add(results)
+    const cause = (await results)[0]!.error
+    this.#acknowledging.delete(results)
     if (cause === undefined) return
     const message = `${describeJob(delivered)} has ended, but may run again; ${cause.message}`
     reportJob(new QueueError('QUEUE_LOCK_LOST', message, { cause }), job)

@@ -153,7 +153,7 @@ export class Worker<Data> {
   }
 
   async #workUntilStopped(): Promise<void> {
-    const { consumer, report } = this.#environment
+    const { consumer, clock, report } = this.#environment
     while (!this.#isClosed) {
       const wanted = this.#countWanted()
       let records: readonly ShareRecord[] = []
@@ -166,6 +166,11 @@ export class Worker<Data> {
         await this.#wakeup.wait(POLL_MS)
       }
       await this.#admit(records)
+      // The suspect's crash would also give up other suspects in a ShareFetch or an accept that is still in flight.
+      if (this.#suspect !== undefined && this.#waiting.has(this.#suspect)) {
+        if (records.length > 0) continue
+        await waitAtMost(clock, STORE_MS_MAX, this.#results.acknowledged, () => {})
+      }
       await this.#startWaiting()
       if (this.#state === 'paused') this.#putWaitingBack()
       if (wanted > 0 || records.length > 0 || this.#countWanted() > 0) continue
