@@ -4,6 +4,7 @@ import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerato
 import { Consumer, type ConsumerOptions, Producer, type ProducerOptions } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { faultKinds } from '../src/fault-test/fault-kinds.table.ts'
+import { openQueue } from '../src/queue.ts'
 import { faultTest } from '../src/testing.ts'
 import type * as api from '../types/testing.d.ts'
 
@@ -316,4 +317,20 @@ test('a signal ends the test, and stops the application', thorough, async () => 
   }
   await expect(faultTest({ ...pipeline, signal: abort.signal, start })).rejects.toThrow('enough')
   await stopped.promise
+})
+
+test('a queue worker may accept a job that it has stored for a retry', thorough, async () => {
+  const start: Start = async ({ brokers, processed }) => {
+    const queue = await openQueue({ brokers, topic: 'orders', onError() {} })
+    await queue.work(
+      ({ key, deliveryCount }) => {
+        if (deliveryCount === 1) throw new Error('busy')
+        processed(key!)
+      },
+      { retryDelayMs: 0 },
+    )
+    return () => queue.close()
+  }
+  const options = { input: 'orders', guarantee: 'at-least-once', plan: [], log: false } as const
+  expect((await faultTest({ ...options, start })).outcome).toBe('passed')
 })

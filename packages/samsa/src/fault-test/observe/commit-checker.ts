@@ -1,5 +1,6 @@
 import { partitionName } from '@samsa/base'
 import type {
+  CreateTopicsRequest,
   EndTxnRequest,
   OffsetCommitRequest,
   ProduceRequest,
@@ -21,6 +22,9 @@ import {
 export const ACCEPT = 1
 export const RELEASE = 2
 export const REJECT = 3
+
+/** A worker of `samsa/queue` creates this topic for its first retry, and may accept that job before it reads the topic. */
+const BACKOFF_TOPIC = /\.queue\.(.+\.)?backoff$/
 
 /** A commit or an acknowledgement, with the unfinished records that it covers. */
 interface Commit {
@@ -123,6 +127,10 @@ export class CommitChecker {
       this.#writesOtherTopics ||= (body as ProduceRequest).topicData.some(isOther)
     else if (['Fetch', 'ListOffsets', 'ShareFetch'].includes(apiName))
       this.#readsOtherTopics ||= (body as { topics: TopicReference[] }).topics.some(isOther)
+    else if (apiName === 'CreateTopics') {
+      const { topics } = body as CreateTopicsRequest
+      this.#readsOtherTopics ||= topics.some(({ name }) => BACKOFF_TOPIC.test(name))
+    }
   }
 
   #transactionOf(body: unknown): OpenTransaction {
