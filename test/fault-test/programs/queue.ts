@@ -1,4 +1,4 @@
-/** A worker on `samsa/queue`. It runs in the test's process. */
+/** Workers on `samsa/queue`. They run in the test's process. */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
@@ -21,15 +21,40 @@ const startWorker =
     return () => queue.close()
   }
 
+/** The first call for every fifth job fails, so that faults also meet retries. */
+const startRetryingWorker =
+  ({ openQueue }: typeof queues, throwsErrors: boolean): Start =>
+  async ({ brokers, processed }) => {
+    const queue = await openQueue<{ id: string }>({ brokers, topic: 'orders', onError() {} })
+    await queue.work(
+      ({ data, offset, deliveryCount }) => {
+        if (offset % 5 !== 0 || deliveryCount > 1) processed(data.id)
+        else if (throwsErrors) throw new Error('the other system is busy')
+      },
+      { concurrency: 8, retryDelayMs: 50 },
+    )
+    return () => queue.close()
+  }
+
+const prepareWith =
+  (createStart: typeof startWorker): Program['prepare'] =>
+  async (version, samsa) => {
+    const library = (await import(pathToFileURL(join(samsa, 'queue.js')).href)) as typeof queues
+    const start = createStart(library, version === 'corrected')
+    return { input: 'orders', guarantee: 'at-least-once', start }
+  }
+
 export const queuePrograms: Readonly<Record<string, Program>> = {
   'queue-handler': {
     bug: 'The work is not awaited.',
     outcomes: ['committed-early'],
     cause: /Await the work/,
-    async prepare(version, samsa) {
-      const library = (await import(pathToFileURL(join(samsa, 'queue.js')).href)) as typeof queues
-      const start = startWorker(library, version === 'corrected')
-      return { input: 'orders', guarantee: 'at-least-once', start }
-    },
+    prepare: prepareWith(startWorker),
+  },
+  'queue-retries': {
+    bug: 'The handler swallows an error.',
+    outcomes: ['committed-early'],
+    cause: /or throw, if it fails/,
+    prepare: prepareWith(startRetryingWorker),
   },
 }
