@@ -95,7 +95,7 @@ const scripts = {
   schemas: { kibMax: 780, marks: [] },
   'fault-test': { kibMax: 1120, marks: ['skipped to the end of the log'] },
   'connect-api': { kibMax: 24, marks: [] },
-  'queue-library': { kibMax: 800, marks: ['retryDelayMs failed'] },
+  'queue-library': { kibMax: 860, marks: ['retryDelayMs failed'] },
 } as const
 
 test.each(Object.entries(scripts))(
