@@ -86,10 +86,8 @@ export class QueueSide {
   async run(command: WorkerCommand): Promise<unknown> {
     this.#worker.send(command)
     const signal = AbortSignal.timeout(RESPONSE_MS_MAX)
-    const [response] = await Promise.race<Promise<unknown[]>>([
-      once(this.#worker, 'message', { signal }).catch(() => []),
-      this.#exited.then(() => []),
-    ])
+    const message: Promise<unknown[]> = once(this.#worker, 'message', { signal }).catch(() => [])
+    const [response] = await Promise.race([message, this.#exited.then(() => [])])
     if (response !== undefined) return response
     throw new Error(
       `${this.setup.product}'s worker exited or timed out during ${JSON.stringify(command)}`,
