@@ -20,6 +20,8 @@ const inWorld = (body: (world: ClientWorld, producer: Producer) => Promise<void>
         ...world.options(),
         hasIndependentRecords: true,
         lingerMs: 0,
+        // Without a random backoff, the batches of a failed request are retried together.
+        retryBackoffMs: 0,
         batchBytesMax: 8000,
         bufferedBytesMax: 100_000,
       })
