@@ -3,7 +3,7 @@ import { selectCases } from '../../support/thorough.ts'
 import { runSeed, type SeedRequest, replayCommand } from './campaign.ts'
 
 const orders: readonly SeedRequest[] = [
-  ...selectCases([1], [2, 3, 4, 5, 6]).map((seed) => ({ nodes: 1, seed })),
+  ...selectCases([], [1, 2, 3, 4, 5, 6]).map((seed) => ({ nodes: 1, seed })),
   // With seed 638, a partition leader restarts as a follower with an empty log while a consumer is still
   // connecting to it.
   ...selectCases([638], [8]).map((seed) => ({ nodes: 4, seed, hasMoves: true })),

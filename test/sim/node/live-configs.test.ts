@@ -70,7 +70,7 @@ async function observeEffect(
   return [first, ...observations]
 }
 
-test('setting and removing a dynamic config takes effect at once, for a topic, a broker and all brokers', async () => {
+test('setting and removing a dynamic config takes effect at once, for a topic, a broker and all brokers', { tags: 'thorough' }, async () => {
   const simulation = new Simulation({ seed: 1 })
   const [host, client] = [simulation.host('node'), simulation.host('client')]
   const tools = createBatchTools(loadNodeAccelerators())

@@ -11,7 +11,7 @@ beforeAll(keepGuardsInstalled)
  * To save time, this test tries only about one in this many of the points at which a crash can occur. `pnpm suite sim-crash --long`
  * tries them all.
  */
-const STRIDE = isThorough ? 83 : 249
+const STRIDE = isThorough ? 83 : 415
 const OPERATIONS_MIN = 100
 
 /** Two of the three long scripts of random operations, and the move of a tiered log, run only in a thorough run. */

@@ -245,7 +245,7 @@ describe('memory', () => {
     }
   })
 
-  test('a count or length that exceeds the remaining bytes is rejected before any allocation', () => {
+  test('a count or length that exceeds the remaining bytes is rejected before any allocation', { tags: 'thorough' }, () => {
     const hostile = Buffer.alloc(64, 0xff)
     hostile.writeInt32BE(0x7fffffff, 0)
     const reads: readonly ((reader: Reader) => unknown)[] = [
