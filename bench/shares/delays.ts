@@ -1,6 +1,6 @@
 /** Measures how long a record takes to reach a member of a share group. */
 import { randomUUID } from 'node:crypto'
-import type { ShareConsumer, ShareRecord } from '@samsa/client'
+import type { ShareConsumer, ShareRecord } from '@samsa/client/share'
 import { eventually } from '@samsa/test/eventually'
 import { callAtFixedRate } from '../cluster/call-at-fixed-rate.ts'
 import { newProducer, OPERATION_MS_MAX, withAdmin } from '../cluster/clients.ts'

@@ -1,4 +1,5 @@
-import { ShareConsumer, valueOf } from '@samsa/client'
+import { valueOf } from '@samsa/client'
+import { ShareConsumer } from '@samsa/client/share'
 import { optionsFor, withAdmin } from '../cluster/clients.ts'
 import { newBatchTools } from '../micro/batch-tools.ts'
 

@@ -6,9 +6,8 @@ import {
   Producer,
   type ProducerOptions,
   ProtocolMember,
-  ShareConsumer,
-  type ShareRecord,
 } from '@samsa/client'
+import { ShareConsumer, type ShareRecord } from '@samsa/client/share'
 import {
   streamsGroupHeartbeatApi,
   streamsGroupHeartbeatRequest,

@@ -1,13 +1,6 @@
 import { randomBytes } from 'node:crypto'
-import {
-  Admin,
-  Consumer,
-  Producer,
-  type ProducerRecord,
-  ShareConsumer,
-  type ShareRecord,
-  valueOf,
-} from '@samsa/client'
+import { Admin, Consumer, Producer, type ProducerRecord, valueOf } from '@samsa/client'
+import { ShareConsumer, type ShareRecord } from '@samsa/client/share'
 import { toText } from '@samsa/client/redrive'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { type CommandNode, startCommandNode } from './support/command-node.ts'

@@ -1,5 +1,5 @@
 /** The jobs of the share campaign. A job's number determines its partition, its offset, its value and its outcome. */
-import type { AcknowledgeType } from '@samsa/client'
+import type { AcknowledgeType } from '@samsa/client/share'
 
 export const TOPIC = 'jobs'
 export const GROUP = 'workers'

@@ -3,7 +3,8 @@
  * since its last message. Exits with 1 if a job has the wrong value.
  */
 import { parseHostPort } from '@samsa/base/settings'
-import { isRetriable, ShareConsumer } from '@samsa/client'
+import { isRetriable } from '@samsa/client'
+import { ShareConsumer } from '@samsa/client/share'
 import { createClientOptions } from '../support/client-options.ts'
 import { decideOutcome, describeJob, GROUP, jobAt, TOPIC, valueOfJob } from './jobs.ts'
 import { Journal } from './journal.ts'

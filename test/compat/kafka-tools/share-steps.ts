@@ -1,4 +1,5 @@
-import { ShareConsumer, type ShareRecord, valueOf } from '@samsa/client'
+import { valueOf } from '@samsa/client'
+import { ShareConsumer, type ShareRecord } from '@samsa/client/share'
 import { eventually } from '../../support/eventually.ts'
 import type { SetUpContext } from './tool-cases.ts'
 

@@ -1,12 +1,5 @@
-import {
-  Admin,
-  allOf,
-  ClientConnection,
-  type ProducerOptions,
-  ShareConsumer,
-  type ShareRecord,
-  valueOf,
-} from '@samsa/client'
+import { Admin, allOf, ClientConnection, type ProducerOptions, valueOf } from '@samsa/client'
+import { ShareConsumer, type ShareRecord } from '@samsa/client/share'
 import {
   ErrorCode,
   streamsGroupHeartbeatApi,

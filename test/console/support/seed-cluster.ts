@@ -6,9 +6,9 @@ import {
   Consumer,
   Producer,
   type ProducerOptions,
-  ShareConsumer,
   valueOf,
 } from '@samsa/client'
+import { ShareConsumer } from '@samsa/client/share'
 import { eventually } from '../../support/eventually.ts'
 import { joinStreamsGroup } from './group-data.ts'
 

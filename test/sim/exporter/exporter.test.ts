@@ -1,13 +1,6 @@
 import { sleep } from '@samsa/base'
-import {
-  allOf,
-  ClientConnection,
-  Consumer,
-  Producer,
-  ShareConsumer,
-  type ShareRecord,
-  valueOf,
-} from '@samsa/client'
+import { allOf, ClientConnection, Consumer, Producer, valueOf } from '@samsa/client'
+import { ShareConsumer, type ShareRecord } from '@samsa/client/share'
 import {
   type ApiVersionsResponse,
   type ConsumerGroupDescribeResponse,

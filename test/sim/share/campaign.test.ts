@@ -1,4 +1,5 @@
-import { Producer, ShareConsumer } from '@samsa/client'
+import { Producer } from '@samsa/client'
+import { ShareConsumer } from '@samsa/client/share'
 import { expect, test } from 'vitest'
 import { selectCases } from '../../support/thorough.ts'
 import { createShareCluster, runSeed, startShareCluster } from './campaign.ts'

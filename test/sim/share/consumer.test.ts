@@ -1,4 +1,5 @@
-import { allOf, Producer, type ShareConsumer } from '@samsa/client'
+import { allOf, Producer } from '@samsa/client'
+import type { ShareConsumer } from '@samsa/client/share'
 import { describe, expect, test } from 'vitest'
 import { inShareWorld, LOCK_MS, pollRecords, type ShareWorld, TOPIC } from './share-world.ts'
 

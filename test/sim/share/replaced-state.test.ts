@@ -1,6 +1,7 @@
 /** A partition leader must notice that the state it has loaded no longer fits the group or the log. */
 import { sleep } from '@samsa/base'
-import { Producer, ShareConsumer, valueOf } from '@samsa/client'
+import { Producer, valueOf } from '@samsa/client'
+import { ShareConsumer } from '@samsa/client/share'
 import {
   readShareGroupStateApi,
   readShareGroupStateRequest,

@@ -1,4 +1,5 @@
-import { type Acl, allOf, Producer, type ShareRecord, valueOf } from '@samsa/client'
+import { type Acl, allOf, Producer, valueOf } from '@samsa/client'
+import type { ShareRecord } from '@samsa/client/share'
 import {
   ErrorCode,
   errorName,

@@ -5,11 +5,9 @@ import {
   type ConsumedRecord,
   type KnownTopic,
   Producer,
-  ShareConsumer,
-  type ShareConsumerOptions,
-  type ShareRecord,
   valueOf,
 } from '@samsa/client'
+import { ShareConsumer, type ShareConsumerOptions, type ShareRecord } from '@samsa/client/share'
 import {
   errorName,
   shareAcknowledgeApi,

@@ -1,11 +1,5 @@
-import {
-  type AcknowledgeType,
-  isRetriable,
-  Producer,
-  type ProducerRecord,
-  ShareConsumer,
-  type ShareRecord,
-} from '@samsa/client'
+import { isRetriable, Producer, type ProducerRecord } from '@samsa/client'
+import { type AcknowledgeType, ShareConsumer, type ShareRecord } from '@samsa/client/share'
 import { errorName } from '@samsa/protocol'
 import { ensureClientError } from '../../support/client-errors.ts'
 import type { ClientIncarnation } from '../cluster/cluster-client.ts'

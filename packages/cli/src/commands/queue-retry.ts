@@ -28,13 +28,16 @@ const json = object('', {
   jobs: number('', 12),
 })
 
+const CONFIRMATION_NOTE = 'The command asks first. Without a terminal it needs --yes.'
+
 export const queueRetryCommand: Command = defineCommand('retry', {
   notes: `A job gets all its attempts again, in this group only. Ctrl-C is safe. After a kill or a timeout, the next run may
-repeat up to 500 jobs.`,
+repeat up to 500 jobs. ${CONFIRMATION_NOTE}`,
   examples: [{ line: 'samsa queue retry emails --all --yes' }],
 })
 
 export const queueDiscardCommand: Command = defineCommand('discard', {
+  notes: CONFIRMATION_NOTE,
   examples: [{ line: 'samsa queue discard emails 0-17' }],
 })
 

@@ -2,6 +2,7 @@ import { backoffMs, type BrokerError, partitionNameOf } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { isRetriable } from '../cluster/retry.ts'
 import { ClientError } from '../errors.ts'
+import { UnconfirmedWriteError } from '../producer/delivery-error.ts'
 import type { ProducerOptions } from '../producer/options.ts'
 import type { Producer } from '../producer/producer.ts'
 import type { ShareRecord } from '../share/acquired-records.ts'
@@ -154,7 +155,11 @@ export class JobStore {
         await write()
         return true
       } catch (cause) {
-        if (isRetriable(cause)) {
+        // Lost connections can look like a request that is too large, which is no reason to drop a job.
+        if (
+          (cause instanceof UnconfirmedWriteError && cause.code !== 'CLIENT_CLOSED') ||
+          isRetriable(cause)
+        ) {
           await group.pause(RETRY_MS)
           continue
         }

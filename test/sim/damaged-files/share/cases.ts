@@ -1,6 +1,7 @@
 /** The cases for `__share_group_state`. They have their own cluster, so that share groups do not slow the others down. */
 import { BrokerError } from '@samsa/base'
-import { allOf, type ShareRecord } from '@samsa/client'
+import { allOf } from '@samsa/client'
+import type { ShareRecord } from '@samsa/client/share'
 import { SHARE_GROUP_STATE } from '@samsa/protocol'
 import type { ClusterWorld } from '../../cluster/cluster-world.ts'
 import { type DamageCase, listCases, type Outcome, type RunnableCase } from '../cases.ts'

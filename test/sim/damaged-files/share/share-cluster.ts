@@ -1,4 +1,5 @@
-import { Producer, ShareConsumer, valueOf } from '@samsa/client'
+import { Producer, valueOf } from '@samsa/client'
+import { ShareConsumer } from '@samsa/client/share'
 import { CONSUMER_OFFSETS, SHARE_GROUP_STATE } from '@samsa/protocol'
 import type { ClusterWorld } from '../../cluster/cluster-world.ts'
 import { pollRecords, TOPIC } from '../../share/share-world.ts'

@@ -1,6 +1,7 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import { partitionNameOf } from '@samsa/base'
-import { isRetriable, ShareConsumer, type ShareRecord } from '@samsa/client'
+import { isRetriable } from '@samsa/client'
+import { ShareConsumer, type ShareRecord } from '@samsa/client/share'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import { bootstrapServerOption, commandConfigOption } from '../connect-tool.ts'

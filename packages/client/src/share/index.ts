@@ -1,0 +1,5 @@
+export { ShareConsumer } from './share-consumer.ts'
+export type { ShareRecord } from './acquired-records.ts'
+export type { AcknowledgeType } from './held-partition.ts'
+export type { AcquireMode, ShareConsumerOptions } from './options.ts'
+export type { AcknowledgeResult } from './share-fetcher.ts'
