@@ -70,32 +70,36 @@ async function observeEffect(
   return [first, ...observations]
 }
 
-test('setting and removing a dynamic config takes effect at once, for a topic, a broker and all brokers', { tags: 'thorough' }, async () => {
-  const simulation = new Simulation({ seed: 1 })
-  const [host, client] = [simulation.host('node'), simulation.host('client')]
-  const tools = createBatchTools(loadNodeAccelerators())
-  const seen = await simulation.complete(async () => {
-    await formatHost(host.doors)
-    const config = simulatedConfig(overrides)
-    const node = await startNode({ config, doors: host.doors, logger: silentLogger, tools })
-    const connection = await connectFrom(client, host)
-    const live = new LiveNode(host, client, connection, tools)
-    const observations = []
-    for (const effect of effects) observations.push(await observeEffect(live, effect))
-    connection.close()
-    await node.stop()
-    return observations
-  }, 3_600_000)
-  for (const [index, [first, ...observations]] of seen.entries()) {
-    const [without, withIt] = effects[index]!.shows
-    expect(first).toEqual(without)
-    for (const { where, changed, afterRemoval } of observations) {
-      expect.soft(changed, where).toEqual(withIt)
-      expect.soft(changed, where).not.toEqual(first)
-      expect.soft(afterRemoval, `${where}, after removal`).toEqual(first)
+test(
+  'setting and removing a dynamic config takes effect at once, for a topic, a broker and all brokers',
+  { tags: 'thorough' },
+  async () => {
+    const simulation = new Simulation({ seed: 1 })
+    const [host, client] = [simulation.host('node'), simulation.host('client')]
+    const tools = createBatchTools(loadNodeAccelerators())
+    const seen = await simulation.complete(async () => {
+      await formatHost(host.doors)
+      const config = simulatedConfig(overrides)
+      const node = await startNode({ config, doors: host.doors, logger: silentLogger, tools })
+      const connection = await connectFrom(client, host)
+      const live = new LiveNode(host, client, connection, tools)
+      const observations = []
+      for (const effect of effects) observations.push(await observeEffect(live, effect))
+      connection.close()
+      await node.stop()
+      return observations
+    }, 3_600_000)
+    for (const [index, [first, ...observations]] of seen.entries()) {
+      const [without, withIt] = effects[index]!.shows
+      expect(first).toEqual(without)
+      for (const { where, changed, afterRemoval } of observations) {
+        expect.soft(changed, where).toEqual(withIt)
+        expect.soft(changed, where).not.toEqual(first)
+        expect.soft(afterRemoval, `${where}, after removal`).toEqual(first)
+      }
     }
-  }
-})
+  },
+)
 
 test('every supported dynamic config has a test that changes it and observes the effect', () => {
   const seen = new Set(

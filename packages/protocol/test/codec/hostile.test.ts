@@ -245,34 +245,38 @@ describe('memory', () => {
     }
   })
 
-  test('a count or length that exceeds the remaining bytes is rejected before any allocation', { tags: 'thorough' }, () => {
-    const hostile = Buffer.alloc(64, 0xff)
-    hostile.writeInt32BE(0x7fffffff, 0)
-    const reads: readonly ((reader: Reader) => unknown)[] = [
-      (reader) => reader.array(1),
-      (reader) => reader.nullableArray(1),
-      (reader) => reader.bytes(),
-      (reader) => reader.nullableBytes(),
-      (reader) => reader.records(),
-    ]
-    const compactReads: readonly ((reader: Reader) => unknown)[] = [
-      (reader) => reader.compactArray(1),
-      (reader) => reader.compactBytes(),
-      (reader) => reader.compactString(),
-      (reader) => reader.compactRecords(),
-      (reader) => reader.tagCount(),
-      (reader) => reader.tagSize(),
-    ]
-    const compact = Buffer.from('ffffffff0700', 'hex')
-    // Measure the memory growth of all these decoding attempts at once, because each measurement runs several full
-    // garbage collections.
-    const bytesMax = 65_536
-    const growth = leastGrowthBytes(bytesMax, () => [
-      ...reads.map((read) => catchDecodeError(() => read(new Reader(hostile)))),
-      ...compactReads.map((read) => catchDecodeError(() => read(new Reader(compact)))),
-    ])
-    expect(growth).toBeLessThan(bytesMax)
-  })
+  test(
+    'a count or length that exceeds the remaining bytes is rejected before any allocation',
+    { tags: 'thorough' },
+    () => {
+      const hostile = Buffer.alloc(64, 0xff)
+      hostile.writeInt32BE(0x7fffffff, 0)
+      const reads: readonly ((reader: Reader) => unknown)[] = [
+        (reader) => reader.array(1),
+        (reader) => reader.nullableArray(1),
+        (reader) => reader.bytes(),
+        (reader) => reader.nullableBytes(),
+        (reader) => reader.records(),
+      ]
+      const compactReads: readonly ((reader: Reader) => unknown)[] = [
+        (reader) => reader.compactArray(1),
+        (reader) => reader.compactBytes(),
+        (reader) => reader.compactString(),
+        (reader) => reader.compactRecords(),
+        (reader) => reader.tagCount(),
+        (reader) => reader.tagSize(),
+      ]
+      const compact = Buffer.from('ffffffff0700', 'hex')
+      // Measure the memory growth of all these decoding attempts at once, because each measurement runs several full
+      // garbage collections.
+      const bytesMax = 65_536
+      const growth = leastGrowthBytes(bytesMax, () => [
+        ...reads.map((read) => catchDecodeError(() => read(new Reader(hostile)))),
+        ...compactReads.map((read) => catchDecodeError(() => read(new Reader(compact)))),
+      ])
+      expect(growth).toBeLessThan(bytesMax)
+    },
+  )
 })
 
 describe('time', { tags: 'thorough' }, () => {
