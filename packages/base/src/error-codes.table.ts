@@ -407,7 +407,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   QUEUE_DELAY_FAILED: {
     meaning:
-      'A worker cannot move due jobs out of a delay topic, or trim that topic. No job is lost.',
+      'A worker cannot move due jobs out of a delay topic, cannot trim that topic, or has found it truncated.',
     remedy: "Check the worker's ACLs, and run `samsa status`.",
   },
   QUEUE_JOB_FAILED: {
@@ -443,7 +443,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   QUEUE_NOT_DURABLE: {
     meaning:
       'A worker cannot store retries and failed jobs, so it may drop a job that is given up.',
-    remedy: 'Give the worker the ACLs that the message names.',
+    remedy: 'Give the worker the ACLs, or the topic the configs, that the message names.',
   },
   QUEUE_RENEWAL_FAILED: {
     meaning:
@@ -454,6 +454,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   QUEUE_RETRY_LATER: {
     meaning: 'The code of `RetryLaterError`, with which a handler postpones its job.',
     remedy: 'Let the error leave the handler.',
+  },
+  QUEUE_STALLED: {
+    meaning: 'A long or hung job holds up the later jobs of its partition.',
+    remedy: "Set the worker's `timeoutMs`, or give long jobs their own topic.",
   },
   QUEUE_STOPPED: {
     meaning: 'A closed queue was used, or a job outlasted the timeout for stopping its worker.',

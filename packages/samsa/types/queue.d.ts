@@ -33,6 +33,8 @@ export interface QueueError extends Error {
   readonly code: string
   /** For a job that has failed or was rejected, the value that its handler threw. */
   readonly cause?: unknown
+  /** True if a job has failed and gets no further attempt. */
+  readonly isGivenUp?: boolean
 }
 
 export interface QueueOptions<Data = unknown> {

@@ -123,7 +123,53 @@ describe('a delayed job', () => {
   )
 })
 
+test.each([0, 2, 4, 6])(
+  'jobs that are delayed after a power loss are not skipped: case %i',
+  (extra) =>
+    inQueueWorld({}, async (world, { queue }) => {
+      const runs = new Set<number>()
+      const work = () =>
+        queue.work(({ data }) => data >= 0 && runs.add(data), { group, concurrency: 9 })
+      const worker = await work()
+      for (let count = 0; count < 8 + extra; count++)
+        await Promise.all([queue.send(-1, inMs(world, 1000)), world.sleep(200)])
+      await world.sleep(2000)
+      await worker.stop()
+      world.client.host.kill('keepPrefix')
+      world.client.host.restart()
+      await world.restart('kill')
+      const { queue: sender } = await open(world.client.options())
+      for (let data = 0; data < 20; data++) await sender.send(data, inMs(world, 1000))
+      await work()
+      await world.until('all new jobs have run', () => runs.size === 20)
+    })(),
+)
+
 describe('a failing job', () => {
+  test(
+    'is kept although the broker refuses it for a while, and wrong configs of its topic are reported',
+    inQueueWorld({}, async (world, { queue }) => {
+      await world.client.admin.createTopic({ name: 'jobs.queue.workers.failed' })
+      await queue.send(0)
+      const skew = { ms: DAY_MS }
+      const ahead = await openSkewed(world, skew)
+      await ahead.queue.work(() => Promise.reject({ status: 500, request: {} }), {
+        group,
+        attempts: 1,
+      })
+      await world.until('the write has failed', () => ahead.errors.length === 2)
+      skew.ms = 0
+      await world.untilOffsets('1+0')
+      expect(ahead.errors[0]!.message).toContain(
+        '--topic jobs.queue.workers.failed cleanup.policy=compact',
+      )
+      expect((await readFailedJobs(world)).map(({ state }) => state.error!.message)).toEqual([
+        '{"status":500}',
+      ])
+      await ahead.queue.close()
+    }),
+  )
+
   /** A worker counts locks on the wall clock too, so a test that speeds that clock up needs long ones. */
   const longLocks = {
     node: ['group.share.max.record.lock.duration.ms=3600000'],
@@ -143,6 +189,7 @@ describe('a failing job', () => {
         skew.ms += 10 * 2 ** errors.length
         return errors.length === 12
       })
+      expect(errors.slice(10)).toMatchObject([{ isGivenUp: false }, { isGivenUp: true }])
       expect(skew.ms + DAY_MS).toBeGreaterThan(30 * 60_000)
       const { key, headers, state } = (await readFailedJobs(world))[0]!
       expect([textOf(key), headers.length]).toEqual(['k', 1])
@@ -317,6 +364,35 @@ describe('a failing job', () => {
 })
 
 describe('control', () => {
+  test(
+    'a hung job that stalls its partition is reported',
+    inQueueWorld(
+      { group: { 'share.partition.max.record.locks': '100' } },
+      async (world, opened) => {
+        await world.produce(150)
+        const worker = await opened.queue.work(({ data }) => data === 0 && never(), {
+          group,
+          concurrency: 20,
+        })
+        await world.until('the worker reports it', () => opened.errors.length > 0)
+        expect(opened.codes()).toEqual(['QUEUE_STALLED'])
+        await worker.stop(0)
+      },
+    ),
+  )
+
+  test(
+    'a finished job whose accept was lost does not run again in the same worker',
+    inQueueWorld({}, async (world, opened) => {
+      await opened.queue.send(0)
+      let runs = 0
+      await opened.queue.work(() => ++runs === 1 && void world.restart('kill'), { group })
+      await world.until('the accept has failed', () => opened.codes().includes('QUEUE_LOCK_LOST'))
+      await world.untilOffsets('1+0')
+      expect(runs).toBe(1)
+    }),
+  )
+
   test(
     'a rate limit holds in every period, and a paused worker starts and holds no job',
     inQueueWorld({}, async (world, { queue }) => {

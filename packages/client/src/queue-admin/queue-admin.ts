@@ -207,7 +207,7 @@ export function listQueueProblems(queue: QueueDescription, nowMs: number): reado
     const overdue = `Delayed jobs are overdue by ${formatDuration(nowMs - overdueSinceMs)}`
     problems.push(
       workers
-        ? `${overdue}. Unless the workers are catching up, check their errors for QUEUE_DELAY_FAILED and QUEUE_NOT_DURABLE.`
+        ? `${overdue}. Unless the workers are catching up, check their errors for QUEUE_DELAY_FAILED and QUEUE_NOT_DURABLE, and that their version has delays.`
         : `${overdue}, because no worker is running. They run when one starts.`,
     )
   }

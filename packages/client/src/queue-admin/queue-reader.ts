@@ -55,8 +55,8 @@ export class QueueReader {
   readPositions(topic: TopicDescription): Promise<readonly number[]> {
     return this.#retry(topic, async () => {
       try {
-        return (await DelayProgress.load(this.#reader, this.cluster.settings.clock, topic))
-          .positions
+        const progress = await DelayProgress.load(this.#reader, this.cluster.settings.clock, topic)
+        return progress.positions.map(([offset]) => offset)
       } catch (error) {
         throw isOutOfRange(error) ? new ClientError('CLIENT_TIMED_OUT', error.message) : error
       }

@@ -3,12 +3,12 @@
  * a mover. A move takes the topic's lock, writes the jobs, and stores the new positions, so a crash in between repeats
  * jobs and loses none. The worker that made the last move makes the next one, and the others take over if it is late.
  */
-import type { BrokerError, Timer } from '@samsa/base'
+import { type BrokerError, sleep, type Timer } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { deleteRecords } from '../admin/topic-changes.ts'
 import { Cluster } from '../cluster/cluster.ts'
 import { isRetriable } from '../cluster/retry.ts'
-import { PartitionReader } from '../consumer/partition-reader.ts'
+import type { PartitionReader } from '../consumer/partition-reader.ts'
 import { ClientError } from '../errors.ts'
 import type { ProducerOptions } from '../producer/options.ts'
 import type { ProducerRecord } from '../producer/producer-record.ts'
@@ -30,7 +30,6 @@ const REFRESH_MS = 5000
 const TRIM_INTERVAL_MS = 30_000
 /** The pause after an error that needs an administrator, and the time after which any other error is reported. */
 const BLOCKED_MS = 30_000
-const REQUEST_MS_MAX = 5000
 
 /** The errors that concern one record, which would otherwise block its level for ever. */
 const recordErrors: readonly number[] = [
@@ -38,13 +37,11 @@ const recordErrors: readonly number[] = [
   ErrorCode.RECORD_LIST_TOO_LARGE,
   ErrorCode.INVALID_RECORD,
 ]
-const missingTopicErrors: readonly number[] = [
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  ErrorCode.UNKNOWN_TOPIC_ID,
-]
 
 export interface MoverOptions {
+  /** Has short timeouts, so that a trim cannot take effect long after its offsets were verified. */
   readonly client: ProducerOptions
+  readonly reader: PartitionReader
   readonly producer: Producer
   readonly topic: string
   readonly destination: string
@@ -62,9 +59,11 @@ export interface MoverOptions {
 export class DelayMover {
   /** Resolves when the current move has ended. */
   moving: Promise<unknown> | undefined = undefined
+  /** Whether an ACL has denied the last attempt. */
+  isDenied = false
   readonly #options: MoverOptions
   readonly #reader: PartitionReader
-  readonly #cluster: Cluster
+  readonly #stopping = new AbortController()
   readonly #wakeup: Wakeup
   readonly #workerId: string
   #progress: DelayProgress | undefined = undefined
@@ -72,14 +71,15 @@ export class DelayMover {
   #refreshAtMs = 0
   #trimAtMs = 0
   #hasTopic = false
-  #isStopped = false
+  /** The positions that this mover has verified or written, as text. */
+  #trusted = ''
+  /** The client of a trim in flight. DeleteRecords waits for all replicas, so it would hold up other requests. */
+  #trimming: Cluster | undefined = undefined
 
   constructor(options: MoverOptions) {
-    const limits = { requestMsMax: REQUEST_MS_MAX, operationMsMax: REQUEST_MS_MAX }
-    const client = { ...options.client, ...limits, allowsTopicCreation: false, onStall: () => {} }
+    const { client } = options
     this.#options = options
-    this.#reader = new PartitionReader(client)
-    this.#cluster = new Cluster(client)
+    this.#reader = options.reader
     this.#wakeup = new Wakeup(client.clock)
     this.#workerId = client.random.uuid()
     void this.#runUntilStopped()
@@ -94,10 +94,13 @@ export class DelayMover {
 
   /** The current move continues, because it needs only the producer. */
   stop(): void {
-    this.#isStopped = true
+    this.#stopping.abort()
     this.#wakeup.wake()
-    this.#reader.close()
-    this.#cluster.close()
+    this.#trimming?.close()
+  }
+
+  get #isStopped(): boolean {
+    return this.#stopping.signal.aborted
   }
 
   get #nowMs(): number {
@@ -111,11 +114,13 @@ export class DelayMover {
         const progress = (this.#progress ??= await this.#open())
         await (progress ? this.#step(progress) : this.#wakeup.wait(MISSING_TOPIC_MS))
         failingSinceMs = undefined
+        this.isDenied = false
       } catch (error) {
         if (!(error instanceof ClientError)) throw error
         if (this.#isStopped) return
         // The cluster may have been restored, so nothing that was read before an error is used after it.
         this.#progress = undefined
+        this.isDenied = error.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
         // Another worker's trim causes OFFSET_OUT_OF_RANGE.
         const isPassing = error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE || isRetriable(error)
         const isFirst = failingSinceMs === undefined
@@ -144,6 +149,11 @@ export class DelayMover {
     checkDelayTopic(topic)
     await onOpen?.()
     const progress = await DelayProgress.load(this.#reader, client.clock, topic)
+    if (progress.isRewound) {
+      const message = `topic ${name} was truncated, restored or mirrored, so jobs that it has delivered before may run again.`
+      this.#options.report(new QueueError('QUEUE_DELAY_FAILED', message))
+    }
+    this.#trusted = progress.positions.join()
     this.#levels = LEVEL_WAITS_MS.map((_, level) => new DelayLevel(client.clock, level))
     await this.#refresh(progress)
     return progress
@@ -152,7 +162,7 @@ export class DelayMover {
   async #refresh(progress: DelayProgress): Promise<void> {
     await progress.refresh()
     this.#refreshAtMs = this.#nowMs + REFRESH_MS
-    this.#levels.forEach((level, index) => level.skipTo(progress.positions[index]!))
+    this.#levels.forEach((level, index) => level.skipTo(progress.positions[index]![0]))
   }
 
   async #step(progress: DelayProgress): Promise<void> {
@@ -178,6 +188,7 @@ export class DelayMover {
 
   async #moveReady(progress: DelayProgress): Promise<void> {
     if ((await this.#options.canMove?.()) === false) return this.#pause(TAKEOVER_MS)
+    if (progress.positions.join() !== this.#trusted && !(await this.#verify(progress))) return
     if (this.#isStopped) return
     const lockOffset = progress.nextOffset
     const move = this.#move(progress)
@@ -185,8 +196,15 @@ export class DelayMover {
     const isGranted = await move.finally(() => (this.moving = undefined))
     if (!isGranted) return
     await this.#refresh(progress)
-    if (this.#trimAtMs <= this.#nowMs) void this.#trim([...progress.positions, lockOffset])
+    if (this.#trimAtMs <= this.#nowMs && (await this.#verify(progress)))
+      void this.#trim([...progress.positions.map(([offset]) => offset), lockOffset])
     if (!this.#levels.some((level) => level.hasBacklog)) await this.#pause(MOVE_INTERVAL_MS)
+  }
+
+  async #verify(progress: DelayProgress): Promise<boolean> {
+    if (await progress.verify()) return !this.#isStopped
+    this.#progress = undefined
+    return false
   }
 
   /** Resolves with false if another worker got the lock. */
@@ -206,9 +224,11 @@ export class DelayMover {
       const ready = this.#levels.map((level) => level.listReady())
       const malformed = progress.malformed.map((record) => ({ record, job: readJob(record) }))
       await this.#writeJobs([...ready.flat(), ...malformed])
-      positions = positions.map(
-        (old, level) => (ready[level]!.at(-1)?.record.offset ?? old - 1) + 1,
-      )
+      positions = positions.map((old, level) => {
+        const last = ready[level]!.at(-1)?.record
+        return last === undefined ? old : [last.offset + 1, last.timestamp]
+      })
+      this.#trusted = positions.join()
     } finally {
       renewal.cancel()
       await append('unlock')
@@ -240,24 +260,40 @@ export class DelayMover {
     jobs: readonly DelayedJob[],
     toRecord: (job: DelayedJob) => ProducerRecord,
   ): Promise<void> {
-    const { producer, setAside } = this.#options
+    const { producer, topic } = this.#options
     for (let left = jobs; left.length > 0;) {
       const failed: DelayedJob[] = []
-      for (const { error, firstIndex } of await producer.sendAllSettled(left.map(toRecord))) {
-        if (error === undefined) continue
-        const job = left[firstIndex]!
-        if (recordErrors.includes(error.errorCode)) await setAside(job, error.message)
-        else if (isRetriable(error) && !missingTopicErrors.includes(error.errorCode))
-          failed.push(job)
-        else throw error
+      let failure: ClientError | undefined
+      for (const result of await producer.sendAllSettled(left.map(toRecord))) {
+        const job = left[result.firstIndex]!
+        const error = result.error && (await this.#setAsideIfRefused(job, result.error))
+        if (error !== undefined) failed.push(job)
+        failure ??= error
       }
+      if (failure === undefined) return
+      if (failed.length === jobs.length || this.#isStopped) throw failure
+      this.#report(`cannot move some jobs from topic ${topic}, so later ones wait`, failure)
+      await this.#pause(REFRESH_MS)
       left = failed
     }
   }
 
-  /** Deletes the moved records. The offsets have just been read from this incarnation of the topic. */
+  /** Resolves with the error that remains, if any. */
+  async #setAsideIfRefused(job: DelayedJob, error: ClientError): Promise<ClientError | undefined> {
+    if (!recordErrors.includes(error.errorCode)) return error
+    try {
+      await this.#options.setAside(job, error.message)
+      return undefined
+    } catch (failure) {
+      if (failure instanceof ClientError) return failure
+      throw failure
+    }
+  }
+
+  /** Deletes the moved records. The offsets must just have been verified. */
   async #trim(offsets: readonly number[]): Promise<void> {
-    const { topic } = this.#options
+    const { topic, client } = this.#options
+    const cluster = (this.#trimming = new Cluster(client))
     this.#trimAtMs = this.#nowMs + TRIM_INTERVAL_MS
     const partitions = offsets.map((beforeOffset, partition) => ({
       topic,
@@ -265,22 +301,26 @@ export class DelayMover {
       beforeOffset,
     }))
     try {
-      for (const outcome of await deleteRecords(this.#cluster, partitions))
+      for (const outcome of await deleteRecords(cluster, partitions))
         if (!outcome.ok) throw outcome.failure
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
       if (!this.#isStopped && !isRetriable(error))
         this.#report(`cannot delete the moved jobs from topic ${topic}, so it keeps growing`, error)
+    } finally {
+      cluster.close()
     }
   }
 
   #pause(pauseMs: number): Promise<void> {
-    return this.#cluster.settings.timers.pause(pauseMs)
+    return sleep(this.#options.client.clock, pauseMs, this.#stopping.signal)
   }
 
   #report(problem: string, cause: ClientError): void {
+    const isDenied = cause.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+    const remedy = isDenied ? ' See "samsa docs queues#topics-and-acls".' : ''
     this.#options.report(
-      new QueueError('QUEUE_DELAY_FAILED', `${problem}; ${cause.message}`, { cause }),
+      new QueueError('QUEUE_DELAY_FAILED', `${problem}; ${cause.message}${remedy}`, { cause }),
     )
   }
 }

@@ -9,6 +9,9 @@
  * | `unlock` | The jobs below its positions have been moved. That is also true if the writer's lock had expired |
  *
  * The lock only prevents duplicates. No job is lost without it, because positions follow acknowledged writes.
+ *
+ * A power loss, an unclean election or a restore can truncate a level, which new jobs then fill again. So a position
+ * names its last record's timestamp, and is verified before it is used.
  */
 import { type Clock, tryParseObject } from '@samsa/base'
 import type { ConsumedRecord } from '../consumer/fetched-records.ts'
@@ -21,19 +24,21 @@ export const MOVE_LOCK_MS = 10_000
 /** Every entry has all positions that its writer knew, so the last entries are enough. */
 const LOADED_ENTRIES_MAX = 200
 
+/** A level's first offset that has not been moved, and the timestamp of the record before it. */
+export type LevelPosition = readonly [offset: number, timestamp: number]
+
 interface Entry {
   readonly type: 'lock' | 'renew' | 'unlock'
-  /** Positions mean nothing in a recreated or mirrored topic. */
-  readonly topicId: string
   readonly workerId: string
   readonly offset: number
-  readonly positions: readonly number[]
+  readonly positions: readonly LevelPosition[]
 }
 
 export class DelayProgress {
   readonly topic: DelayTopic
-  /** For each level, the first offset that has not been moved. */
-  positions: readonly number[] = LEVEL_WAITS_MS.map(() => 0)
+  positions: readonly LevelPosition[] = LEVEL_WAITS_MS.map(() => [0, 0])
+  /** Whether a position did not match its level, whose retained jobs are therefore moved again. */
+  isRewound = false
   /** The worker that was granted the last lock. */
   workerId: string | undefined = undefined
   /** The records since the last lock that are no entries. */
@@ -57,22 +62,11 @@ export class DelayProgress {
     clock: Clock,
     topic: DelayTopic,
   ): Promise<DelayProgress> {
-    const listBounds = (numbers: readonly number[]) => {
-      const partitions = numbers.map((partition) => ({ topic: topic.name, partition }))
-      return Promise.all([
-        reader.offsets(partitions, 'earliest'),
-        reader.offsets(partitions, 'latest'),
-      ])
-    }
-    const [[start], [end]] = await listBounds([PROGRESS_PARTITION])
+    const [[start], [end]] = await listBounds(reader, topic, [PROGRESS_PARTITION])
     const offset = Math.max(start!, end! - LOADED_ENTRIES_MAX)
     const progress = new DelayProgress(reader, clock, topic, offset)
     await progress.refresh()
-    // A level may have been trimmed by hand, or truncated by an unclean election.
-    const [starts, ends] = await listBounds([...LEVEL_WAITS_MS.keys()])
-    progress.positions = progress.positions.map((position, level) =>
-      position < starts[level]! || position > ends[level]! ? starts[level]! : position,
-    )
+    await progress.verify()
     return progress
   }
 
@@ -90,19 +84,40 @@ export class DelayProgress {
     }
   }
 
-  toRecord(type: Entry['type'], workerId: string, positions: readonly number[]): ProducerRecord {
-    const { name: topic, topicId } = this.topic
-    const entry: Entry = { type, topicId, workerId, offset: this.nextOffset, positions }
-    return { topic, partition: PROGRESS_PARTITION, value: JSON.stringify(entry) }
+  /** Resets each position that does not match its level to the log start. Resolves with whether all of them match. */
+  async verify(): Promise<boolean> {
+    const [starts, ends] = await listBounds(this.#reader, this.topic, [...LEVEL_WAITS_MS.keys()])
+    const before = this.positions
+    this.positions = await Promise.all(
+      before.map(async (position, level): Promise<LevelPosition> => {
+        const [[offset, timestamp], start] = [position, starts[level]!]
+        if (offset <= start) return offset === start ? position : [start, 0]
+        if (offset <= ends[level]!) {
+          const { records } = await fetchPage(this.#reader, this.topic, level, offset - 1, 1)
+          if (records[0]?.timestamp === timestamp) return position
+        }
+        this.isRewound = true
+        return [start, 0]
+      }),
+    )
+    return this.positions.every((position, level) => position === before[level])
+  }
+
+  toRecord(
+    type: Entry['type'],
+    workerId: string,
+    positions: readonly LevelPosition[],
+  ): ProducerRecord {
+    const entry: Entry = { type, workerId, offset: this.nextOffset, positions }
+    return { topic: this.topic.name, partition: PROGRESS_PARTITION, value: JSON.stringify(entry) }
   }
 
   #replay(record: ConsumedRecord): void {
     const entry = parseEntry(record)
     if (entry === undefined) return void this.malformed.push(record)
-    if (entry.topicId !== this.topic.topicId) return
     const isGranted = entry.type === 'lock' && entry.offset === record.offset
     this.positions = entry.positions.map((position, level) =>
-      isGranted ? position : Math.max(position, this.positions[level]!),
+      isGranted || position[0] > this.positions[level]![0] ? position : this.positions[level]!,
     )
     if (isGranted) {
       this.workerId = entry.workerId
@@ -114,12 +129,23 @@ export class DelayProgress {
   }
 }
 
+function listBounds(
+  reader: PartitionReader,
+  { name: topic }: DelayTopic,
+  numbers: readonly number[],
+) {
+  const partitions = numbers.map((partition) => ({ topic, partition }))
+  return Promise.all([reader.offsets(partitions, 'earliest'), reader.offsets(partitions, 'latest')])
+}
+
+function isPosition(value: unknown): value is LevelPosition {
+  return Array.isArray(value) && isWhole(value[0]) && typeof value[1] === 'number'
+}
+
 function parseEntry({ value }: ConsumedRecord): Entry | undefined {
-  const { type, topicId, workerId, offset, positions } =
-    (value && tryParseObject(textOf(value))) ?? {}
+  const { type, workerId, offset, positions } = (value && tryParseObject(textOf(value))) ?? {}
   if (type !== 'lock' && type !== 'renew' && type !== 'unlock') return undefined
-  if (typeof topicId !== 'string' || typeof workerId !== 'string' || !isWhole(offset))
-    return undefined
+  if (typeof workerId !== 'string' || !isWhole(offset)) return undefined
   if (!Array.isArray(positions) || positions.length !== LEVEL_WAITS_MS.length) return undefined
-  return positions.every(isWhole) ? { type, topicId, workerId, offset, positions } : undefined
+  return positions.every(isPosition) ? { type, workerId, offset, positions } : undefined
 }

@@ -60,10 +60,10 @@ export async function fetchPage(
   { name: topic, topicId }: DelayTopic,
   partition: number,
   offset: number,
+  partitionBytesMax: number = PAGE_BYTES_MAX,
 ): Promise<DelayPage> {
   const target = { topic, topicId, partition, offset, lastEpoch: -1 }
-  const options = { partitionBytesMax: PAGE_BYTES_MAX }
-  const [result] = await reader.fetch(reader.leaderOf(target), [target], 0, options)
+  const [result] = await reader.fetch(reader.leaderOf(target), [target], 0, { partitionBytesMax })
   const name = partitionNameOf(target)
   if (result === undefined)
     throw new ClientError('CLIENT_TIMED_OUT', `Fetch for ${name} was throttled.`)

@@ -12,16 +12,24 @@ export type QueueFailure =
   | 'QUEUE_NO_TOPIC'
   | 'QUEUE_NOT_DURABLE'
   | 'QUEUE_RENEWAL_FAILED'
+  | 'QUEUE_STALLED'
   | 'QUEUE_STOPPED'
   | 'QUEUE_UNSUPPORTED'
 
 export class QueueError extends BrokerError {
   override readonly name = 'QueueError'
   readonly code: QueueFailure
+  /** Whether the error reports a job that gets no further attempt. */
+  readonly isGivenUp: boolean
 
-  constructor(code: QueueFailure, message: string, options?: ErrorOptions) {
+  constructor(
+    code: QueueFailure,
+    message: string,
+    options?: ErrorOptions & { readonly isGivenUp?: boolean },
+  ) {
     super(message, options)
     this.code = code
+    this.isGivenUp = options?.isGivenUp ?? code === 'QUEUE_JOB_REJECTED'
   }
 }
 
@@ -33,7 +41,14 @@ export function describeQueueAcls(operations: string, prefix: string): string {
 export function describeThrown(thrown: unknown): string {
   if (thrown instanceof Error || typeof thrown !== 'object') return `${messageOf(thrown)}`
   const message: unknown = thrown && Reflect.get(thrown, 'message')
-  return typeof message === 'string' ? message : 'a value that is not an Error'
+  if (typeof message === 'string') return message
+  // Nested objects, such as an HTTP client's request, may be circular or hold credentials.
+  const fields = Object.entries(thrown ?? {}).filter(([, value]) =>
+    ['string', 'number', 'boolean'].includes(typeof value),
+  )
+  return fields.length > 0
+    ? JSON.stringify(Object.fromEntries(fields))
+    : 'a value that is not an Error'
 }
 
 const REPEAT_MS = 30_000

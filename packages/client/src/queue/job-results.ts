@@ -30,6 +30,7 @@ const RETRY_MS_FIRST = 1000
 const RETRY_MS_MAX = 3_600_000
 /** Lets the ShareFetch for the slot that a job has freed carry the job's acknowledgement. */
 const ACKNOWLEDGE_DELAY_MS = 1
+const UNCONFIRMED_MAX = 10_000
 
 export interface RetryOptions<Data> {
   readonly attempts?: number | undefined
@@ -52,6 +53,8 @@ export class JobResults<Data> {
   /** The records that stay locked for a retry delay. */
   readonly #held = new Map<ShareRecord, Timer>()
   readonly #acknowledging = new Set<Promise<unknown>>()
+  /** The records whose accept has failed. If one is delivered here again, it only needs another accept. */
+  readonly #unconfirmed = new Set<string>()
   #isClosed = false
 
   constructor(
@@ -71,6 +74,11 @@ export class JobResults<Data> {
 
   accept(delivered: DeliveredJob, job?: Job<Data>): void {
     void this.#complete(delivered, 'accept', job)
+  }
+
+  /** Returns whether this worker has already finished the record, in an earlier delivery. */
+  takeFinished(record: ShareRecord): boolean {
+    return this.#unconfirmed.size > 0 && this.#unconfirmed.delete(identify(record))
   }
 
   /** Stores the job for a later delivery, at no cost of an attempt. Resolves with false if that is not possible. */
@@ -98,7 +106,7 @@ export class JobResults<Data> {
         attemptsMax === undefined ? attempt : `${attempt} of ${Math.max(attempt, attemptsMax)}`
       const problem = `failed on attempt ${count}${isGivenUp ? ', and is given up' : ''}`
       const message = `${describeJob(delivered)} ${problem}: ${describeThrown(cause)}`
-      reportJob(new QueueError('QUEUE_JOB_FAILED', message, { cause }), job)
+      reportJob(new QueueError('QUEUE_JOB_FAILED', message, { cause, isGivenUp }), job)
     }
     const isFree = isRetryLaterError(cause)
     const attemptsMax = this.#attemptsMax
@@ -137,7 +145,10 @@ export class JobResults<Data> {
     const { attempts, crashes } = delivered.stored.state
     const message = `${describeJob(delivered)} is given up, because ${crashes} times in a row its worker crashed or lost the job's lock.`
     await this.#giveUp(delivered, 'delivery-limit', { name: 'QueueError', message }, attempts)
-    this.#environment.reportJob(new QueueError('QUEUE_JOB_FAILED', message), undefined)
+    this.#environment.reportJob(
+      new QueueError('QUEUE_JOB_FAILED', message, { isGivenUp: true }),
+      undefined,
+    )
   }
 
   /** Ends the retry delay of a record that is no longer locked. */
@@ -224,6 +235,8 @@ export class JobResults<Data> {
     const cause = (await results)[0]!.error
     this.#acknowledging.delete(results)
     if (cause === undefined) return
+    if (this.#unconfirmed.size >= UNCONFIRMED_MAX) this.#unconfirmed.clear()
+    if (type === 'accept' && job !== undefined) this.#unconfirmed.add(identify(delivered.record))
     const message = `${describeJob(delivered)} has ended, but may run again; ${cause.message}`
     reportJob(new QueueError('QUEUE_LOCK_LOST', message, { cause }), job)
   }
@@ -234,6 +247,11 @@ export class JobResults<Data> {
     this.#locks.delete(record)
     void this.#environment.consumer.acknowledge([record], 'release', ACKNOWLEDGE_DELAY_MS)
   }
+}
+
+/** The timestamp tells a record from one that has replaced it after a truncation. */
+function identify({ topicId, partition, offset, timestamp }: ShareRecord): string {
+  return `${topicId} ${partition} ${offset} ${timestamp}`
 }
 
 function withState(job: StoredJob, change: Partial<JobState> | undefined): StoredJob {

@@ -1,6 +1,6 @@
-import { backoffMs, type BrokerError, partitionNameOf } from '@samsa/base'
+import { backoffMs, type BrokerError, partitionNameOf, sleep } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
-import { isRetriable } from '../cluster/retry.ts'
+import { PartitionReader } from '../consumer/partition-reader.ts'
 import { ClientError } from '../errors.ts'
 import { UnconfirmedWriteError } from '../producer/delivery-error.ts'
 import type { ProducerOptions } from '../producer/options.ts'
@@ -15,12 +15,23 @@ import { type StoredJob, toFailedRecord } from './job-record.ts'
 import { createJobProducer } from './job-sender.ts'
 import { PROBE_HEADER } from './job.ts'
 import type { QueueGroup } from './queue-group.ts'
-import { queueTopicPrefix } from './queue-topics.ts'
+import { type QueueTopicKind, queueTopicPrefix } from './queue-topics.ts'
 
 /** How long a worker does without a topic that the broker has refused, before it tries again. */
 const REFUSED_MS = 30_000
 const RETRY_MS = 250
 const PROBE_MS_MAX = 5000
+const MOVER_REQUEST_MS_MAX = 5000
+
+/** The errors after which a worker does without a topic. Any other error is retried, because a job may be at stake. */
+const refusals: readonly number[] = [
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  ErrorCode.POLICY_VIOLATION,
+  ErrorCode.INVALID_CONFIG,
+  ErrorCode.INVALID_PARTITIONS,
+  ErrorCode.INVALID_TOPIC_EXCEPTION,
+]
 
 /** Apache Kafka's values of the header `__dlq.errors.message`. */
 const deadLetterMessages = {
@@ -46,9 +57,11 @@ export interface JobStoreOptions {
 export class JobStore {
   readonly #options: JobStoreOptions
   readonly #producer: Producer
+  readonly #reader: PartitionReader
   readonly #delayed: DelayMover
   readonly #backoff: DelayMover
   readonly #refusedUntilMs = { backoff: -Infinity, failed: -Infinity }
+  readonly #checked = new Set<QueueTopicKind>()
   #hasWarned = false
   #isSubscribed = false
   /** The ID of the retry topic, once the group is known to get every record that is written there. */
@@ -60,14 +73,23 @@ export class JobStore {
     const { main, names } = group.topics
     this.#options = options
     this.#producer = createJobProducer(client, false)
+    const limits = { requestMsMax: MOVER_REQUEST_MS_MAX, operationMsMax: MOVER_REQUEST_MS_MAX }
+    const moverClient = { ...client, ...limits, allowsTopicCreation: false, onStall: () => {} }
+    this.#reader = new PartitionReader(moverClient)
     const common = {
-      client,
+      client: moverClient,
+      reader: this.#reader,
       report,
       producer: this.#producer,
       setAside: (delayed: DelayedJob, reason: string) => this.#setAside(delayed, reason),
       onDenied: (error: ClientError) => this.#warnOnce(error),
     }
-    this.#delayed = new DelayMover({ ...common, topic: names.delayed, destination: main })
+    this.#delayed = new DelayMover({
+      ...common,
+      topic: names.delayed,
+      destination: main,
+      onOpen: () => this.#checkRetention('delayed'),
+    })
     this.#backoff = new DelayMover({
       ...common,
       topic: names.backoff,
@@ -86,10 +108,13 @@ export class JobStore {
   /** Stores a job for another delivery to this group. */
   postpone(record: ShareRecord, job: StoredJob, delayMs: number): Promise<boolean> {
     const { client, group } = this.#options
+    // A worker that may write retries, but not read them, would never run them.
+    if (this.#backoff.isDenied) return Promise.resolve(false)
     const dueMs = client.clock.wallMs() + Math.ceil(delayMs)
     return this.#write('backoff', record, async () => {
       await group.topics.ensure('retry')
       const { name } = await group.topics.ensure('backoff')
+      await this.#checkRetention('backoff')
       const sent = await this.#producer.send(
         toDelayedRecord(name, job, dueMs, client.clock.wallMs()),
       )
@@ -100,6 +125,7 @@ export class JobStore {
   keepFailed(record: ShareRecord, job: StoredJob): Promise<boolean> {
     return this.#write('failed', record, async () => {
       const { name } = await this.#options.group.topics.ensure('failed')
+      await this.#checkRetention('failed')
       await this.#producer.send(toFailedRecord(name, job, record))
     })
   }
@@ -137,6 +163,7 @@ export class JobStore {
   stopMovers(): void {
     this.#delayed.stop()
     this.#backoff.stop()
+    this.#reader.close()
   }
 
   close(): void {
@@ -148,33 +175,50 @@ export class JobStore {
     record: ShareRecord,
     write: () => Promise<void>,
   ): Promise<boolean> {
-    const { client, consumer, group, reportAlways } = this.#options
+    const { client, consumer, group, report, reportAlways } = this.#options
     if (client.clock.monotonicMs() < this.#refusedUntilMs[kind]) return false
     while (consumer.lockLeftMs(record) > 0) {
       try {
         await write()
         return true
       } catch (cause) {
-        // Lost connections can look like a request that is too large, which is no reason to drop a job.
-        if (
-          (cause instanceof UnconfirmedWriteError && cause.code !== 'CLIENT_CLOSED') ||
-          isRetriable(cause)
-        ) {
-          await group.pause(RETRY_MS)
-          continue
-        }
         if (!(cause instanceof ClientError)) throw cause
-        if (cause.errorCode === ErrorCode.MESSAGE_TOO_LARGE) {
-          const message = `a job is too large for topic ${group.topics.names[kind]}. Raise max.message.bytes of the topics with the prefix ${queueTopicPrefix(group.topics.main)}`
-          reportAlways(new QueueError('QUEUE_NOT_DURABLE', message, { cause }))
-        } else if (cause.code !== 'CLIENT_CLOSED') {
+        const { code, errorCode, message: reason } = cause
+        const topic = group.topics.names[kind]
+        if (code === 'CLIENT_CLOSED') break
+        if (refusals.includes(errorCode)) {
           this.#refusedUntilMs[kind] = client.clock.monotonicMs() + REFUSED_MS
           this.#warnOnce(cause)
+          break
         }
-        break
+        // Lost connections can look like a request that is too large.
+        if (
+          errorCode === ErrorCode.MESSAGE_TOO_LARGE &&
+          !(cause instanceof UnconfirmedWriteError)
+        ) {
+          const message = `a job is too large for topic ${topic}. Raise max.message.bytes of the topics with the prefix "${queueTopicPrefix(group.topics.main)}".`
+          reportAlways(new QueueError('QUEUE_NOT_DURABLE', message, { cause }))
+          break
+        }
+        report(
+          new ClientError(
+            code,
+            `the worker cannot store a job in topic ${topic}, and keeps trying; ${reason}`,
+            errorCode,
+          ),
+        )
+        await sleep(client.clock, RETRY_MS)
       }
     }
     return false
+  }
+
+  async #checkRetention(kind: QueueTopicKind): Promise<void> {
+    if (this.#checked.has(kind)) return
+    this.#checked.add(kind)
+    const problem = await this.#options.group.topics.checkRetention(kind)
+    if (problem !== undefined)
+      this.#options.reportAlways(new QueueError('QUEUE_NOT_DURABLE', problem))
   }
 
   #warnOnce(cause: ClientError): void {

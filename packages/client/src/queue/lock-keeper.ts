@@ -6,6 +6,10 @@ import type { ShareConsumer } from '../share/share-consumer.ts'
 
 /** Short enough to renew in time a lock of one second, which is the shortest that a development broker allows. */
 const CHECK_MS = 200
+/** The part of a lock's duration for which all handlers together may block the event loop. */
+const BLOCKED_SHARE_MAX = 1 / 6
+/** How long `recordsMax` stays lowered after the event loop was blocked. */
+const LOWERED_MS = 60_000
 
 /**
  * A group that forbids renewals and a lock that the leader has dropped both give INVALID_RECORD_STATE. Only the
@@ -29,6 +33,9 @@ export class LockKeeper {
   readonly #listener: LockListener
   readonly #records = new Map<ShareRecord, 'held' | 'renewing' | 'unrenewable'>()
   #timer: Timer | undefined = undefined
+  /** The lock duration, and the most records that were held at once since the last check. */
+  #peak = { lockMs: Infinity, count: 0 }
+  #lowered = { recordsMax: Infinity, untilMs: -Infinity }
 
   constructor(consumer: ShareConsumer, clock: Clock, listener: LockListener) {
     this.#consumer = consumer
@@ -36,13 +43,26 @@ export class LockKeeper {
     this.#listener = listener
   }
 
+  /**
+   * How many records the worker should hold. Handlers that block after the same I/O do so in one turn of the event loop,
+   * which can outlast their locks. The limit falls after such a turn, and rises with each job that ends.
+   */
+  get recordsMax(): number {
+    return this.#clock.monotonicMs() < this.#lowered.untilMs
+      ? Math.floor(this.#lowered.recordsMax)
+      : Infinity
+  }
+
   add(record: ShareRecord): void {
     this.#records.set(record, 'held')
+    this.#peak.lockMs = record.lockMs
+    this.#peak.count = Math.max(this.#peak.count, this.#records.size)
     this.#timer ??= this.#scheduleCheck()
   }
 
   delete(record: ShareRecord): void {
     this.#records.delete(record)
+    this.#lowered.recordsMax += 0.5
   }
 
   /** Whether enough of the record's lock is left for a handler that blocks the event loop, or no more can be had. */
@@ -58,10 +78,20 @@ export class LockKeeper {
 
   /** After the event loop was blocked, the response to a renewal may still be unread. */
   #scheduleCheck(): Timer {
-    return this.#clock.setTimer(CHECK_MS, () => this.#clock.afterIo(() => this.#check()))
+    const dueMs = this.#clock.monotonicMs() + CHECK_MS
+    return this.#clock.setTimer(CHECK_MS, () => this.#clock.afterIo(() => this.#check(dueMs)))
   }
 
-  #check(): void {
+  #lowerIfBlocked(dueMs: number): void {
+    const [{ lockMs, count }, nowMs] = [this.#peak, this.#clock.monotonicMs()]
+    const excess = (nowMs - dueMs) / (lockMs * BLOCKED_SHARE_MAX)
+    if (excess > 1)
+      this.#lowered = { recordsMax: Math.max(1, count / excess), untilMs: nowMs + LOWERED_MS }
+    this.#peak.count = this.#records.size
+  }
+
+  #check(dueMs: number): void {
+    this.#lowerIfBlocked(dueMs)
     const isIdle = this.#records.size === 0
     this.#timer = isIdle ? undefined : this.#scheduleCheck()
     const due: ShareRecord[] = []

@@ -15,6 +15,7 @@ import type { ClusterOptions } from '../cluster/options.ts'
 import { withRetries } from '../cluster/retry.ts'
 import { ClientError } from '../errors.ts'
 import { QueueError } from './errors.ts'
+import { type DeliveredJob, describeJob } from './job.ts'
 import { cacheBriefly, QueueTopics } from './queue-topics.ts'
 
 const DELIVERY_LIMIT = 'share.delivery.count.limit'
@@ -22,7 +23,9 @@ const OFFSET_RESET = 'share.auto.offset.reset'
 const ISOLATION_LEVEL = 'share.isolation.level'
 const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name'
 const COPIES_RECORDS = 'errors.deadletterqueue.copy.record.enable'
+const LOCKS_MAX = 'share.partition.max.record.locks'
 const DELIVERY_LIMIT_DEFAULT = 5
+const LOCKS_MAX_DEFAULT = 2000
 /** The first version of ShareFetch with `record_limit` and renewals. */
 const SHARE_FETCH_VERSION_MIN = 2
 const REFRESH_MS = 30_000
@@ -41,6 +44,7 @@ export interface GroupConfigs {
   readonly deliveryLimit: number | undefined
   /** Whether the group or the broker has a limit other than by default. */
   readonly isLimitSet: boolean
+  readonly locksMax: number | undefined
   /** The group's own values. */
   readonly offsetReset: string | undefined
   readonly isolationLevel: string | undefined
@@ -58,6 +62,8 @@ export class QueueGroup {
   readonly readConfigs: () => Promise<GroupConfigs | undefined>
   /** Whether the retry topic existed when the worker started. */
   hadRetryTopic = false
+  /** Returns the job that has been running longest in the worker. */
+  findOldestJob: () => DeliveredJob | undefined = () => undefined
   readonly #cluster: Cluster
   readonly #topic: string
   #mayDescribeConfigs = true
@@ -115,8 +121,7 @@ export class QueueGroup {
     return partitions.map(({ partition }) => partition).filter((it) => !numbers.has(it))
   }
 
-  /** Resolves early if the group is closed. */
-  pause(pauseMs: number): Promise<void> {
+  #pause(pauseMs: number): Promise<void> {
     return this.#cluster.settings.timers.pause(pauseMs)
   }
 
@@ -162,7 +167,7 @@ export class QueueGroup {
       if (attempt === START_ATTEMPTS_MAX || !raceErrors.includes(error.errorCode)) {
         throw hasMembers ? this.#noStartOffsetError(error) : error
       }
-      await this.pause(START_RETRY_MS)
+      await this.#pause(START_RETRY_MS)
     }
   }
 
@@ -203,13 +208,20 @@ export class QueueGroup {
     for (let attempt = 1; attempt <= START_ATTEMPTS_MAX; attempt++) {
       this.configs = await this.#describeConfigs()
       if (this.configs?.isolationLevel !== undefined) return
-      await this.pause(attempt * CONFIG_RETRY_MS)
+      await this.#pause(attempt * CONFIG_RETRY_MS)
     }
   }
 
   async #describeConfigs(): Promise<GroupConfigs | undefined> {
     if (!this.#mayDescribeConfigs) return undefined
-    const keys = [DELIVERY_LIMIT, OFFSET_RESET, ISOLATION_LEVEL, DEAD_LETTER_TOPIC, COPIES_RECORDS]
+    const keys = [
+      DELIVERY_LIMIT,
+      LOCKS_MAX,
+      OFFSET_RESET,
+      ISOLATION_LEVEL,
+      DEAD_LETTER_TOPIC,
+      COPIES_RECORDS,
+    ]
     const outcome = (
       await describeConfigs(this.#cluster, [{ type: 'group', name: this.groupId, keys }])
     )[0]!
@@ -227,6 +239,7 @@ export class QueueGroup {
       isLimitSet:
         own(DELIVERY_LIMIT) !== undefined ||
         (deliveryLimit ?? DELIVERY_LIMIT_DEFAULT) !== DELIVERY_LIMIT_DEFAULT,
+      locksMax: Number(entries.get(LOCKS_MAX)?.value) || undefined,
       offsetReset: own(OFFSET_RESET),
       isolationLevel: own(ISOLATION_LEVEL),
       deadLetterTopic: own(DEAD_LETTER_TOPIC),
@@ -237,7 +250,8 @@ export class QueueGroup {
   /** A member whose topic is deleted gets no error, only an empty assignment. */
   async #watch({ name, topicId }: KnownTopic, report: (error: BrokerError) => void): Promise<void> {
     for (;;) {
-      await this.pause(REFRESH_MS)
+      const oldest = this.findOldestJob()
+      await this.#pause(REFRESH_MS)
       if (this.#isClosed) return
       try {
         const wasEarliest = this.configs?.offsetReset === 'earliest'
@@ -250,11 +264,27 @@ export class QueueGroup {
           if (!wasEarliest || this.configs?.offsetReset !== 'earliest')
             report(this.#recreatedError())
         }
+        if (oldest !== undefined && oldest === this.findOldestJob())
+          await this.#reportIfStalled(oldest, report)
       } catch (error) {
         if (!(error instanceof ClientError)) throw error
         if (!this.#isClosed) report(error)
       }
     }
+  }
+
+  async #reportIfStalled(job: DeliveredJob, report: (error: BrokerError) => void): Promise<void> {
+    const { topic, partition, offset } = job.record
+    const [end] = await listOffsets(this.#cluster, [{ topic, partition, at: 'latest' }])
+    const locksMax = this.configs?.locksMax ?? LOCKS_MAX_DEFAULT
+    if (valueOf(end!).offset - offset <= locksMax) return
+    // A long queue of long jobs is no stall.
+    const { lag } =
+      (await this.#listOffsets()).find((it) => it.topic === topic && it.partition === partition) ??
+      {}
+    if (valueOf(end!).offset - offset - (lag ?? Infinity) < locksMax * 0.9) return
+    const message = `${describeJob(job)} is still running, and holds up its partition, which delivers only the next ${locksMax} jobs. Set the worker's timeoutMs, or give long jobs their own topic.`
+    report(new QueueError('QUEUE_STALLED', message))
   }
 
   #compactedError(): QueueError {

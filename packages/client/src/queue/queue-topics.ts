@@ -109,6 +109,19 @@ export class QueueTopics {
     return (this.#ensured[kind] ??= cacheBriefly(this.#cluster, () => this.#ensure(kind)))()
   }
 
+  /** Resolves with a message if a topic that someone else has created deletes jobs, as far as ACLs show it. */
+  async checkRetention(kind: QueueTopicKind): Promise<string | undefined> {
+    const [name, wanted] = [this.names[kind], chooseRetention(kind)]
+    const query = { type: 'topic', name, keys: Object.keys(wanted) } as const
+    const outcome = (await describeConfigs(this.#cluster, [query]))[0]!
+    const wrong = outcome.ok
+      ? outcome.value.filter((it) => it.value !== (wanted[it.name] ?? it.value))
+      : []
+    if (wrong.length === 0) return undefined
+    const changes = wrong.map((it) => `${it.name}=${wanted[it.name]}`).join(' ')
+    return `the configs of topic ${name} let the broker delete its jobs. Run "samsa config alter --topic ${name} ${changes}".`
+  }
+
   async #ensure(kind: QueueTopicKind): Promise<TopicDescription> {
     const topic = (await this.find(this.names[kind])) ?? (await this.#create(kind))
     if (kind === 'delayed' || kind === 'backoff') checkDelayTopic(topic)
@@ -150,6 +163,17 @@ export function checkDelayTopic({ name, partitions }: TopicDescription): void {
   throw new ClientError('CLIENT_REFUSED', message, ErrorCode.INVALID_PARTITIONS)
 }
 
+function chooseRetention(kind: QueueTopicKind): Readonly<Record<string, string>> {
+  if (kind === 'failed') return { 'cleanup.policy': 'compact' }
+  // Workers trim a delay topic themselves, so that jobs outlast any time without workers.
+  const retentionMs = kind === 'retry' ? 14 * DAY_MS : -1
+  return {
+    'cleanup.policy': 'delete',
+    'retention.ms': String(retentionMs),
+    'retention.bytes': '-1',
+  }
+}
+
 function specifyTopic(
   kind: QueueTopicKind,
   name: string,
@@ -169,10 +193,7 @@ function specifyTopic(
     // A partition has further replicas during a reassignment.
     replicationFactor: Math.min(...main.partitions.map(({ replicas }) => replicas.length)),
     configs: {
-      'cleanup.policy': kind === 'failed' ? 'compact' : 'delete',
-      // Workers trim a delay topic themselves, so that jobs outlast any time without workers.
-      'retention.ms': String(kind === 'retry' ? 14 * DAY_MS : -1),
-      'retention.bytes': '-1',
+      ...chooseRetention(kind),
       'segment.ms': String(DAY_MS / 4),
       'message.timestamp.type': 'CreateTime',
       'max.message.bytes': String(Math.min(messageBytesMax, 2 ** 31 - 1)),

@@ -108,6 +108,8 @@ export class Worker<Data> {
       },
     })
     this.#results = new JobResults(environment, this.#locks, options)
+    environment.group.findOldestJob = () =>
+      this.#running.values().find(({ job }) => !job.signal.aborted)?.delivered
     this.#worked = this.#workUntilStopped()
   }
 
@@ -144,7 +146,8 @@ export class Worker<Data> {
 
   #countFreeSlots(): number {
     if (this.#state === 'paused' || this.#isClosed || this.#lastDelivery !== undefined) return 0
-    const free = (this.#options.concurrency ?? 1) - this.#running.size - this.#storing.size
+    const slots = Math.min(this.#options.concurrency ?? 1, this.#locks.recordsMax)
+    const free = slots - this.#running.size - this.#storing.size
     return Math.min(free, this.#limiter?.countAvailable() ?? Infinity)
   }
 
@@ -192,7 +195,8 @@ export class Worker<Data> {
       const { crashes, dueMs } = delivered.stored.state
       hasMovedJob ||= dueMs !== undefined
       this.#locks.add(record)
-      if (!isJobFor(group.groupId, record)) this.#results.accept(delivered)
+      if (!isJobFor(group.groupId, record) || this.#results.takeFinished(record))
+        this.#results.accept(delivered)
       // A record with more deliveries than the limit shows that the group's real limit is higher.
       else if (crashes >= limit && record.deliveryCount <= limit)
         writes.push(this.#track(this.#results.onCrashed(delivered)))
@@ -326,7 +330,8 @@ export class Worker<Data> {
     const running = this.#running.get(record)
     if (running === undefined || running.job.signal.aborted) return
     const reason =
-      cause?.message ?? 'The lock has expired, or the connection to its leader was lost.'
+      cause?.message ??
+      'The connection to its leader was lost, or the lock expired while the event loop was blocked.'
     const message = `${describeJob(running.delivered)} has lost its lock, and may run again elsewhere. ${reason}`
     this.#abort(running, new QueueError('QUEUE_LOCK_LOST', message, cause && { cause }))
   }

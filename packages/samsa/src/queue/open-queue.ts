@@ -79,7 +79,8 @@ function publishQueue<Data>(
     queue.close(timeoutMs).then(() => counter.close())
   return {
     async send(data, options = {}) {
-      rejectUnknownOptions('send', options, sendOptions)
+      // The signature helps those who pass a job name first, as in BullMQ.
+      rejectUnknownOptions('send(data, options)', options, sendOptions)
       const { key, headers = {}, timeoutMs } = options
       if (key !== undefined && typeof key !== 'string') checkText('send', 'key', key)
       if (timeoutMs !== undefined) checkInteger('send', 'timeoutMs', timeoutMs, 1, TIMEOUT_MS_MAX)
