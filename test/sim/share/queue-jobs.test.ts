@@ -123,26 +123,19 @@ describe('a delayed job', () => {
   )
 })
 
-test.each([0, 2, 4, 6])(
-  'jobs that are delayed after a power loss are not skipped: case %i',
-  (extra) =>
-    inQueueWorld({}, async (world, { queue }) => {
-      const runs = new Set<number>()
-      const work = () =>
-        queue.work(({ data }) => data >= 0 && runs.add(data), { group, concurrency: 9 })
-      const worker = await work()
-      for (let count = 0; count < 8 + extra; count++)
-        await Promise.all([queue.send(-1, inMs(world, 1000)), world.sleep(200)])
-      await world.sleep(2000)
-      await worker.stop()
-      world.client.host.kill('keepPrefix')
-      world.client.host.restart()
-      await world.restart('kill')
-      const { queue: sender } = await open(world.client.options())
-      for (let data = 0; data < 20; data++) await sender.send(data, inMs(world, 1000))
-      await work()
-      await world.until('all new jobs have run', () => runs.size === 20)
-    })(),
+test(
+  'a position from before a truncation skips none of the jobs that have filled the level again',
+  inQueueWorld({}, async (world, opened) => {
+    const positions = Array.from({ length: 11 }, (_, level) => [level === 1 ? 2 : 0, 1])
+    for (const data of [0, 1, 2]) await opened.queue.send(data, inMs(world, 1000))
+    await using producer = new Producer(world.client.options())
+    const value = JSON.stringify({ type: 'unlock', workerId: 'earlier', offset: 0, positions })
+    await producer.send({ topic: DELAYED, partition: 11, value })
+    const runs: number[] = []
+    await opened.queue.work(({ data }) => runs.push(data), { group })
+    await world.until('the last job has run', () => runs.includes(2))
+    expect([runs, opened.codes()]).toEqual([[0, 1, 2], ['QUEUE_DELAY_FAILED']])
+  }),
 )
 
 describe('a failing job', () => {
