@@ -146,10 +146,20 @@ describe('a failing job', () => {
       await queue.send(0)
       const skew = { ms: DAY_MS }
       const ahead = await openSkewed(world, skew)
-      await ahead.queue.work(() => Promise.reject({ status: 500, request: {} }), {
-        group,
-        attempts: 1,
-      })
+      await ahead.queue.work(
+        () =>
+          Promise.reject({
+            status: 500,
+            request: {},
+            get body() {
+              throw new Error('consumed')
+            },
+          }),
+        {
+          group,
+          attempts: 1,
+        },
+      )
       await world.until('the write has failed', () => ahead.errors.length === 2)
       skew.ms = 0
       await world.untilOffsets('1+0')
@@ -331,8 +341,8 @@ describe('a failing job', () => {
   )
 
   test(
-    'is retried after the topics for retries were deleted',
-    inQueueWorld({}, async (world, { queue }) => {
+    'is retried after the topics for retries were deleted, also in a group that starts new topics at their end',
+    inQueueWorld({ group: { 'share.auto.offset.reset': 'latest' } }, async (world, { queue }) => {
       const done: number[] = []
       await queue.work(
         (job) =>

@@ -265,7 +265,7 @@ describe('starting', () => {
     ],
   ])('a topic that is recreated under a worker %s', (_, configs, codes) =>
     inQueueWorld(
-      { isNewGroup, group: configs, node: ['auto.create.topics.enable=false'] },
+      { isNewGroup: codes.length > 0, group: configs, node: ['auto.create.topics.enable=false'] },
       async (world, opened) => {
         const runs: number[] = []
         const work = () => opened.queue.work(({ data }) => runs.push(data), { group })
@@ -309,9 +309,9 @@ describe('starting', () => {
 
   test(
     'a group whose members read another topic fails with QUEUE_NO_START_OFFSET',
-    inQueueWorld({}, async (world, { queue }) => {
-      await queue.work(never, { group })
-      await world.sleep(1000)
+    inQueueWorld({}, async (world) => {
+      await using member = world.consumer()
+      await member.poll(1000)
       const other = await open(world.client.options(), 'other')
       await expect(other.queue.work(never, { group })).rejects.toMatchObject({
         code: 'QUEUE_NO_START_OFFSET',
@@ -321,25 +321,28 @@ describe('starting', () => {
 
   test(
     'a missing or deleted topic is QUEUE_NO_TOPIC, and a cluster without share groups QUEUE_UNSUPPORTED',
-    inQueueWorld({ node: ['auto.create.topics.enable=false'] }, async (world, opened) => {
-      const { admin } = world.client
-      await expect(open(world.client.options(), 'typo')).rejects.toMatchObject({
-        code: 'QUEUE_NO_TOPIC',
-      })
-      const worker = await opened.queue.work(never, { group })
-      await admin.deleteTopic(TOPIC)
-      await world.until('the worker reports the topic', () =>
-        opened.codes().includes('QUEUE_NO_TOPIC'),
-      )
-      await admin.createTopic({ name: TOPIC })
-      await world.until('it reports the new topic', () =>
-        opened.codes().includes('QUEUE_NO_START_OFFSET'),
-      )
-      await worker.stop()
-      await admin.updateFeatures([{ name: 'share.version', level: 0, isDowngrade: true }])
-      await world.sleep(1000)
-      await expect(opened.queue.work(never)).rejects.toMatchObject({ code: 'QUEUE_UNSUPPORTED' })
-    }),
+    inQueueWorld(
+      { node: ['auto.create.topics.enable=false'], group: { 'share.auto.offset.reset': 'latest' } },
+      async (world, opened) => {
+        const { admin } = world.client
+        await expect(open(world.client.options(), 'typo')).rejects.toMatchObject({
+          code: 'QUEUE_NO_TOPIC',
+        })
+        const worker = await opened.queue.work(never, { group })
+        await admin.deleteTopic(TOPIC)
+        await world.until('the worker reports the topic', () =>
+          opened.codes().includes('QUEUE_NO_TOPIC'),
+        )
+        await admin.createTopic({ name: TOPIC })
+        await world.until('it reports the new topic', () =>
+          opened.codes().includes('QUEUE_NO_START_OFFSET'),
+        )
+        await worker.stop()
+        await admin.updateFeatures([{ name: 'share.version', level: 0, isDowngrade: true }])
+        await world.sleep(1000)
+        await expect(opened.queue.work(never)).rejects.toMatchObject({ code: 'QUEUE_UNSUPPORTED' })
+      },
+    ),
   )
 
   test(

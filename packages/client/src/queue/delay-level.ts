@@ -18,6 +18,8 @@ export class DelayLevel {
   readonly #waitMs: number
   #records: ConsumedRecord[] = []
   #nextOffset = 0
+  /** The leader epoch of the record before `#nextOffset`, with which the leader detects a truncation. */
+  #lastEpoch = -1
   #fetchAtMs = -Infinity
   /** The records below `endOffset` were stored by the monotonic time `atMs`, whatever their timestamps say. */
   #seen = { endOffset: 0, atMs: 0 }
@@ -47,7 +49,9 @@ export class DelayLevel {
   skipTo(position: number): void {
     const index = this.#records.findIndex(({ offset }) => offset >= position)
     this.#records.splice(0, index < 0 ? Infinity : index)
-    this.#nextOffset = Math.max(this.#nextOffset, position)
+    if (position <= this.#nextOffset) return
+    this.#nextOffset = position
+    this.#lastEpoch = -1
   }
 
   fetchSoon(): void {
@@ -58,8 +62,12 @@ export class DelayLevel {
     // A record that arrives in an empty level has its wait ahead of it, so long levels are polled rarely.
     const pollMs = Math.max(LEVEL_WAITS_MS[0]!, Math.min(this.#waitMs / 2, POLL_MS_MAX))
     this.#fetchAtMs = this.#clock.monotonicMs() + pollMs
-    const page = await fetchPage(reader, topic, this.#partition, this.#nextOffset)
-    if (page.nextOffset > this.#nextOffset) this.fetchSoon()
+    const page = await fetchPage(reader, topic, this.#partition, this.#nextOffset, {
+      lastEpoch: this.#lastEpoch,
+    })
+    if (page.nextOffset === this.#nextOffset) return
+    this.fetchSoon()
+    this.#lastEpoch = page.lastEpoch
     if (page.nextOffset > this.#seen.endOffset)
       this.#seen = { endOffset: page.endOffset, atMs: this.#clock.monotonicMs() }
     this.#records = page.records

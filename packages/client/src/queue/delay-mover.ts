@@ -15,7 +15,7 @@ import type { ProducerRecord } from '../producer/producer-record.ts'
 import type { Producer } from '../producer/producer.ts'
 import { type DelayedJob, DelayLevel } from './delay-level.ts'
 import { DelayProgress, MOVE_LOCK_MS } from './delay-progress.ts'
-import { LEVEL_WAITS_MS, toDelayedRecord } from './delay-topic.ts'
+import { LEVEL_WAITS_MS, toDelayedRecord, truncatedError } from './delay-topic.ts'
 import { QueueError } from './errors.ts'
 import { readJob, STATE_HEADER, toJobRecord } from './job-record.ts'
 import { checkDelayTopic, ifExists } from './queue-topics.ts'
@@ -160,7 +160,10 @@ export class DelayMover {
   }
 
   async #refresh(progress: DelayProgress): Promise<void> {
+    const before = progress.positions
     await progress.refresh()
+    if (progress.positions.some(([offset], level) => offset < before[level]![0]))
+      throw truncatedError(progress.topic.name)
     this.#refreshAtMs = this.#nowMs + REFRESH_MS
     this.#levels.forEach((level, index) => level.skipTo(progress.positions[index]![0]))
   }

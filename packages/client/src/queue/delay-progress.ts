@@ -93,7 +93,9 @@ export class DelayProgress {
         const [[offset, timestamp], start] = [position, starts[level]!]
         if (offset <= start) return offset === start ? position : [start, 0]
         if (offset <= ends[level]!) {
-          const { records } = await fetchPage(this.#reader, this.topic, level, offset - 1, 1)
+          const { records } = await fetchPage(this.#reader, this.topic, level, offset - 1, {
+            partitionBytesMax: 1,
+          })
           if (records[0]?.timestamp === timestamp) return position
         }
         this.isRewound = true

@@ -5,6 +5,7 @@
  * level has been moved (`delay-progress.ts`).
  */
 import { partitionNameOf } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
 import type { KnownTopic } from '../cluster/cluster-metadata.ts'
 import type { ConsumedRecord } from '../consumer/fetched-records.ts'
 import type { PartitionReader } from '../consumer/partition-reader.ts'
@@ -51,6 +52,7 @@ export function toDelayedRecord(
 export interface DelayPage {
   readonly records: ConsumedRecord[]
   readonly nextOffset: number
+  readonly lastEpoch: number
   readonly endOffset: number
 }
 
@@ -60,14 +62,18 @@ export async function fetchPage(
   { name: topic, topicId }: DelayTopic,
   partition: number,
   offset: number,
-  partitionBytesMax: number = PAGE_BYTES_MAX,
+  {
+    partitionBytesMax = PAGE_BYTES_MAX,
+    lastEpoch = -1,
+  }: { partitionBytesMax?: number; lastEpoch?: number } = {},
 ): Promise<DelayPage> {
-  const target = { topic, topicId, partition, offset, lastEpoch: -1 }
+  const target = { topic, topicId, partition, offset, lastEpoch }
   const [result] = await reader.fetch(reader.leaderOf(target), [target], 0, { partitionBytesMax })
   const name = partitionNameOf(target)
   if (result === undefined)
     throw new ClientError('CLIENT_TIMED_OUT', `Fetch for ${name} was throttled.`)
   if (result.error !== undefined) throw result.error
+  if (result.divergingOffset !== undefined) throw truncatedError(name)
   const records: ConsumedRecord[] = []
   const next = result.visit({
     onRecord: (record) => records.push(record) > 0,
@@ -76,5 +82,14 @@ export async function fetchPage(
       throw new ClientError('CLIENT_BAD_RESPONSE', message)
     },
   })
-  return { records, nextOffset: next.offset, endOffset: result.endOffset }
+  return {
+    records,
+    nextOffset: next.offset,
+    lastEpoch: next.lastEpoch,
+    endOffset: result.endOffset,
+  }
+}
+
+export function truncatedError(name: string): ClientError {
+  return new ClientError('CLIENT_REFUSED', `${name} was truncated.`, ErrorCode.OFFSET_OUT_OF_RANGE)
 }

@@ -43,9 +43,9 @@ export function describeThrown(thrown: unknown): string {
   const message: unknown = thrown && Reflect.get(thrown, 'message')
   if (typeof message === 'string') return message
   // Nested objects, such as an HTTP client's request, may be circular or hold credentials.
-  const fields = Object.entries(thrown ?? {}).filter(([, value]) =>
-    ['string', 'number', 'boolean'].includes(typeof value),
-  )
+  const fields = Object.entries(Object.getOwnPropertyDescriptors(thrown ?? {}))
+    .map(([name, { value }]): [string, unknown] => [name, value])
+    .filter(([, value]) => ['string', 'number', 'boolean'].includes(typeof value))
   return fields.length > 0
     ? JSON.stringify(Object.fromEntries(fields))
     : 'a value that is not an Error'

@@ -94,7 +94,11 @@ export class JobStore {
       ...common,
       topic: names.backoff,
       destination: names.retry,
-      onOpen: () => group.topics.ensure('retry').then(() => this.#subscribe()),
+      onOpen: async () => {
+        await group.topics.ensure('retry')
+        this.#subscribe()
+        await this.#checkRetention('retry')
+      },
       canMove: () => this.#prepareRetryTopic(),
     })
     if (group.hadRetryTopic) this.#subscribe()
@@ -215,8 +219,9 @@ export class JobStore {
 
   async #checkRetention(kind: QueueTopicKind): Promise<void> {
     if (this.#checked.has(kind)) return
-    this.#checked.add(kind)
     const problem = await this.#options.group.topics.checkRetention(kind)
+    if (this.#checked.has(kind)) return
+    this.#checked.add(kind)
     if (problem !== undefined)
       this.#options.reportAlways(new QueueError('QUEUE_NOT_DURABLE', problem))
   }

@@ -101,12 +101,12 @@ export class QueueGroup {
     if (topicConfigs.get('cleanup.policy')?.includes('compact')) report(this.#compactedError())
     const retryTopic = described.get(retry)!
     this.hadRetryTopic = retryTopic.ok
-    if (await this.#ensureStartOffsets(topic, report)) {
-      // A deleted group may have left retries. If another worker has joined meanwhile, that one has set these offsets.
-      if (retryTopic.ok) await this.#setStartOffsets(retry, retryTopic.value.partitions, 'earliest')
-      // This follows the start offsets, because other workers rely on the configs before all leaders may have them.
-      await this.#setDefaults()
-    }
+    const isNew = await this.#ensureStartOffsets(topic, report)
+    // A deleted group may have left retries. If another worker has joined meanwhile, that one has set these offsets.
+    if (isNew && retryTopic.ok)
+      await this.#setStartOffsets(retry, retryTopic.value.partitions, 'earliest')
+    // This follows the start offsets, because other workers rely on the configs before all leaders may have them.
+    await this.#setDefaults(isNew)
     void this.#watch(topic, report)
   }
 
@@ -193,13 +193,20 @@ export class QueueGroup {
   }
 
   /**
-   * Makes a new group start a recreated topic at its first job, and skip the jobs of aborted transactions. A worker may
-   * lack the right.
+   * Makes the group start at the first job if its topic is recreated or its state is lost, and makes a new group skip the
+   * jobs of aborted transactions. A worker may lack the right.
    */
-  async #setDefaults(): Promise<void> {
-    if (this.configs === undefined) return
-    const { offsetReset = 'earliest', isolationLevel = 'read_committed' } = this.configs
-    const set = { [OFFSET_RESET]: offsetReset, [ISOLATION_LEVEL]: isolationLevel }
+  async #setDefaults(isNew: boolean): Promise<void> {
+    const listMissing = (): [string, string][] => {
+      const missing: [string, string][] = []
+      if (this.configs === undefined) return missing
+      if (this.configs.offsetReset === undefined) missing.push([OFFSET_RESET, 'earliest'])
+      if (isNew && this.configs.isolationLevel === undefined)
+        missing.push([ISOLATION_LEVEL, 'read_committed'])
+      return missing
+    }
+    if (listMissing().length === 0) return
+    const set = Object.fromEntries(listMissing())
     const [outcome] = await alterConfigs(this.#cluster, [
       { type: 'group', name: this.groupId, set },
     ])
@@ -207,7 +214,7 @@ export class QueueGroup {
     // The controller responds before the brokers have the change.
     for (let attempt = 1; attempt <= START_ATTEMPTS_MAX; attempt++) {
       this.configs = await this.#describeConfigs()
-      if (this.configs?.isolationLevel !== undefined) return
+      if (listMissing().length === 0) return
       await this.#pause(attempt * CONFIG_RETRY_MS)
     }
   }

@@ -115,7 +115,7 @@ export class QueueTopics {
     const query = { type: 'topic', name, keys: Object.keys(wanted) } as const
     const outcome = (await describeConfigs(this.#cluster, [query]))[0]!
     const wrong = outcome.ok
-      ? outcome.value.filter((it) => it.value !== (wanted[it.name] ?? it.value))
+      ? outcome.value.filter((it) => !isAtLeast(it.value, wanted[it.name]))
       : []
     if (wrong.length === 0) return undefined
     const changes = wrong.map((it) => `${it.name}=${wanted[it.name]}`).join(' ')
@@ -161,6 +161,12 @@ export function checkDelayTopic({ name, partitions }: TopicDescription): void {
   if (partitions.length > PROGRESS_PARTITION) return
   const message = `topic ${name} needs ${PROGRESS_PARTITION + 1} partitions, but was created with ${partitions.length}, so it has no delayed jobs. Delete it, and the queue creates it correctly.`
   throw new ClientError('CLIENT_REFUSED', message, ErrorCode.INVALID_PARTITIONS)
+}
+
+/** Whether a config keeps records as long as the wanted value does. -1 means for ever. */
+function isAtLeast(value: string | null, wanted: string | undefined): boolean {
+  if (wanted === undefined || value === wanted || value === '-1') return true
+  return wanted !== '-1' && Number(value) >= Number(wanted)
 }
 
 function chooseRetention(kind: QueueTopicKind): Readonly<Record<string, string>> {
