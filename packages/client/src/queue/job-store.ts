@@ -61,7 +61,7 @@ export class JobStore {
   readonly #delayed: DelayMover
   readonly #backoff: DelayMover
   readonly #refusedUntilMs = { backoff: -Infinity, failed: -Infinity }
-  readonly #checked = new Set<QueueTopicKind>()
+  readonly #retentionChecks: Partial<Record<QueueTopicKind, Promise<void> | undefined>> = {}
   #hasWarned = false
   #isSubscribed = false
   /** The ID of the retry topic, once the group is known to get every record that is written there. */
@@ -217,13 +217,18 @@ export class JobStore {
     return false
   }
 
-  async #checkRetention(kind: QueueTopicKind): Promise<void> {
-    if (this.#checked.has(kind)) return
-    const problem = await this.#options.group.topics.checkRetention(kind)
-    if (this.#checked.has(kind)) return
-    this.#checked.add(kind)
-    if (problem !== undefined)
-      this.#options.reportAlways(new QueueError('QUEUE_NOT_DURABLE', problem))
+  /** Checks each topic once, however many jobs fail together. A check that fails is repeated. */
+  #checkRetention(kind: QueueTopicKind): Promise<void> {
+    const { group, reportAlways } = this.#options
+    return (this.#retentionChecks[kind] ??= group.topics.checkRetention(kind).then(
+      (problem) => {
+        if (problem !== undefined) reportAlways(new QueueError('QUEUE_NOT_DURABLE', problem))
+      },
+      (error: unknown) => {
+        this.#retentionChecks[kind] = undefined
+        throw error
+      },
+    ))
   }
 
   #warnOnce(cause: ClientError): void {
