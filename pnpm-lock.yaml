@@ -79,6 +79,9 @@ importers:
 
   bench:
     dependencies:
+      '@samsa/backup':
+        specifier: workspace:*
+        version: link:../packages/backup
       '@samsa/base':
         specifier: workspace:*
         version: link:../packages/base
@@ -112,6 +115,25 @@ importers:
       '@samsa/testkit':
         specifier: workspace:*
         version: link:../packages/testkit
+
+  packages/backup:
+    dependencies:
+      '@samsa/base':
+        specifier: workspace:*
+        version: link:../base
+      '@samsa/client':
+        specifier: workspace:*
+        version: link:../client
+      '@samsa/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@samsa/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      '@samsa/testkit':
+        specifier: workspace:*
+        version: link:../testkit
 
   packages/balancer:
     dependencies:
@@ -233,6 +255,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@samsa/backup':
+        specifier: workspace:*
+        version: link:../backup
       '@samsa/balancer':
         specifier: workspace:*
         version: link:../balancer
@@ -991,6 +1016,9 @@ importers:
 
   test:
     dependencies:
+      '@samsa/backup':
+        specifier: workspace:*
+        version: link:../packages/backup
       '@samsa/balancer':
         specifier: workspace:*
         version: link:../packages/balancer

@@ -134,6 +134,11 @@ export const importRows: readonly ImportRow[] = [
   { files: /^packages\/reassignment\/src\/(model|planner)\//, may: only('base') },
   { files: /^packages\/reassignment\/src\//, may: only('base protocol client') },
 
+  {
+    files: /^packages\/backup\/src\//,
+    may: only('base protocol client', '@samsa/object-store/core node:zlib'),
+  },
+
   // The next rules list the broker's packages from the lowest layer up. The `replica` and `coordinator` packages
   // must not import each other.
   { files: /^packages\/config\/src\//, may: only('base security'), mayTypes: only('log raft') },
@@ -265,7 +270,7 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^packages\/cli\/src\//,
     may: only(
-      'base security client service serde registry console bridge exporter connect connectors mirror reassignment balancer manual',
+      'base security client service serde registry console bridge exporter connect connectors mirror reassignment balancer backup manual',
       `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators|inspect))? @samsa/operator/(install|node|start-node) @samsa/remote/(node|tools)`,
     ),
   },

@@ -15,6 +15,20 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
       "Report the bug and attach the node's log output. The affected partition or node has stopped; restart the node.",
   },
 
+  BACKUP_DAMAGED: {
+    meaning: 'An object of a backup is missing or corrupt.',
+    remedy:
+      'Run `samsa backup verify` to see what is affected, and `samsa backup create --full` for a backup without the object.',
+  },
+  BACKUP_LOCKED: {
+    meaning: 'Another process is creating or pruning backups in the same store.',
+    remedy: 'Wait until it has finished. The lock of a process that was killed expires by itself.',
+  },
+  BACKUP_REFUSED: {
+    meaning: 'The store, the cluster and the options do not go together.',
+    remedy: 'The error message says what to change.',
+  },
+
   CLIENT_AUTHENTICATION_FAILED: {
     meaning: 'SASL authentication or the TLS handshake with a broker failed.',
     remedy:

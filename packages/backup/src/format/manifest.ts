@@ -1,0 +1,138 @@
+/** The contents of a manifest, which describes one backup. These types are stored as JSON, so fields can only be added. */
+import type { Uuid } from '@samsa/base'
+import type { Acl, EntityQuotas } from '@samsa/client'
+
+export const FORMAT_VERSION = 1
+
+export type Configs = Readonly<Record<string, string>>
+
+/** The first line of a manifest, which can be read without the rest. */
+export interface BackupSummary {
+  /** A UTC time such as 20270102T201155Z. IDs sort in the order of the backups, even if the clock went back. */
+  readonly id: string
+  readonly clusterId: string
+  /** When the group offsets and end offsets were read. The backup has everything that was committed before. */
+  readonly timeMs: number
+  readonly durationMs: number
+  readonly topicCount: number
+  readonly partitionCount: number
+  readonly groupCount: number
+  /** The size of the records that this run added to the store. */
+  readonly copiedBytes: number
+  /** A backup is complete if it has no gaps. */
+  readonly gapCount: number
+}
+
+export interface Manifest extends ClusterSettings {
+  readonly summary: BackupSummary
+  readonly topics: readonly TopicBackup[]
+  readonly groups: readonly GroupBackup[]
+  /** The producers whose last transaction may be in the backup only in part, by transactional ID if that is known. */
+  readonly partialTransactions: readonly string[]
+  readonly gaps: readonly Gap[]
+}
+
+/** A list is null if it was skipped or could not be read. */
+export interface ClusterSettings {
+  readonly acls: readonly Acl[] | null
+  readonly quotas: readonly EntityQuotas[] | null
+  /** Only the names: Kafka's protocol does not reveal credentials. */
+  readonly scramUsers: readonly string[] | null
+  readonly groupConfigs: readonly { readonly groupId: string; readonly configs: Configs }[] | null
+}
+
+export interface TopicBackup {
+  readonly name: string
+  readonly topicId: Uuid
+  readonly replicationFactor: number
+  /** The configs that were set on the topic. */
+  readonly configs: Configs
+  /** The brokers' values of those `INHERITED_KEYS` that were not set on the topic. */
+  readonly inheritedConfigs: Configs
+  /** By partition number. */
+  readonly partitions: readonly PartitionBackup[]
+}
+
+/** The configs that decide which records a topic accepts and keeps. Another cluster's defaults could lose records. */
+export const INHERITED_KEYS: readonly string[] = [
+  'cleanup.policy',
+  'delete.retention.ms',
+  'max.message.bytes',
+  'message.timestamp.type',
+  'retention.bytes',
+  'retention.ms',
+]
+
+/**
+ * A partition's objects from `startOffset` to `endOffset`. Each object's key names the checksum of the object before
+ * it, so the last checksum identifies them all, and a manifest does not grow with the data. Later backups extend the
+ * chain, or start a new one.
+ */
+export interface Chain {
+  readonly chainId: string
+  readonly startOffset: number
+  readonly endOffset: number
+  /** The checksum of the object that ends at `endOffset`. */
+  readonly checksum: number
+  /** The leader epoch of the batch that ends at `endOffset`; -1 if unknown. */
+  readonly lastEpoch: number
+  /** No tombstone that the chain still needs was compacted before this time. */
+  readonly currentAtMs: number
+  /** The size of all objects that were ever added, and of those that the chain had when it first reached the log's end. */
+  readonly sizeBytes: number
+  readonly initialBytes: number | null
+}
+
+export interface PartitionBackup extends Chain {
+  /** Transactions that were open. Their producers' batches from `firstOffset` on are not part of this backup. */
+  readonly openTransactions?: readonly OpenTransaction[]
+}
+
+export interface OpenTransaction {
+  readonly producerId: number
+  readonly firstOffset: number
+}
+
+export interface GroupBackup {
+  readonly groupId: string
+  /** `consumer` also stands for classic and streams groups, whose offsets are committed in the same way. */
+  readonly type: 'consumer' | 'share'
+  readonly topics: readonly { readonly name: string; readonly offsets: readonly GroupOffset[] }[]
+}
+
+/** The offset as the group had committed it, which can be outside the partition's range. */
+export type GroupOffset = readonly [partition: number, offset: number, metadata?: string]
+
+/**
+ * | Kind | Meaning |
+ * | --- | --- |
+ * | `unreadable` | The cluster had something that this backup lacks. |
+ * | `expired` | Records were deleted before any backup had them. |
+ * | `truncated` | The cluster has lost records that the previous backup has. |
+ * | `recreated` | The previous backup has another topic of this name. |
+ */
+export interface Gap {
+  readonly kind: 'unreadable' | 'expired' | 'truncated' | 'recreated'
+  readonly part: 'topics' | OptionalPart
+  readonly topic?: string
+  /** Whole sentences that say what is missing, and what to do. */
+  readonly message: string
+}
+
+export const OPTIONAL_PARTS = ['groups', 'acls', 'quotas', 'users'] as const
+export type OptionalPart = (typeof OPTIONAL_PARTS)[number]
+
+/** How far an unfinished run has copied. The next run continues there, and pruning keeps these chains. */
+export interface Checkpoint {
+  /** The newest backup when the run began. Once there is another, the checkpoint is outdated. */
+  readonly afterId: string | null
+  readonly chains: readonly (Chain & { readonly topicId: Uuid; readonly partition: number })[]
+}
+
+export const effectiveConfig = (
+  { configs, inheritedConfigs }: Pick<TopicBackup, 'configs' | 'inheritedConfigs'>,
+  key: string,
+): string | undefined => configs[key] ?? inheritedConfigs[key]
+
+export const isCompacted = (topic: Pick<TopicBackup, 'configs' | 'inheritedConfigs'>): boolean =>
+  effectiveConfig(topic, 'cleanup.policy')?.includes('compact') === true

@@ -1,0 +1,6 @@
+export * from './create/options.ts'
+export * from './errors.ts'
+export * from './format/backup-store.ts'
+export * from './format/manifest.ts'
+export * from './format/record-objects.ts'
+export * from './name-patterns.ts'
