@@ -1,0 +1,30 @@
+import type { Admin, ProducerOptions } from '@samsa/client'
+import type { BackupStore } from '../format/backup-store.ts'
+import type { Configs } from '../format/manifest.ts'
+
+export const RESTORED_PARTS = ['groups', 'acls', 'quotas'] as const
+export type RestoredPart = (typeof RESTORED_PARTS)[number]
+
+export interface BackupRestoreOptions {
+  readonly store: BackupStore
+  readonly admin: Admin
+  readonly client: ProducerOptions
+  /** The default is the newest backup. */
+  readonly backupId?: string | undefined
+  /** Restores the records as of this time, instead of one backup. */
+  readonly atMs?: number | undefined
+  /** Names, in which `*` matches any text. The default is all topics, with the ACLs, quotas and group configs. */
+  readonly topics?: readonly string[] | undefined
+  readonly excludedTopics?: readonly string[] | undefined
+  /** The new name of the only chosen topic. */
+  readonly newName?: string | undefined
+  readonly namePrefix?: string | undefined
+  readonly skipped?: readonly RestoredPart[] | undefined
+  readonly replicationFactor?: number | undefined
+  /** Configs that replace those of the chosen topics. */
+  readonly configs?: Configs | undefined
+  /** Restores the rest if the backup lacks something, or objects are missing or corrupt. */
+  readonly acceptsDamage?: boolean | undefined
+  /** For a single broker and old fixtures: unlimited retention, one replica, and no ACLs or quotas. */
+  readonly isForDevelopment?: boolean | undefined
+}
