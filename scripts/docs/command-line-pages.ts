@@ -31,7 +31,7 @@ const groups: readonly (readonly [page: string, title: string, firstWords: reado
     ['status', 'debug', 'cluster', 'broker', 'controller', 'container'],
   ],
   ['partitions', 'Partitions and balancing', ['partition', 'balance']],
-  ['storage', 'Storage', ['storage', 'dump', 'log', 'tier']],
+  ['storage', 'Storage', ['storage', 'dump', 'log', 'tier', 'backup']],
   [
     'services',
     'Services',

@@ -1,7 +1,13 @@
 /** The objects that describe a store's backups: its owner, the manifests and the checkpoint. */
 import { constants, gunzipSync, gzipSync } from 'node:zlib'
 import { messageOf } from '@samsa/base'
-import { createOnce, listObjects, type ObjectStore, readObject } from '@samsa/object-store/core'
+import {
+  createOnce,
+  listObjects,
+  type ObjectStore,
+  ObjectStoreError,
+  readObject,
+} from '@samsa/object-store/core'
 import { BackupError, isDamage } from '../errors.ts'
 import { type BackupSummary, type Checkpoint, FORMAT_VERSION, type Manifest } from './manifest.ts'
 
@@ -101,6 +107,16 @@ export async function readCheckpoint(
 
 export async function writeCheckpoint(store: BackupStore, checkpoint: Checkpoint): Promise<void> {
   await store.objects.put(checkpointKey(store), encodeLines({}, checkpoint))
+}
+
+/** Deletes objects in one request, and rejects if any of them remains. */
+export async function deleteKeys({ objects }: BackupStore, keys: readonly string[]): Promise<void> {
+  const [failure] = await objects.delete(keys)
+  if (failure === undefined) return
+  throw new ObjectStoreError(
+    failure.isRetriable ? 'STORE_UNAVAILABLE' : 'STORE_REFUSED',
+    `Cannot delete ${failure.key} in ${objects.location}: ${failure.message}`,
+  )
 }
 
 function encodeLines(header: object, body: object): Uint8Array {
