@@ -61,6 +61,10 @@ export class BackupWorld {
     return { store: this.store(host), client: this.source.options(host), lock }
   }
 
+  wallMs(): number {
+    return this.simulation.host('client').doors.clock.wallMs()
+  }
+
   sleep(ms: number): Promise<void> {
     return sleep(this.simulation.host('client').doors.clock, ms)
   }
