@@ -1,3 +1,4 @@
+export { createBackup } from './create/create-backup.ts'
 export * from './create/options.ts'
 export * from './errors.ts'
 export * from './format/backup-store.ts'

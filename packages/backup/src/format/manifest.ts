@@ -81,6 +81,8 @@ export interface Chain {
   /** The size of all objects that were ever added, and of those that the chain had when it first reached the log's end. */
   readonly sizeBytes: number
   readonly initialBytes: number | null
+  /** Set until a backup has reported that this chain replaces one whose log was truncated. */
+  readonly followsTruncation?: true
 }
 
 export interface PartitionBackup extends Chain {

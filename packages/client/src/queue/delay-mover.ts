@@ -3,7 +3,7 @@
  * a mover. A move takes the topic's lock, writes the jobs, and stores the new positions, so a crash in between repeats
  * jobs and loses none. The worker that made the last move makes the next one, and the others take over if it is late.
  */
-import { type BrokerError, sleep, type Timer } from '@samsa/base'
+import { type BrokerError, sleep, type Timer, Wakeup } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { deleteRecords } from '../admin/topic-changes.ts'
 import { Cluster } from '../cluster/cluster.ts'
@@ -19,7 +19,6 @@ import { LEVEL_WAITS_MS, toDelayedRecord, truncatedError } from './delay-topic.t
 import { QueueError } from './errors.ts'
 import { readJob, STATE_HEADER, toJobRecord } from './job-record.ts'
 import { checkDelayTopic, ifExists } from './queue-topics.ts'
-import { Wakeup } from './wakeup.ts'
 
 /** How late a move may be before another worker makes it. Also the pause while waiting for anything else. */
 const TAKEOVER_MS = 250

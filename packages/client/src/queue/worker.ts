@@ -11,7 +11,7 @@
  * The broker drops a record that is still unfinished after its last delivery. So a job that has been delivered a few
  * times is stored as a new record, before any handler starts that could crash the process again.
  */
-import { type BrokerError, sleep, type Timer, waitAtMost } from '@samsa/base'
+import { type BrokerError, sleep, type Timer, waitAtMost, Wakeup } from '@samsa/base'
 import { ClientError } from '../errors.ts'
 import type { ShareRecord } from '../share/acquired-records.ts'
 import { QueueError } from './errors.ts'
@@ -27,7 +27,6 @@ import {
 } from './job.ts'
 import { LockKeeper } from './lock-keeper.ts'
 import { type RateLimit, RateLimiter } from './rate-limiter.ts'
-import { Wakeup } from './wakeup.ts'
 
 /** Below the 30 seconds that Kubernetes gives a pod to stop, even with `CLOSE_MS_MAX` added. */
 const STOP_MS_DEFAULT = 20_000

@@ -1,4 +1,4 @@
-import type { Clock } from '@samsa/base'
+import type { Clock } from './doors/clock.ts'
 
 /** Lets a loop sleep until there is work. A `wake` while the loop is busy ends its next wait, so none is missed. */
 export class Wakeup {

@@ -1,0 +1,107 @@
+import { forEachLimited, sleep, type Uuid } from '@samsa/base'
+import { isStoreError } from '@samsa/object-store/core'
+import { writeCheckpoint } from '../format/backup-store.ts'
+import type { Chain, Checkpoint, Manifest } from '../format/manifest.ts'
+import { chainFolder, listChainFolder, resolveChain } from '../format/record-objects.ts'
+import type { BackupOptions } from './options.ts'
+
+const CHECK_MS_MAX = 500
+const PARALLEL_CHECKS = 8
+const PUT_RETRY_MS = 1000
+export const STALL_MS_DEFAULT = 60_000
+
+type Entry = Checkpoint['chains'][number]
+
+/** The chain of each partition, as far as all its objects are in the store. */
+export class StoredChains {
+  copiedBytes = 0
+  hasCheckpoint: boolean
+  readonly #options: BackupOptions
+  readonly #afterId: string | null
+  readonly #entries = new Map<string, Entry>()
+  #savedBytes = 0
+
+  /** `afterId` is the newest backup, and `previous` the newest that can be read. */
+  constructor(
+    options: BackupOptions,
+    afterId: string | null,
+    previous: Manifest | undefined,
+    checkpoint: Checkpoint | undefined,
+  ) {
+    this.#options = options
+    this.#afterId = afterId
+    this.hasCheckpoint = checkpoint !== undefined
+    for (const entry of checkpoint?.chains ?? []) this.set(entry.topicId, entry.partition, entry)
+    for (const { topicId, partitions } of this.hasCheckpoint ? [] : (previous?.topics ?? []))
+      for (const [partition, stored] of partitions.entries()) {
+        const { openTransactions: _open, followsTruncation: _reported, ...chain } = stored
+        this.set(topicId, partition, chain)
+      }
+  }
+
+  get(topicId: Uuid, partition: number): Chain | undefined {
+    const entry = this.#entries.get(`${topicId} ${partition}`)
+    if (entry === undefined) return undefined
+    const { topicId: _topicId, partition: _partition, ...chain } = entry
+    return chain
+  }
+
+  set(topicId: Uuid, partition: number, chain: Chain): void {
+    this.#entries.set(`${topicId} ${partition}`, { ...chain, topicId, partition })
+  }
+
+  clear(): void {
+    this.#entries.clear()
+  }
+
+  /** Outlasts a longer outage than the store's own retries do, because a run can take hours. */
+  async putObject(key: string, bytes: Uint8Array): Promise<void> {
+    const { store, client, signal } = this.#options
+    const deadlineMs = client.clock.monotonicMs() + (client.operationMsMax ?? STALL_MS_DEFAULT)
+    for (;;) {
+      try {
+        await store.objects.put(key, bytes, signal)
+        this.copiedBytes += bytes.length
+        return
+      } catch (error) {
+        signal?.throwIfAborted()
+        const isRetriable = isStoreError(error) && error.isRetriable
+        if (!isRetriable || client.clock.monotonicMs() > deadlineMs) throw error
+        await sleep(client.clock, PUT_RETRY_MS, signal)
+      }
+    }
+  }
+
+  async saveCheckpoint(): Promise<void> {
+    const { copiedBytes } = this
+    if (copiedBytes === this.#savedBytes) return
+    const chains = [...this.#entries.values()]
+    await this.#options.lock.confirm()
+    this.hasCheckpoint = true
+    await writeCheckpoint(this.#options.store, { afterId: this.#afterId, chains })
+    this.#savedBytes = copiedBytes
+  }
+
+  /**
+   * Forgets the chains that lack an object, such as one that a bucket's lifecycle rule has deleted, and returns their
+   * number. Listing a large store would take longer than the backup, so this checks a sample, and all chains only if
+   * the sample has damage.
+   */
+  async dropBroken(): Promise<number> {
+    const { store, client, signal } = this.#options
+    const deadlineMs = client.clock.monotonicMs() + CHECK_MS_MAX
+    const filled = [...this.#entries].filter(([, it]) => it.startOffset < it.endOffset)
+    const first = client.random.integer(filled.length + 1)
+    const rotated = [...filled.slice(first), ...filled.slice(0, first)]
+    let brokenCount = 0
+    await forEachLimited(rotated, PARALLEL_CHECKS, async ([key, entry]) => {
+      if (brokenCount === 0 && client.clock.monotonicMs() > deadlineMs) return
+      signal?.throwIfAborted()
+      const folder = chainFolder(store, entry.topicId, entry.partition, entry.chainId)
+      if (resolveChain(await listChainFolder(store, folder), entry).missing.length === 0) return
+      this.#entries.delete(key)
+      brokenCount++
+    })
+    return brokenCount
+  }
+}
