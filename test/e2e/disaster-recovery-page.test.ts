@@ -34,8 +34,8 @@ const MAJORITY = 'The controller majority is lost'
 const outages: readonly Step[] = [
   'three_nodes static',
   // Node 3 returns from the outage with an older copy of its disk.
-  'on 3; kill -STOP ${pid[3]}; cp -R data backup; kill -CONT ${pid[3]}',
-  'echo second | samsa produce orders; crash 1 2 3; rm -r data; mv backup data',
+  'on 3; kill -STOP ${pid[3]}; cp -R data copy; kill -CONT ${pid[3]}',
+  'echo second | samsa produce orders; crash 1 2 3; rm -r data; mv copy data',
   `start 1 2 3; ready 1 2 3; ${CONSUME}`,
   /^first\nsecond\n$/,
   'crash 3; on 3; rm -r data',
@@ -78,7 +78,7 @@ const onlyReplica: readonly Step[] = [
   'separate_controllers static --config segment.ms=1',
   'for value in second third; do echo $value | samsa produce orders; done',
   block('A disk is full'),
-  `stop 4; cp -R data backup; rm data/orders-0/*0.log; start 4; ready 4; until_status 'records are lost'; stop 4`,
+  `stop 4; cp -R data copy; rm data/orders-0/*0.log; start 4; ready 4; until_status 'records are lost'; stop 4`,
   block('Records are lost'),
   'ready 4',
   block('Records are lost', 1),
@@ -102,13 +102,13 @@ const secondDisk: readonly Step[] = [
 
 const restoreElsewhere: readonly Step[] = [
   'separate_controllers dynamic; stop 4 3 2 1',
-  'for id in 1 2 3 4; do on $id; cp -R data backup; done; start 1 2 3 4; ready 1 2 3 4',
+  'for id in 1 2 3 4; do on $id; cp -R data copy; done; start 1 2 3 4; ready 1 2 3 4',
   'echo second | samsa produce orders; crash 1 2 3 4',
-  'for id in 1 2 3 4; do on $id; rm -r data; mv backup data; done',
+  'for id in 1 2 3 4; do on $id; rm -r data; mv copy data; done',
   'change_addresses; start 1 2 3; on 4',
   block('Pause deletion during a restore'),
   'ready 1 2 3 4; healthy',
-  block('Restore a cluster from a backup'),
+  block('Restore copies of the log directories'),
   CONSUME,
   /^first\n$/,
 ]
