@@ -110,7 +110,10 @@ export function isComponentObjectName(owner: Owner, type: ComponentType, name: s
   return [component, configMapName(component), secretName(component)].includes(name)
 }
 
-function buildFiles(owner: Owner, { type, configFiles, secretFiles }: Component): DesiredObject[] {
+export function buildFiles(
+  owner: Owner,
+  { type, configFiles, secretFiles }: Component,
+): DesiredObject[] {
   const name = componentName(owner, type)
   return [
     configFiles &&
@@ -186,7 +189,7 @@ function buildStablePod(owner: Owner, component: Component, index: number): Pod 
   }
 }
 
-function buildPodTemplate(
+export function buildPodTemplate(
   owner: Owner,
   component: Component,
 ): { readonly metadata: Pick<ObjectMeta, 'labels' | 'annotations'>; readonly spec: Pod['spec'] } {

@@ -1,5 +1,5 @@
 import type { Kind } from '../kube/kinds.ts'
-import { consoleKind, registryKind } from '../resources/kinds.ts'
+import { backupKind, consoleKind, registryKind } from '../resources/kinds.ts'
 import type { CrdDefinition, Schema } from './schema.ts'
 
 const text: Schema = { type: 'string' }
@@ -31,7 +31,80 @@ export function buildOwnDefinitions(bridge: CrdDefinition): CrdDefinition[] {
       container: 'consoleContainer',
       fields: {},
     }),
+    buildBackupDefinition(bridge),
   ]
+}
+
+function buildNames(
+  bridge: CrdDefinition,
+  { name, plural }: Kind,
+  shortName: string,
+): CrdDefinition['names'] {
+  return {
+    kind: name,
+    listKind: `${name}List`,
+    singular: name.toLowerCase(),
+    plural,
+    shortNames: [shortName],
+    categories: bridge.names['categories'],
+  }
+}
+
+function buildBackupDefinition(bridge: CrdDefinition): CrdDefinition {
+  const bridgeSpec = fieldOf(bridge.schema, 'spec')
+  const template = fieldOf(bridgeSpec, 'template')
+  const patterns: Schema = {
+    type: 'array',
+    items: { type: 'string', pattern: '^[-._*a-zA-Z0-9]+$' },
+  }
+  const spec = pick(bridgeSpec, 'resources', {
+    schedule: text,
+    timeZone: text,
+    suspend: { type: 'boolean' },
+    store: {
+      type: 'object',
+      properties: {
+        url: text,
+        secretName: objectName,
+        claimName: objectName,
+        folder: { type: 'string', pattern: '^[a-zA-Z0-9][-._a-zA-Z0-9]*$' },
+      },
+    },
+    topics: patterns,
+    exclude: patterns,
+    rate: { type: 'string', pattern: '^[1-9][0-9]*[KMG]i?B$' },
+    keep: { type: 'integer', minimum: 1 },
+    // Minutes are left out, because a user who meant months by `6m` would lose backups.
+    keepFor: { type: 'string', pattern: '^([1-9][0-9]*[wdh])+$' },
+    template: pick(template, 'pod serviceAccount', {
+      container: fieldOf(template, 'bridgeContainer'),
+    }),
+  })
+  const status = pick(fieldOf(bridge.schema, 'status'), 'conditions observedGeneration', {
+    lastSuccessTime: text,
+    lastFailure: { type: 'object', properties: { startTime: text, message: text } },
+  })
+  return {
+    kind: backupKind,
+    names: buildNames(bridge, backupKind, 'kbak'),
+    versions: backupKind.versions,
+    subresources: { status: {} },
+    columns: [
+      { name: 'Cluster', jsonPath: '.metadata.labels.strimzi\\.io/cluster', type: 'string' },
+      { name: 'Schedule', jsonPath: '.spec.schedule', type: 'string' },
+      { name: 'Suspend', jsonPath: '.spec.suspend', type: 'boolean' },
+      { name: 'Last success', jsonPath: '.status.lastSuccessTime', type: 'date' },
+      ...bridge.columns.filter(({ name }) => name === 'Ready'),
+    ],
+    schema: {
+      ...bridge.schema,
+      properties: {
+        ...bridge.schema.properties,
+        spec: { ...spec, required: ['schedule', 'store'] },
+        status,
+      },
+    },
+  }
 }
 
 function buildDefinition(
@@ -43,7 +116,6 @@ function buildDefinition(
     fields,
   }: { shortName: string; container: string; fields: Record<string, Schema> },
 ): CrdDefinition {
-  const { name, plural, versions } = kind
   const bridgeSpec = fieldOf(bridge.schema, 'spec')
   const template = fieldOf(bridgeSpec, 'template')
   const tls = pick(fieldOf(fieldOf(bridgeSpec, 'http'), 'tls'), 'certificateAndKey')
@@ -58,15 +130,8 @@ function buildDefinition(
   })
   return {
     kind,
-    names: {
-      kind: name,
-      listKind: `${name}List`,
-      singular: name.toLowerCase(),
-      plural,
-      shortNames: [shortName],
-      categories: bridge.names['categories'],
-    },
-    versions,
+    names: buildNames(bridge, kind, shortName),
+    versions: kind.versions,
     subresources: bridge.subresources,
     columns: [
       { name: 'Cluster', jsonPath: '.spec.cluster', type: 'string' },

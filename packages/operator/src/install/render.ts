@@ -1,4 +1,5 @@
 import { nearestName } from '@samsa/base'
+import { buildBackupObjects } from '../backups/plan-backup.ts'
 import { buildObjects } from '../component/build-objects.ts'
 import type { ComponentDefinition, ComponentResource } from '../component/component-resource.ts'
 import { ownerOf } from '../component/owner.ts'
@@ -17,6 +18,7 @@ import { usesConnectorResources } from '../resources/connect.ts'
 import type { KafkaConsole } from '../resources/console.ts'
 import type { Kafka } from '../resources/kafka.ts'
 import {
+  backupKind,
   connectKind,
   connectorKind,
   consoleKind,
@@ -148,6 +150,7 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
       add(title, object, (resolved) => renderRegistry(resolved, kafkas, model))
     if (kind === consoleKind.name)
       add(title, object, (resolved) => renderConsole(resolved, kafkas, model))
+    if (kind === backupKind.name) add(title, object, () => renderBackup(object, model))
   }
   return rendering
 }
@@ -228,6 +231,11 @@ function renderConsole(
   if (name === undefined || kafka !== undefined) return { objects, warnings }
   const message = `Kafka ${name} is not in these files, so the connection and the login are left out.`
   return { objects, warnings: [...warnings, { message, isNote: true }] }
+}
+
+function renderBackup(backup: KubeObject, settings: ModelSettings): RenderedResource {
+  const objects = buildBackupObjects(ownerOf(backup, settings)).map(({ object }) => object)
+  return { objects, warnings: [] }
 }
 
 function findKafka(

@@ -3,10 +3,12 @@ import {
   clusterRoleBindingKind,
   clusterRoleKind,
   configMapKind,
+  cronJobKind,
   deploymentKind,
   disruptionBudgetKind,
   eventKind,
   ingressKind,
+  jobKind,
   type Kind,
   kubeNodeKind,
   leaseKind,
@@ -25,6 +27,7 @@ import type { Fields, ObjectName } from '../kube/objects.ts'
 import { INIT_ROLE } from '../model/names.ts'
 import type { DesiredObject } from '../model/plan.ts'
 import {
+  backupKind,
   bridgeKind,
   connectKind,
   connectorKind,
@@ -70,15 +73,18 @@ function namespacedRules(): Fields[] {
     podSetKind,
     registryKind,
     consoleKind,
+    backupKind,
   ]
   return [
     ...rules([...read, 'patch'], [kafkaKind, nodePoolKind, connectorKind, mirrorMakerKind]),
-    ...rules(read, [bridgeKind, connectKind, registryKind, consoleKind]),
+    ...rules(read, [bridgeKind, connectKind, registryKind, consoleKind, backupKind]),
     ...rules(manage, [rebalanceKind]),
     ...rules([...manage, 'update'], [topicKind, userKind, secretKind]),
     ...rules(['get', 'patch', 'update'], withStatus, '/status'),
     ...rules(manage, [podSetKind, podKind, serviceKind, configMapKind, claimKind]),
     ...rules(manage, [deploymentKind, networkPolicyKind, disruptionBudgetKind]),
+    ...rules([...read, 'create', 'patch'], [cronJobKind]),
+    ...rules([...read, 'delete'], [jobKind]),
     ...rules(manage, [serviceAccountKind, roleKind, roleBindingKind]),
     ...rules(manage, [ingressKind, routeKind, tlsRouteKind]),
     // OpenShift requires these to set and to change a Route's host.

@@ -1,6 +1,8 @@
 import type {
   ConfigMap,
+  CronJob,
   Deployment,
+  Job,
   KubeNode,
   KubeObject,
   KubeLease,
@@ -62,6 +64,8 @@ export const storageClassKind: Kind<StorageClass> = defineKind(
   clusterWide,
 )
 export const deploymentKind: Kind<Deployment> = defineKind('apps', 'Deployment', 'deployments')
+export const cronJobKind: Kind<CronJob> = defineKind('batch', 'CronJob', 'cronjobs')
+export const jobKind: Kind<Job> = defineKind('batch', 'Job', 'jobs')
 export const leaseKind: Kind<KubeLease> = defineKind('coordination.k8s.io', 'Lease', 'leases')
 export const networkPolicyKind: Kind = defineKind(
   'networking.k8s.io',

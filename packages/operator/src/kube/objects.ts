@@ -168,6 +168,20 @@ export interface Deployment extends KubeObject {
   }
 }
 
+export interface Job extends KubeObject {
+  readonly spec: Fields & { readonly template: Deployment['spec']['template'] }
+  readonly status?: { readonly conditions?: readonly Condition[] }
+}
+
+export interface CronJob extends KubeObject {
+  readonly spec: Fields & {
+    readonly jobTemplate: {
+      readonly metadata: Omit<ObjectMeta, 'name'>
+      readonly spec: Job['spec']
+    }
+  }
+}
+
 export interface KubeLease extends KubeObject {
   readonly spec: {
     readonly holderIdentity?: string

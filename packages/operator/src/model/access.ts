@@ -98,6 +98,7 @@ function ingressOf(plan: ClusterPlan): Fields[] {
       peer('entity-operator'),
       ...(plan.spec.kafkaExporter ? [peer('kafka-exporter')] : []),
       ...(plan.spec.cruiseControl ? [peer('cruise-control')] : []),
+      { podSelector: { matchLabels: { [label.backupOf]: plan.name } } },
     ]),
     ...plan.listeners.map(({ networkPolicyPeers, port }) => ingressRule(port, networkPolicyPeers)),
     ingressRule(ports.http),

@@ -14,6 +14,12 @@ export const fileIn = (directory: string, name: string): string =>
   `\${${FILES}:${directory}:${name}}`
 export const variableNamed = (name: string): string => `\${${VARIABLES}:${name}}`
 
+/** The settings with which a client's properties can use `fileIn`. */
+export const fileProviderProperties: readonly Property[] = [
+  [PROVIDERS, FILES],
+  [`${PROVIDERS}.${FILES}.class`, `${PACKAGE}.DirectoryConfigProvider`],
+]
+
 /** Builds the config provider settings: the operator's providers, added to those in the user's configuration. */
 export function providerProperties(given: ReadonlyMap<string, string>): Property[] {
   const { certificates, init, trustBundle } = mountPaths

@@ -14,6 +14,7 @@ export type ComponentType =
   | 'kafka-mirror-maker-2'
   | 'schema-registry'
   | 'console'
+  | 'backup'
   | 'certificate-authority'
 
 const LABEL_LENGTH_MAX = 63

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os'
 import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
 import { Admin } from '@samsa/client'
+import { startBackupOperator } from '../backups/backup-operator.ts'
 import { startClusterOperator } from '../cluster/cluster-operator.ts'
 import { blockEvictions } from '../cluster/evictions/budget.ts'
 import { startEvictionGuard } from '../cluster/evictions/eviction-guard.ts'
@@ -64,6 +65,7 @@ export function startClusterProcess(
           startComponentOperator(context, shared, kafkaBridge),
           startComponentOperator(context, shared, kafkaSchemaRegistry),
           startComponentOperator(context, shared, kafkaConsole),
+          startBackupOperator(context, shared),
           ...startConnectOperators(context, { ...shared, sendHttp: sendRestRequest }),
           startMirrorOperator(context, { ...shared, sendHttp: sendRestRequest }),
           startRebalanceOperator(context, { ...shared, sendHttp: sendRestRequest }),

@@ -1,4 +1,5 @@
 import { defineKind, type Kind } from '../kube/kinds.ts'
+import type { KafkaBackup } from './backup.ts'
 import type { KafkaBridge } from './bridge.ts'
 import type { KafkaConnect, KafkaConnector } from './connect.ts'
 import type { Kafka } from './kafka.ts'
@@ -50,7 +51,7 @@ export const rebalanceKind: Kind<KafkaRebalance> = defineKind(
   'kafkarebalances',
   both,
 )
-/** Strimzi has no registry and no console, so these are in an API group of Samsa's. */
+/** Strimzi has no registry, console or backup, so these are in an API group of Samsa's. */
 export const registryKind: Kind<KafkaSchemaRegistry> = defineKind(
   'kafka.samsa.io',
   'KafkaSchemaRegistry',
@@ -60,6 +61,11 @@ export const consoleKind: Kind<KafkaConsole> = defineKind(
   'kafka.samsa.io',
   'KafkaConsole',
   'kafkaconsoles',
+)
+export const backupKind: Kind<KafkaBackup> = defineKind(
+  'kafka.samsa.io',
+  'KafkaBackup',
+  'kafkabackups',
 )
 export const podSetKind: Kind<StrimziPodSet> = defineKind(
   'core.strimzi.io',

@@ -18,6 +18,8 @@ export const label = {
    * same names.
    */
   managed: 'samsa/managed',
+  /** On the pods of a `KafkaBackup`: the name of the `Kafka` whose NetworkPolicy admits them. */
+  backupOf: 'samsa/backup-of',
 } as const
 
 export const annotation = {

@@ -70,6 +70,7 @@ test("Strimzi's kinds are served as v1 and v1beta2, topics and users in older ve
     ['KafkaRebalance', 'v1', 'v1beta2'],
     ['KafkaSchemaRegistry', 'v1'],
     ['KafkaConsole', 'v1'],
+    ['KafkaBackup', 'v1'],
   ])
 })
 

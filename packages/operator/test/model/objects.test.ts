@@ -123,7 +123,7 @@ test('internal ports are open only to the cluster and its operator, and one node
     podSelector: { matchLabels: { 'strimzi.io/kind': 'cluster-operator' } },
     namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'operators' } },
   })
-  expect(policy?.object).toHaveProperty('spec.ingress.1.from.length', 3)
+  expect(policy?.object).toHaveProperty('spec.ingress.1.from.length', 4)
   expect(budget?.object).toHaveProperty('spec.minAvailable', 2)
   const without = {
     ...settings,
