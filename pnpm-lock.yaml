@@ -294,6 +294,9 @@ importers:
       '@samsa/mirror':
         specifier: workspace:*
         version: link:../mirror
+      '@samsa/monitor':
+        specifier: workspace:*
+        version: link:../monitor
       '@samsa/operator':
         specifier: workspace:*
         version: link:../operator

@@ -155,3 +155,12 @@ groups:
         annotations:
           summary: 'The certificate of {{ $labels.listener }} on {{ $labels.instance }} expires within two weeks.'
           runbook: samsa docs security/tls#renew-or-rotate-certificates
+      - alert: SamsaBackupTooOld
+        expr: >-
+          time() - samsa_backup_last_complete_timestamp_seconds > 2 * samsa_backup_interval_seconds
+          or (up == 0 and on (job, instance) max_over_time(samsa_backup_interval_seconds[1d]))
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} reports no recent complete backup.'
+          runbook: samsa docs backups#scheduling-and-monitoring

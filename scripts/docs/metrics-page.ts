@@ -1,4 +1,5 @@
 import type { MetricsDescription } from '@samsa/broker'
+import { backupMetrics } from '@samsa/cli/backup-metrics'
 import { code, mergeEqualRows, table } from './markdown.ts'
 
 export const METRICS_PAGE = 'docs/metrics.md'
@@ -38,7 +39,7 @@ const absent = `
 | \`…_count_total\` | The name since JMX exporter 1.0. Samsa uses \`…_count\`, like earlier exporters |
 `
 
-function metricTable(described: readonly MetricsDescription[]): string {
+function metricTable(described: readonly Omit<MetricsDescription, 'title'>[]): string {
   const metrics = described.flatMap(({ families, labels }) =>
     families.map((family) => ({ ...family, labels })),
   )
@@ -62,7 +63,8 @@ export function metricsPage(described: readonly MetricsDescription[]): string {
   const text = [...sections].map(
     ([title, families]) => `\n## ${title}\n\n${metricTable(families)}\n`,
   )
+  const backups = `\n## Backups\n\n\`samsa backup create --every\` serves these metrics at its \`--http-address\`.\n\n${metricTable([backupMetrics])}\n`
   const foot =
     '\nThis page is generated from `packages/broker/src/metrics/sections/` by `pnpm generate`.\n'
-  return [head, ...text, absent, foot].join('')
+  return [head, ...text, backups, absent, foot].join('')
 }

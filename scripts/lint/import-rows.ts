@@ -270,7 +270,7 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^packages\/cli\/src\//,
     may: only(
-      'base security client service serde registry console bridge exporter connect connectors mirror reassignment balancer backup manual',
+      'base security client service serde registry console bridge exporter connect connectors mirror reassignment balancer backup monitor manual',
       `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators|inspect))? @samsa/operator/(install|node|start-node) @samsa/remote/(node|tools)`,
     ),
   },

@@ -17,6 +17,7 @@ export const commandCases: Readonly<Record<string, CommandCase>> = {
   status: { args: '' },
   produce: { args: WIDE },
   consume: { args: (node) => `${most(node.topicNames)} --exit` },
+  'backup create': { args: 'backups --transaction-wait 1s' },
   'topic list': { args: '--internal' },
   'topic describe': { args: '' },
   'topic create': { args: (node) => most(node.names('more', 1000)) },
@@ -82,6 +83,9 @@ export const commandCases: Readonly<Record<string, CommandCase>> = {
 export const commandsWithoutCase: Readonly<Record<string, readonly string[]>> = {
   'contacts no node': [
     'docs',
+    'backup list',
+    'backup verify',
+    'backup prune',
     'config check',
     'config explain',
     'storage',

@@ -80,6 +80,30 @@ export const commands: readonly CommandEntry[] = [
     module: './commands/topic-trim.ts',
   },
   {
+    words: ['backup', 'create'],
+    summary: 'back up a running cluster to a folder or bucket',
+    script: 'tier',
+    module: './commands/backup-create.ts',
+  },
+  {
+    words: ['backup', 'list'],
+    summary: 'list the backups in a folder or bucket',
+    script: 'tier',
+    module: './commands/backup-list.ts',
+  },
+  {
+    words: ['backup', 'verify'],
+    summary: 'read a backup, and check that it is intact',
+    script: 'tier',
+    module: './commands/backup-verify.ts',
+  },
+  {
+    words: ['backup', 'prune'],
+    summary: 'delete old backups, and the records that only they need',
+    script: 'tier',
+    module: './commands/backup-prune.ts',
+  },
+  {
     words: ['tier', 'list'],
     summary: 'list the topics in a bucket or folder of tiered storage',
     script: 'tier',

@@ -1,3 +1,4 @@
+import type { Address } from '@samsa/base'
 import type { Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
@@ -162,6 +163,12 @@ export function integer<const Spec extends OptionSpec>(
 /** A TCP port option; 0 means any free port. */
 export function port<const Spec extends OptionSpec>(spec: Spec): Option<OptionValue<number, Spec>> {
   return integer(spec, 0, 65_535, 'a port')
+}
+
+export function parseHttpAddress(value: string, label: string): Address {
+  const [, host, port] = /^\[?([^\s/[\]]*?)\]?:(\d{1,5})$/.exec(value) ?? []
+  if (host !== undefined && Number(port) <= 65_535) return { host, port: Number(port) }
+  throw new UsageError(`${label} expects HOST:PORT or :PORT, got "${value}".`)
 }
 
 type WordSpec = Pick<Word<unknown>, 'completes' | 'option'>

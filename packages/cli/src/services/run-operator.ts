@@ -1,7 +1,7 @@
 import { type Address, type LogLevel, logLevels } from '@samsa/base'
 import type { ProcessOptions, RunningOperator } from '@samsa/operator/node'
 import { createLogger } from '../frame/create-logger.ts'
-import { type Option, text, valued, type ValuesOf } from '../frame/option.ts'
+import { type Option, parseHttpAddress, text, valued, type ValuesOf } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { runUntilStopped } from '../frame/run-until-stopped.ts'
 
@@ -62,12 +62,6 @@ export function runOperator(
     start: () => start({ kubeconfig, context, httpAddress, environment, logger }),
     onReady: async () => {},
   })
-}
-
-function parseHttpAddress(value: string, label: string): Address {
-  const [, host, port] = /^\[?([^\s/[\]]*?)\]?:(\d{1,5})$/.exec(value) ?? []
-  if (host !== undefined && Number(port) <= 65_535) return { host, port: Number(port) }
-  throw new UsageError(`${label} expects HOST:PORT or :PORT, got "${value}".`)
 }
 
 /**

@@ -1,0 +1,47 @@
+import { parseDurationMs } from '../frame/duration.ts'
+import { integer, oneOf, type Option, texts, valued } from '../frame/option.ts'
+import { UsageError } from '../frame/usage-error.ts'
+
+/** A duration that needs its unit: as milliseconds, `--keep-for 30` would delete nearly every backup. */
+export function period(about: string): Option<number | undefined> {
+  return valued({ value: 'DURATION', about }, (text, label) => {
+    const durationMs = /^\d+$/.test(text) ? 0 : (parseDurationMs(text) ?? 0)
+    if (durationMs > 0) return durationMs
+    throw new UsageError(
+      `${label} expects a duration with a unit, such as 12h or 30d, got "${text}".`,
+    )
+  })
+}
+
+export const keepOptions: Readonly<Record<'keep' | 'keep-for', Option<number | undefined>>> = {
+  keep: integer({ value: 'N', about: 'keep the newest N backups, and delete the others' }, 1),
+  'keep-for': period('keep the backups of this period, and delete the others'),
+}
+
+export const rateOption: Option<number | undefined> = valued(
+  {
+    value: 'SIZE',
+    about: 'the most bytes to copy per second, such as 20MiB',
+    elsewhere: ['throttle'],
+  },
+  (text, label) => {
+    const [, count, unit = '', suffix] =
+      /^(\d+(?:\.\d+)?) ?([kmg]?)(ib?|b)?(?:\/s)?$/.exec(text.toLowerCase()) ?? []
+    const bytes =
+      Number(count) * (suffix === 'b' ? 1000 : 1024) ** ['', 'k', 'm', 'g'].indexOf(unit)
+    if (bytes >= 1000) return Math.round(bytes)
+    throw new UsageError(`${label} expects a size of at least 1kB, such as 20MiB, got "${text}".`)
+  },
+)
+
+export function skipOption<Part extends string>(parts: readonly Part[]): Option<readonly Part[]> {
+  const spec = { value: 'PART', about: 'leave out this part' }
+  return {
+    ...texts(spec),
+    choices: parts,
+    read: (given, label) =>
+      given
+        .flatMap((list) => list.split(','))
+        .map((part) => oneOf(parts, spec).read([part], label)!),
+  }
+}
