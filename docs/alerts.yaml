@@ -163,4 +163,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} reports no recent complete backup.'
-          runbook: samsa docs backups#scheduling-and-monitoring
+          runbook: samsa docs backups#monitor-backups
