@@ -765,6 +765,9 @@ importers:
 
   packages/remote:
     dependencies:
+      '@samsa/backup':
+        specifier: workspace:*
+        version: link:../backup
       '@samsa/base':
         specifier: workspace:*
         version: link:../base

@@ -162,7 +162,10 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/remote\/src\//,
-    may: only('base protocol client', '@samsa/object-store/(config|core) node:zlib'),
+    may: only(
+      'base protocol client',
+      '@samsa/backup/restore @samsa/object-store/(config|core) node:zlib',
+    ),
     mayTypes: only('log replica'),
     within: /^packages\/remote\/src\/(?!node\/)/,
   },
@@ -271,7 +274,7 @@ export const importRows: readonly ImportRow[] = [
     files: /^packages\/cli\/src\//,
     may: only(
       'base security client service serde registry console bridge exporter connect connectors mirror reassignment balancer backup monitor manual',
-      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators|inspect))? @samsa/operator/(install|node|start-node) @samsa/remote/(node|tools)`,
+      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators|inspect))? @samsa/operator/(install|node|start-node) @samsa/remote/(node|tools) @samsa/backup/restore`,
     ),
   },
 

@@ -533,7 +533,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
       'Read these records with Apache Kafka and the plug-in, or wait until they expire before you migrate.',
   },
   REMOTE_RESTORE_FAILED: {
-    meaning: '`samsa tier restore` cannot create or complete the topic.',
+    meaning: 'A restore from a backup or from tiered storage cannot create or complete a topic.',
     remedy: 'Follow the message, and run the command again. It continues without duplicates.',
   },
   REMOTE_STORE_CONFIG: {

@@ -34,7 +34,12 @@ export { assignRanges, type MemberSubscription } from './group/range-assignor.ts
 export { PartitionReader, type ReadResult, type ReadTarget } from './consumer/partition-reader.ts'
 export { ResponsePool } from './consumer/response-pool.ts'
 export { BatchReader, type FetchedBatches, type FetchStop } from './consumer/batch-reader.ts'
-export { BatchRestorer, type BatchToRestore, type RestoreTarget } from './admin/restore-batches.ts'
+export {
+  BatchRestorer,
+  type BatchToRestore,
+  RESTORE_CONFIGS,
+  type RestoreTarget,
+} from './admin/restore-batches.ts'
 export { isRetriable } from './cluster/retry.ts'
 export { type GroupAssignor, ProtocolMember, type JoinedGroup } from './group/protocol-member.ts'
 export { ensureCompactedTopic } from './store/compacted-topic.ts'

@@ -327,7 +327,17 @@ export function decodeShareLogEpochs(fields: TaggedFields): Required<ShareLogEpo
   return { logEpoch, earlierEpochs }
 }
 
-/** Marks a partition's data in a Produce request as part of a restore from remote storage. */
+/** Part of a problem in `logProblemsTag`. It tells a restore that the broker uploads nothing until a repair. */
+export const TIER_CONFLICT_TEXT = 'another copy of this cluster has used'
+
+/** In a DescribeConfigs request. A broker that can restore every kind of batch repeats it in the response. */
+export const restoreSupportTag: SamsaTag<true> = samsaTag<true>(
+  () => {},
+  () => true,
+  SAMSA_TAG + 3,
+)
+
+/** Marks a partition's data in a Produce request as part of a restore. */
 export interface RestoredBatch {
   /** The batch is appended only if the log ends exactly here. */
   readonly baseOffset: number

@@ -2,12 +2,13 @@
 import { Producer } from '@samsa/client'
 import { readObject } from '@samsa/object-store/core'
 import { createSegmentStore } from '@samsa/remote'
-import { chooseConfigs, planRestore, readSourceTopic, restoreTopic } from '@samsa/remote/tools'
+import { planRestore, readSourceTopic } from '@samsa/remote/tools'
 import { expect, test } from 'vitest'
 import { removeRecursively } from '../cluster/cluster-node.ts'
 import { DATA } from '../support/simulated-node.ts'
 import { problemsOf, untilAdvised, untilHealthy } from './problems.ts'
 import { repair } from './repair.ts'
+import { restorePlanned } from './restore-planned.ts'
 import { withoutIndexes } from './stored-log.ts'
 import { inTieredCluster, labels, range, type TieredCluster } from './tiered-cluster.ts'
 
@@ -31,11 +32,9 @@ async function planRestoreOfT({ bucket, client }: TieredCluster) {
 
 /** Restores the topic `t` under another name, and returns its records. */
 async function restoreAs(cluster: TieredCluster, name: string): Promise<string[]> {
-  const { admin, client } = cluster
-  const { source, from, plan } = await planRestoreOfT(cluster)
-  expect(plan.partitions[0]!.damage).toEqual([])
-  const topic = { name, partitions: 1, replicationFactor: 1, configs: chooseConfigs(source, {}) }
-  await restoreTopic({ from, plan, topic, admin, client, onProgress: () => {} })
+  const planned = await planRestoreOfT(cluster)
+  expect(planned.plan.partitions[0]!.damage).toEqual([])
+  await restorePlanned(cluster, planned, name, { replicationFactor: 1 })
   return cluster.consume(name)
 }
 

@@ -2,16 +2,9 @@ import { BatchRestorer, type ConsumedRecord, Consumer, Producer, valueOf } from 
 import { CODEC_GZIP, ErrorCode, LOG_APPEND_TIME } from '@samsa/protocol'
 import { LoadMonitor } from '@samsa/reassignment'
 import { createSegmentStore, type SegmentStore } from '@samsa/remote'
-import {
-  checkStore,
-  checkTarget,
-  chooseConfigs,
-  planRestore,
-  readSourceTopic,
-  type RestorePlan,
-  restoreTopic,
-} from '@samsa/remote/tools'
+import { checkStore, planRestore, readSourceTopic, type RestorePlan } from '@samsa/remote/tools'
 import { expect, test } from 'vitest'
+import { restorePlanned } from './restore-planned.ts'
 import { batchAt, markerAt, StoredLog, transactionalAt } from './stored-log.ts'
 import { inTieredCluster, range, TIERED, type TieredCluster } from './tiered-cluster.ts'
 
@@ -28,25 +21,16 @@ async function plan({ client }: TieredCluster, store: SegmentStore) {
 async function restore(
   cluster: TieredCluster,
   store: SegmentStore,
-  onProgress: (partition: number, endOffset: number) => void = () => {},
+  onProgress?: (restoredOffsets: number) => void,
   replicationFactor = 1,
 ): Promise<RestorePlan> {
   const planned = await plan(cluster, store)
-  const { source } = planned
-  const configs = chooseConfigs(source, {})
-  const topic = { name: 'new', partitions: source.partitions.length, replicationFactor, configs }
-  await restoreTopic({
-    ...planned,
-    topic,
-    admin: cluster.admin,
-    client: cluster.client,
-    onProgress,
-  })
+  await restorePlanned(cluster, planned, 'new', { replicationFactor }, onProgress)
   return planned.plan
 }
 
-const killAt = (at: number) => (_: number, endOffset: number) => {
-  if (endOffset >= at) throw new Error('killed')
+const killAt = (at: number) => (restoredOffsets: number) => {
+  if (restoredOffsets >= at) throw new Error('killed')
 }
 
 async function read(cluster: TieredCluster, topic: string, isolationLevel?: 'read_committed') {
@@ -364,12 +348,12 @@ test(
     await expect(restore(cluster, log.store, killAt(1))).rejects.toThrow('killed')
     const withHole = await plan(cluster, log.store)
     await log.upload([batchAt([1])])
-    const { admin, client } = cluster
+    const { admin } = cluster
     const alterConfigs = admin.alterConfigs.bind(admin)
-    admin.alterConfigs = async (changes) => {
+    admin.alterConfigs = async (changes, options) => {
+      if (options?.validateOnly || changes.length === 0) return alterConfigs(changes, options)
       admin.alterConfigs = alterConfigs
-      const topic = { name: 'new', partitions: 1, configs: chooseConfigs(withHole.source, {}) }
-      const other = restoreTopic({ ...withHole, topic, admin, client, onProgress: killAt(3) })
+      const other = restorePlanned(cluster, withHole, 'new', {}, killAt(3))
       await expect(other).rejects.toThrow('killed')
       return alterConfigs(changes)
     }
@@ -384,7 +368,7 @@ test(
     for (const at of [0, 1]) await log.upload([batchAt([at])])
     await expect(restore(cluster, log.store, killAt(1))).rejects.toThrow('killed')
     const configs = { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' }
-    const checked = checkTarget(cluster.admin, { name: 'new', partitions: 1, configs })
+    const checked = restorePlanned(cluster, await plan(cluster, log.store), 'new', { configs })
     await expect(checked).rejects.toThrow('is tiered')
   }),
 )
@@ -401,7 +385,7 @@ test(
       await restore(
         cluster,
         log.store,
-        (_, at) => void (at === 20 && host.state === 'running' && host.kill('process')),
+        (at) => void (at === 20 && host.state === 'running' && host.kill('process')),
         2,
       )
       expect(await readValues(cluster)).toBe(all)

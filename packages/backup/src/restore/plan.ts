@@ -1,4 +1,5 @@
 /** What a restore needs from its source, which is a backup or tiered storage. */
+import type { Admin, ProducerOptions } from '@samsa/client'
 import type { BatchView } from '@samsa/protocol'
 import type { Configs, GroupBackup } from '../format/manifest.ts'
 import type { OffsetRange } from '../format/record-objects.ts'
@@ -34,6 +35,11 @@ export interface Piece extends OffsetRange {
 
 /** Its topics have their names in the target cluster. The restore moves each offset into the partition's range. */
 export type GroupToRestore = GroupBackup
+
+export interface TargetCluster {
+  readonly admin: Admin
+  readonly client: ProducerOptions
+}
 
 /** What the user has chosen for all topics. It is never adapted. */
 export interface TargetOverrides {

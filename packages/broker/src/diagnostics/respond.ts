@@ -17,6 +17,7 @@ import {
   ErrorCode,
   memoryShortagesTag,
   PROFILE_MS_MAX,
+  restoreSupportTag,
 } from '@samsa/protocol'
 import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 import type { SharedContext } from '../handlers/services.ts'
@@ -31,6 +32,8 @@ export function respondWithDiagnostics(
   { unknownTaggedFields }: DescribeConfigsRequest,
   context: SharedContext,
 ): Response | undefined {
+  if (restoreSupportTag.decode(unknownTaggedFields) === true)
+    return describeConfigsResponse({ unknownTaggedFields: restoreSupportTag.encode(true) })
   const wanted = diagnosticsRequestTag.decode(unknownTaggedFields)
   if (wanted !== undefined) return collectFiles(wanted, context)
   if (detailsRequestTag.decode(unknownTaggedFields) === undefined) return undefined

@@ -1,17 +1,16 @@
-import { formatCount, formatSize } from '@samsa/base'
+import { checkTargets, restoreTopics } from '@samsa/backup/restore'
+import { escapeUnprintable, formatCount, formatSize } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import {
-  checkTarget,
-  chooseConfigs,
-  fitToCluster,
-  isAwaitingRepair,
+  groupsToRestore,
   listTopicsWithObjects,
   planRestore,
   readSourceTopic,
   type RestorePlan,
-  restoreTopic,
   type SegmentStore,
+  type SourceTopic,
   type StoredTopic,
+  topicToRestore,
 } from '@samsa/remote/tools'
 import { parseConfigs } from '../admin/config-texts.ts'
 import { requiredConfirmationOptions, confirmOnTerminal } from '../admin/confirm.ts'
@@ -20,9 +19,11 @@ import { brokerOptions } from '../connection/broker-options.ts'
 import { buildClientOptions } from '../connection/connect.ts'
 import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { flag, integer, text, texts, type ValuesOf, word } from '../frame/option.ts'
+import { flag, integer, optionalWord, text, texts, type ValuesOf } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
+import { list } from '../frame/shape.ts'
 import type { Terminal } from '../frame/terminal.ts'
+import { UsageError } from '../frame/usage-error.ts'
 import { Progress } from '../tier/progress.ts'
 import {
   buildReport,
@@ -32,15 +33,12 @@ import {
 } from '../tier/restore-report.ts'
 import { CREDENTIALS_NOTE, describeEmpty, storeWord, withStore } from '../tier/with-store.ts'
 
-const TIERED = 'remote.storage.enable'
-const REPAIR_NOTE =
-  'The brokers copy nothing until "samsa tier repair", so all records stay on their disks. Run it only after this restore, because it can delete the source.'
-const WITHOUT_TIERING = 'The cluster has no tiered storage. Enable it, or add disks.'
-const BEFORE_REPAIR =
-  'The brokers copy nothing until "samsa tier repair", which can delete the source. First copy the prefix to another bucket, then repair, and restore from the copy.'
+const LIST_ADVICE = 'Run "samsa tier list" to see its topics.'
 
 const restoreOptions = {
-  'topic-id': text({ value: 'ID', about: 'choose among topics of this name in the store' }),
+  all: flag({ about: 'restore all topics in the store' }),
+  exclude: texts({ value: 'TOPIC', about: 'with --all, leave out this topic' }),
+  'topic-id': texts({ value: 'ID', about: 'choose among topics of one name in the store' }),
   as: text({ value: 'NAME', about: 'the name of the new topic', without: 'the same name' }),
   'replication-factor': integer(
     {
@@ -80,7 +78,7 @@ const restoreOptions = {
 type Options = ValuesOf<typeof restoreOptions>
 
 export const tierRestoreCommand: Command = command({
-  words: { store: storeWord, topic: word('TOPIC', 'the name of the topic in the store') },
+  words: { store: storeWord, topic: optionalWord('TOPIC', 'the name of the topic in the store') },
   options: restoreOptions,
   notes: `The command first reads and checks all segments, shows what the store lacks, and asks for confirmation. Without a
 terminal it fails unless --yes is given. If it is interrupted, run it again: it continues without duplicates. Until it
@@ -89,42 +87,72 @@ groups. ${CREDENTIALS_NOTE}`,
   examples: [
     { line: 'samsa tier restore s3://kafka-tier/production orders --dry-run' },
     { line: 'samsa tier restore /mnt/tier orders -r 3 -c retention.ms=-1 --yes' },
+    { line: 'samsa tier restore /mnt/tier --all' },
   ],
   json: restoreShape,
 
   async run({ words, options, terminal }) {
+    if (options.all === (words.topic !== undefined))
+      throw new UsageError('give either TOPIC or --all.')
+    if (options.all && (options.as ?? options.partitions) !== undefined)
+      throw new UsageError('--as and --partitions apply to one topic: give TOPIC instead of --all.')
+    if (!options.all && options.exclude.length > 0) throw new UsageError('--exclude needs --all.')
     const progress = new Progress(terminal)
-    const report = await withStore(terminal, words.store, async (store) => {
-      const topic = await findTopic(store, words.topic, options['topic-id'])
+    const reports = await withStore(terminal, words.store, async (store) => {
+      const topics = await chooseTopics(store, words.topic, options)
       return withAdmin(terminal, options, (admin) =>
-        restore({ admin, store, options, terminal, progress }, topic),
+        restore({ admin, store, options, terminal, progress }, topics),
       )
     }).finally(() => progress.clear())
-    const partitions = `${formatCount(report.partitions.length, 'partition')} and replication factor ${report.replicationFactor}`
-    await show(terminal, options.output, restoreShape, report, () =>
-      options['dry-run']
-        ? `${formatReport(report)}Would restore topic ${report.topic} with ${partitions}.\n`
-        : `Restored topic ${report.topic} with ${partitions}.\n`,
-    )
-    return report.damage.length > 0 && !options['accept-damage'] ? ExitCode.failed : ExitCode.done
+    const format = (): string => reports.map((report) => formatResult(report, options)).join('')
+    if (options.all) await show(terminal, options.output, list('', restoreShape), reports, format)
+    else await show(terminal, options.output, restoreShape, reports[0]!, format)
+    return isBlocked(reports, options) ? ExitCode.failed : ExitCode.done
   },
 })
 
-async function findTopic(
+const isBlocked = (reports: readonly RestoreReport[], options: Options): boolean =>
+  reports.some(({ damage }) => damage.length > 0) && !options['accept-damage']
+
+function formatResult(report: RestoreReport, options: Options): string {
+  const what = `topic ${report.topic} with ${formatCount(report.partitions.length, 'partition')} and replication factor ${report.replicationFactor}`
+  return options['dry-run']
+    ? `${formatReport(report)}Would restore ${what}.\n`
+    : `Restored ${what}.\n`
+}
+
+async function chooseTopics(
   store: SegmentStore,
-  name: string,
-  topicId: string | undefined,
-): Promise<StoredTopic> {
+  name: string | undefined,
+  { exclude, 'topic-id': topicIds }: Options,
+): Promise<StoredTopic[]> {
   const stored = await listTopicsWithObjects(store)
   if (stored.length === 0) throw new CommandError(describeEmpty(store))
+  if (name !== undefined) return [findTopic(stored, name, topicIds)]
+  const byName = Map.groupBy(stored, ({ topic }) => topic)
+  for (const excluded of new Set(exclude))
+    if (!byName.delete(excluded))
+      throw new CommandError(`the store has no topic ${excluded}. ${LIST_ADVICE}`)
+  if (byName.size === 0) throw new CommandError('--exclude leaves no topic to restore.')
+  return [...byName].map(([topic, named]) =>
+    findTopic(named, topic, named.length > 1 ? topicIds : []),
+  )
+}
+
+function findTopic(
+  stored: readonly StoredTopic[],
+  name: string,
+  topicIds: readonly string[],
+): StoredTopic {
   const named = stored.filter(({ topic }) => topic === name)
-  const [topic, other] = named.filter((it) => topicId === undefined || it.topicId === topicId)
+  const [topic, other] = named.filter(
+    (it) => topicIds.length === 0 || topicIds.includes(it.topicId),
+  )
   if (topic !== undefined && other === undefined) return topic
-  const advice = 'Run "samsa tier list" to see its topics.'
-  if (named.length === 0) throw new CommandError(`the store has no topic ${name}. ${advice}`)
+  if (named.length === 0) throw new CommandError(`the store has no topic ${name}. ${LIST_ADVICE}`)
   const choices = named.map((it) => `--topic-id=${it.topicId}`).join(' or ')
   const has = formatCount(named.length, 'topic')
-  throw new CommandError(`the store has ${has} named ${name}: choose ${choices}. ${advice}`)
+  throw new CommandError(`the store has ${has} named ${name}: choose ${choices}. ${LIST_ADVICE}`)
 }
 
 interface Context {
@@ -135,81 +163,67 @@ interface Context {
   readonly progress: Progress
 }
 
-async function restore(context: Context, stored: StoredTopic): Promise<RestoreReport> {
+async function restore(context: Context, stored: readonly StoredTopic[]): Promise<RestoreReport[]> {
   const { admin, options, progress, store } = context
   const client = await buildClientOptions(options)
   const from = { store, tools: client.tools }
-  const source = await readSourceTopic(store, stored, options.partitions)
-  const replicationFactor = options['replication-factor']
-  const wanted = {
-    name: options.as ?? stored.topic,
-    partitions: source.partitions.length,
-    configs: chooseConfigs(source, options.config),
-    ...(replicationFactor !== undefined && { replicationFactor }),
-  }
-  const topic = TIERED in options.config ? wanted : await fitToCluster(admin, wanted)
-  // Before the download, which can take hours.
-  const target = await checkTarget(admin, topic)
-  const isPaused = await isAwaitingRepair(admin)
-  if (isPaused || !(TIERED in topic.configs)) {
-    const sizeBytes = source.sizeBytes * target.replicationFactor
-    await requireFreeSpace(admin, topic.name, sizeBytes, isPaused ? BEFORE_REPAIR : WITHOUT_TIERING)
-  }
+  const sources: SourceTopic[] = []
+  for (const topic of stored) sources.push(await readSourceTopic(store, topic, options.partitions))
+  const sizeBytes = sources.reduce((sum, source) => sum + source.sizeBytes, 0)
   let readBytes = 0
-  const whole = await planRestore(from, source, (bytes) => {
+  const onRead = (bytes: number): void => {
     readBytes += bytes
-    progress.update(() => `checked ${formatSize(readBytes)} of ${formatSize(source.sizeBytes)}`)
-  })
-  const plan = options['skip-groups'] ? { ...whole, groupOffsets: [] } : whole
-  const usual = buildReport(source, plan, topic, target)
-  const report = isPaused ? { ...usual, notes: [...usual.notes, REPAIR_NOTE] } : usual
-  if (options['dry-run']) return report
-  await confirm(context, report)
-  const ends = new Map<number, number>()
-  const onProgress = (partition: number, endOffset: number, isWaiting: boolean): void => {
-    ends.set(partition, endOffset)
-    const waiting = isWaiting ? '; waiting for uploads (see samsa status)' : ''
-    progress.update(() => describeProgress(plan, ends) + waiting)
+    progress.update(() => `checked ${formatSize(readBytes)} of ${formatSize(sizeBytes)}`)
   }
-  await restoreTopic({ from, plan, topic, admin, client, onProgress, waitsForUploads: !isPaused })
-  return report
-}
-
-/** A tiered topic is often larger than all disks. Nothing is checked if the user may not describe them. */
-async function requireFreeSpace(
-  admin: Admin,
-  topic: string,
-  sizeBytes: number,
-  advice: string,
-): Promise<void> {
-  const brokers = [...(await admin.describeLogDirs()).values()]
-  const known = brokers.flatMap((it) => (it.ok ? it.value : [])).filter((it) => it.usableBytes >= 0)
-  const freeBytes = known.reduce((sum, { usableBytes }) => sum + usableBytes, 0)
-  const written = known.flatMap((it) => it.replicas).filter((it) => it.topic === topic)
-  const neededBytes = written.reduce((rest, it) => rest - it.sizeBytes, sizeBytes)
-  if (known.length === 0 || neededBytes <= freeBytes) return
-  throw new CommandError(
-    `the topic's replicas need ${formatSize(neededBytes)}, but the brokers' disks have ${formatSize(freeBytes)} free. ${advice}`,
+  const nameOf = ({ topic }: SourceTopic): string => options.as ?? topic
+  const plans = new Map<string, RestorePlan>()
+  const planOf = async (source: SourceTopic): Promise<RestorePlan> => {
+    const whole = plans.get(nameOf(source)) ?? (await planRestore(from, source, onRead))
+    const plan = options['skip-groups'] ? { ...whole, groupOffsets: [] } : whole
+    plans.set(nameOf(source), plan)
+    return plan
+  }
+  // Before the download, which can take hours.
+  const targets = await checkTargets(
+    { admin, client },
+    sources.map((source) => topicToRestore(from, source, nameOf(source), () => planOf(source))),
+    { replicationFactor: options['replication-factor'], configs: options.config },
   )
+  const reports: RestoreReport[] = []
+  for (const [index, source] of sources.entries()) {
+    // These notes name their topics, so they appear once, right above the question.
+    const notes = index === sources.length - 1 ? targets.notes : []
+    reports.push(buildReport(source, await planOf(source), targets.topics[index]!, notes))
+  }
+  if (options['dry-run']) return reports
+  await confirm(context, reports)
+  const { notes } = await restoreTopics({
+    admin,
+    client,
+    targets,
+    groups: groupsToRestore(plans),
+    skipGroupsFlag: '--skip-groups',
+    onProgress({ restoredOffsets, totalOffsets, isWaiting }) {
+      const waiting = isWaiting ? '; waiting for uploads (see samsa status)' : ''
+      progress.update(() => `restored ${restoredOffsets} of ${totalOffsets} offsets${waiting}`)
+    },
+  })
+  progress.clear()
+  for (const note of notes) context.terminal.printMessage(`${escapeUnprintable(note)}\n`)
+  return reports
 }
 
-async function confirm({ options, terminal }: Context, report: RestoreReport): Promise<void> {
-  const isBlocked = report.damage.length > 0 && !options['accept-damage']
-  if (options.output === 'text' || !options.yes || isBlocked)
-    terminal.printMessage(formatReport(report))
-  if (isBlocked)
+async function confirm(
+  { options, terminal }: Context,
+  reports: readonly RestoreReport[],
+): Promise<void> {
+  if (options.output === 'text' || !options.yes || isBlocked(reports, options))
+    terminal.printMessage(reports.map(formatReport).join('\n'))
+  if (isBlocked(reports, options))
     throw new CommandError(
       'nothing was changed, because objects are missing or corrupt. Repair them, or add --accept-damage.',
     )
-  if (options.yes || (await confirmOnTerminal(terminal, `Restore topic ${report.topic}?`))) return
-  throw new CommandError(`nothing was changed. Use --yes to restore topic ${report.topic}.`)
-}
-
-function describeProgress({ partitions }: RestorePlan, ends: ReadonlyMap<number, number>): string {
-  let [done, total] = [0, 0]
-  for (const { partition, startOffset, endOffset } of partitions) {
-    done += Math.max(0, (ends.get(partition) ?? 0) - startOffset)
-    total += endOffset - startOffset
-  }
-  return `restored ${done} of ${total} offsets`
+  const what = options.all ? formatCount(reports.length, 'topic') : `topic ${reports[0]!.topic}`
+  if (options.yes || (await confirmOnTerminal(terminal, `Restore ${what}?`))) return
+  throw new CommandError(`nothing was changed. Use --yes to restore ${what}.`)
 }

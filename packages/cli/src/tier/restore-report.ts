@@ -1,5 +1,6 @@
+import type { TargetTopic } from '@samsa/backup/restore'
 import { escapeUnprintable, formatCount, formatSize, partitionName } from '@samsa/base'
-import type { NewRestoredTopic, RestorePlan, SourceTopic, Target } from '@samsa/remote/tools'
+import type { RestorePlan, SourceTopic } from '@samsa/remote/tools'
 import {
   boolean,
   type JsonShape,
@@ -12,7 +13,7 @@ import {
 } from '../frame/shape.ts'
 import { formatPairs, table } from '../frame/table.ts'
 
-const shape = object('what was restored, or would be with --dry-run', {
+const shape = object('what was restored, or would be with --dry-run; with --all, a list of these', {
   topic: string('the name in the new cluster', 'orders'),
   sourceTopicId: string('the topic ID in the store', 'vEjRWeJCrze9-3LoJh2VDQ'),
   isResumed: boolean('true if an unfinished restore of the topic existed', false),
@@ -35,7 +36,7 @@ const shape = object('what was restored, or would be with --dry-run', {
     }),
   ),
   groupOffsets: list(
-    'offsets to commit, unless the group already has one',
+    'offsets to commit',
     object('', {
       groupId: string('', 'billing'),
       partition: number('', 0),
@@ -82,14 +83,14 @@ export const restoreShape: JsonShape<RestoreReport> = shape
 export function buildReport(
   source: SourceTopic,
   plan: RestorePlan,
-  topic: NewRestoredTopic,
-  { existing, replicationFactor }: Target,
+  topic: TargetTopic,
+  targetNotes: readonly string[],
 ): RestoreReport {
   return {
-    topic: topic.name,
+    topic: topic.source.name,
     sourceTopicId: source.topicId,
-    isResumed: existing !== undefined,
-    replicationFactor,
+    isResumed: topic.state === 'unfinished' || topic.state === 'restored',
+    replicationFactor: topic.replicationFactor,
     configs: topic.configs,
     partitions: plan.partitions.map((it) => ({
       partition: it.partition,
@@ -106,18 +107,14 @@ export function buildReport(
       offset,
       storedOffset,
     })),
-    notes: listNotes(source, plan, topic),
+    notes: [...listNotes(source, plan, topic), ...targetNotes],
     damage: plan.partitions.flatMap(({ partition, damage }) =>
       damage.map((sentence) => `${partitionName(source.topic, partition)}: ${sentence}`),
     ),
   }
 }
 
-function listNotes(
-  source: SourceTopic,
-  plan: RestorePlan,
-  { configs }: NewRestoredTopic,
-): string[] {
+function listNotes(source: SourceTopic, plan: RestorePlan, { configs }: TargetTopic): string[] {
   const [retentionMs, retentionBytes] = [
     Number(configs['retention.ms']),
     Number(configs['retention.bytes']),
@@ -133,8 +130,6 @@ function listNotes(
   )
   return [
     "Records that were only on the old brokers' disks are not restored, and new records will reuse their offsets.",
-    configs['remote.storage.enable'] === undefined &&
-      "The topic is restored without tiered storage, so all its records stay on the brokers' disks.",
     configs['remote.storage.enable'] === 'true' &&
       !hasLocalRetention &&
       'The topic has no local retention. Unless the brokers have a default, all records also stay on their disks. To limit that, add --config local.retention.bytes=N.',

@@ -36,7 +36,7 @@ type TaggedFields = DescribeConfigsRequest['unknownTaggedFields']
 
 const FIRST_VERSION_WITH_TAGS = 4
 
-async function exchangeTags(
+export async function exchangeTags(
   cluster: Cluster,
   address: Address,
   unknownTaggedFields: TaggedFields,

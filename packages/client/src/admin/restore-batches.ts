@@ -1,22 +1,47 @@
-import { partitionNameOf, type TopicPartition, type Uuid } from '@samsa/base'
+import { offset, partitionNameOf, type TopicPartition, type Uuid } from '@samsa/base'
 import {
+  batchSizeAt,
+  BatchView,
   ErrorCode,
+  fetchApi,
+  fetchRequest,
+  fetchRequestTopic,
+  fetchRequestTopicPartition,
   produceApi,
   produceRequest,
   produceRequestTopic,
   produceRequestTopicPartition,
   recordsOf,
+  RecordsRange,
   type RestoredBatch,
   restoredBatchTag,
+  restoreSupportTag,
 } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/options.ts'
+import { withRetries } from '../cluster/retry.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
+import { exchangeTags } from './diagnostics.ts'
+import { fetchMetadata } from './metadata.ts'
 import { RejectedError } from './rejected-error.ts'
 import { atLeaders } from './routing.ts'
 
 const TOPIC_ID_VERSION = 13
+const FETCH_BYTES = 1024 * 1024
+const FETCH_WAIT_MS = 500
+
+/**
+ * The configs of a topic until its restore is complete. They keep producers, retention and compaction away, and mark
+ * the topic as one that a restore may continue. A restore waits for the uploads, so the brokers must not delay them.
+ */
+export const RESTORE_CONFIGS: Readonly<Record<string, string>> = {
+  'cleanup.policy': 'delete',
+  'max.message.bytes': '1',
+  'remote.copy.lag.ms': '0',
+  'retention.bytes': '-1',
+  'retention.ms': '-1',
+}
 
 export interface BatchToRestore extends RestoredBatch {
   /** One batch with base offset 0 and CreateTime; null for a gap. */
@@ -30,34 +55,82 @@ export interface RestoreTarget extends TopicPartition {
 /** Writes batches at given offsets, with Samsa's restore field of Produce. Other brokers ignore that field. */
 export class BatchRestorer {
   readonly #cluster: Cluster
-  #hasFailed = false
+  /** The topics whose leaders are looked up again, because a request has failed. */
+  readonly #doubted = new Set<string>()
 
   constructor(options: ClusterOptions) {
     this.#cluster = new Cluster({ ...options, allowsTopicCreation: false })
+  }
+
+  /** Whether all brokers that respond can restore batches. It needs no ACL. */
+  isSupported(): Promise<boolean> {
+    const cluster = this.#cluster
+    return withRetries('DescribeConfigs', cluster.settings, async () => {
+      const { brokers } = await fetchMetadata(cluster, [])
+      const results = await Promise.allSettled(
+        brokers.map((broker) => exchangeTags(cluster, broker, restoreSupportTag.encode(true))),
+      )
+      const responses = results.filter((result) => result.status === 'fulfilled')
+      if (responses.length === 0) throw new ClientError('CLIENT_TIMED_OUT', 'No broker responded.')
+      return responses.every(({ value }) => restoreSupportTag.decode(value) === true)
+    })
+  }
+
+  /** Looks up the leaders of many topics with one request. */
+  async loadTopics(names: readonly string[]): Promise<void> {
+    await fetchMetadata(this.#cluster, names)
   }
 
   /**
    * Sends all batches at once, and waits for every response. It does not retry: after a `ClientError`, any of them
    * may be written. OFFSET_OUT_OF_RANGE means that the log did not end at a batch's base offset.
    */
-  async write(target: RestoreTarget, batches: readonly BatchToRestore[]): Promise<void> {
-    const reloads = this.#hasFailed
-    this.#hasFailed = false
-    try {
-      const route = (await atLeaders(this.#cluster)([target], reloads))[0]!
-      if ('errorCode' in route) throw new RejectedError(describe(target), route.errorCode)
-      const connection = await route.connect()
+  write(target: RestoreTarget, batches: readonly BatchToRestore[]): Promise<void> {
+    return this.#atLeader(target, async (connection) => {
       const sent = batches.map((batch) => this.#send(connection, target, batch))
       for (const result of await Promise.allSettled(sent))
         if (result.status === 'rejected') throw result.reason
-    } catch (error) {
-      this.#hasFailed = true
-      throw error
+    })
+  }
+
+  /** Reads back at least the batches from one offset up to another, including uncommitted ones. It does not retry. */
+  async *read(target: RestoreTarget, from: number, to: number): AsyncGenerator<BatchView[]> {
+    const { clock, operationMsMax } = this.#cluster.settings
+    for (let at = from, progressMs = clock.monotonicMs(); at < to;) {
+      const batches = await this.#atLeader(target, (leader) => fetchBatches(leader, target, at))
+      if (batches.length > 0) {
+        at = batches.at(-1)!.nextOffset
+        yield batches
+        progressMs = clock.monotonicMs()
+      } else if (clock.monotonicMs() - progressMs > operationMsMax) {
+        const message = `Partition ${partitionNameOf(target)} returned no records in time.`
+        throw new ClientError('CLIENT_TIMED_OUT', message)
+      }
     }
   }
 
   close(): void {
     this.#cluster.close()
+  }
+
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  async #atLeader<Result>(
+    target: RestoreTarget,
+    call: (connection: ClientConnection) => Promise<Result>,
+  ): Promise<Result> {
+    const reloads = this.#doubted.has(target.topic)
+    try {
+      const route = (await atLeaders(this.#cluster)([target], reloads))[0]!
+      if (reloads) this.#doubted.delete(target.topic)
+      if ('errorCode' in route) throw new RejectedError(describe(target), route.errorCode)
+      return await call(await route.connect())
+    } catch (error) {
+      this.#doubted.add(target.topic)
+      throw error
+    }
   }
 
   async #send(
@@ -84,6 +157,31 @@ export class BatchRestorer {
     if (result?.baseOffset !== batch.baseOffset)
       throw new ClientError('CLIENT_BAD_RESPONSE', `${what}: the broker did not keep the offset.`)
   }
+}
+
+async function fetchBatches(
+  connection: ClientConnection,
+  target: RestoreTarget,
+  from: number,
+): Promise<BatchView[]> {
+  const { topicId, partition } = target
+  const wanted = { partition, fetchOffset: offset(from), partitionMaxBytes: FETCH_BYTES }
+  const topics = [fetchRequestTopic({ topicId, partitions: [fetchRequestTopicPartition(wanted)] })]
+  const request = fetchRequest({ maxWaitMs: FETCH_WAIT_MS, minBytes: 1, topics })
+  const response = await connection.call(fetchApi, request)
+  const result = response.responses[0]?.partitions[0]
+  const { errorCode } = result ?? response
+  if (errorCode !== ErrorCode.NONE)
+    throw new RejectedError(`Fetch from ${partitionNameOf(target)}`, errorCode)
+  const { source, start, sizeBytes } = RecordsRange.of(result?.records ?? null)
+  const batches: BatchView[] = []
+  for (
+    let at = start;
+    batchSizeAt(source, at, start + sizeBytes) > 0;
+    at = batches.at(-1)!.endPosition
+  )
+    batches.push(new BatchView(source, at))
+  return batches
 }
 
 const describe = (target: TopicPartition): string => `Produce to ${partitionNameOf(target)}`

@@ -20,14 +20,6 @@ export {
   type RestorePlan,
   type SourceTopic,
 } from '../restore/plan.ts'
-export {
-  checkTarget,
-  chooseConfigs,
-  fitToCluster,
-  type NewRestoredTopic,
-  restoreTopic,
-  type Target,
-} from '../restore/restore-topic.ts'
-export { isAwaitingRepair } from '../restore/upload-backlog.ts'
+export { groupsToRestore, topicToRestore } from '../restore/to-restore.ts'
 export type { SegmentStore } from '../segments/index.ts'
 export { openSegmentStore } from './open-store.ts'

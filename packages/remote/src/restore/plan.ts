@@ -1,12 +1,12 @@
+import { RestoreError } from '@samsa/backup/restore'
 import { forEachLimited } from '@samsa/base'
 import type { SegmentStore } from '../segments/types.ts'
 import { type GroupOffset, PARTITION_OBJECT, readClusterObject } from '../tasks/own-objects.ts'
-import { RestoreError } from './errors.ts'
 import { listSource, type SourcePartition, type StoredTopic } from './list-source.ts'
 import { type PartitionPlan, planPartition, type RestoreSource } from './plan-partition.ts'
 
-/** Partitions that are read or written at a time. Each holds up to about 30 MiB. */
-export const PARALLEL_PARTITIONS = 4
+/** Partitions that are read at a time. Each holds up to about 30 MiB. */
+const PARALLEL_PARTITIONS = 4
 /** A folder with a large number as its name must not exhaust the memory. */
 const PARTITIONS_MAX = 100_000
 

@@ -13,10 +13,11 @@
  * restarts. The first two states are read again before each use, so they need no conditional write.
  */
 import { assert, forEachLimited, SerialQueue, type Uuid } from '@samsa/base'
+import { TIER_CONFLICT_TEXT } from '@samsa/protocol'
 import type { MetadataTopic } from '../metadata/metadata-topic.ts'
 import type { Bookmark } from '../metadata/shard.ts'
 import { METADATA_TOPIC } from '../metadata/types.ts'
-import { CONFLICT_TEXT, NotYetError, TierError } from '../work/problems.ts'
+import { NotYetError, TierError } from '../work/problems.ts'
 import {
   type BrokerObject,
   brokerObjectName,
@@ -127,7 +128,7 @@ export class Ownership {
     this.#hasConflict = true
     this.#bookmarks.clear()
     throw new TierError(
-      `${CONFLICT_TEXT} ${this.#place}, or the cluster was restored from a backup (${evidence}). ` +
+      `${TIER_CONFLICT_TEXT} ${this.#place}, or the cluster was restored from a backup (${evidence}). ` +
         'Stop the other copy, or give it its own copy of the bucket. Then run "samsa tier repair" on the cluster that ' +
         'keeps this one.',
       'REMOTE_FOREIGN_OBJECTS',

@@ -17,9 +17,6 @@ export interface TierProblem {
   readonly sinceMs: number
 }
 
-/** Brokers report problems as text, so a restore recognizes a conflict by these words. */
-export const CONFLICT_TEXT = 'another copy of this cluster has used'
-
 export class TierError extends BrokerError {
   override readonly name = 'TierError'
   readonly code: 'REMOTE_FOREIGN_OBJECTS' | 'REMOTE_TASK_FAILED'

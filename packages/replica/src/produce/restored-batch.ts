@@ -5,6 +5,7 @@ import {
   BatchView,
   CODEC_OF_PRODUCER,
   CREATE_TIME,
+  DEFAULT_APPEND_RULES,
   LOG_APPEND_TIME,
   RECORD_BATCH_OVERHEAD,
   type RestoredBatch,
@@ -33,12 +34,15 @@ export function buildGap(tools: BatchTools, { gapOffsets }: RestoredBatch): Uint
 }
 
 /**
- * Another broker has accepted the batch, so it keeps its size, codec and timestamps. A restore relies on this: it
- * keeps other producers out with a `max.message.bytes` that no batch can meet.
+ * Another broker has accepted the batch, so it keeps its size, codec, keys and timestamps. A restore relies on this:
+ * it keeps other producers out with a `max.message.bytes` that no batch can meet.
  */
 export function relaxRules(rules: AppendRules, { logAppendTimeMs }: RestoredBatch): AppendRules {
   return {
     ...rules,
+    allowsOffsetGaps: true,
+    isCompacted: false,
+    decompressedRecordBytesMax: DEFAULT_APPEND_RULES.decompressedRecordBytesMax,
     messageBytesMax: Number.MAX_SAFE_INTEGER,
     timestampType: logAppendTimeMs < 0 ? CREATE_TIME : LOG_APPEND_TIME,
     timestampBeforeMaxMs: Number.MAX_SAFE_INTEGER,

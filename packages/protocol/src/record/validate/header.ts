@@ -126,7 +126,8 @@ function checkFields(
       `The batch declares ${recordsCount} records: send at least one.`,
     )
   }
-  if (recordsCount !== lastOffsetDelta + 1) {
+  const gaps = lastOffsetDelta + 1 - recordsCount
+  if (gaps < 0 || (gaps > 0 && rules.allowsOffsetGaps !== true)) {
     const message =
       `The batch declares ${recordsCount} records and a last offset delta of ${lastOffsetDelta}, but the ` +
       'delta must be one less than the count.'

@@ -16,6 +16,8 @@ export interface AppendRules {
   readonly segmentBytes: number
   /** Whether the topic's `cleanup.policy` includes `compact`, in which case every record needs a key. */
   readonly isCompacted: boolean
+  /** Whether a batch may have offsets without records, as after compaction. Only a restore sends such batches. */
+  readonly allowsOffsetGaps?: boolean
   /** The topic's `message.timestamp.type`. */
   readonly timestampType: TimestampType
   /** The topic's `message.timestamp.before.max.ms`; 2^53−1 or more means no limit. */

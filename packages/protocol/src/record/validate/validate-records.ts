@@ -91,7 +91,7 @@ export function validateRecords(
     }
     // Reject a compressed batch with out-of-order offset deltas, as Apache Kafka does. Kafka tries to renumber such
     // a batch but fails, because it skipped the record keys while reading.
-    if (mode === 'skipping' && !walk.isInOrder) {
+    if (mode === 'skipping' && !walk.isInOrder && rules.allowsOffsetGaps !== true) {
       return rejected(UNKNOWN_SERVER_ERROR, `${rules.partitionName}: ${OUT_OF_ORDER}`)
     }
     const kept = keepRecords(largest, rules, nowMs)

@@ -1,6 +1,6 @@
 import { type Clock, partitionNameOf, sleep, type TopicPartition } from '@samsa/base'
 import { type Admin, valueOf } from '@samsa/client'
-import { CONFLICT_TEXT } from '../work/problems.ts'
+import { TIER_CONFLICT_TEXT } from '@samsa/protocol'
 import { RestoreError } from './errors.ts'
 
 /** With small segments, a smaller backlog would leave the uploads idle between two polls. */
@@ -15,7 +15,7 @@ export async function isAwaitingRepair(admin: Admin): Promise<boolean> {
   const brokers = await admin.describeLogDirs({ partitions: [], includesTruncations: true })
   return [...brokers.values()]
     .flatMap((it) => (it.ok ? it.value : []))
-    .some(({ problems }) => problems?.some((problem) => problem.includes(CONFLICT_TEXT)))
+    .some(({ problems }) => problems?.some((problem) => problem.includes(TIER_CONFLICT_TEXT)))
 }
 
 /**

@@ -1,0 +1,157 @@
+/** Reads what the target cluster has, with one request for many topics. */
+import { backoffMs, sleep, success, type TopicPartition, type Uuid } from '@samsa/base'
+import {
+  type Admin,
+  ClientError,
+  isRetriable,
+  type Outcome,
+  RESTORE_CONFIGS,
+  type RestoreTarget,
+  valueOf,
+} from '@samsa/client'
+import type { Configs } from '../format/manifest.ts'
+import type { OffsetRange } from '../format/record-objects.ts'
+import { RestoreError, START_OVER } from './errors.ts'
+import type { TargetCluster, TopicToRestore } from './plan.ts'
+
+export const STALL_MS_DEFAULT = 60_000
+export const TIERED = 'remote.storage.enable'
+/** Those of `RESTORE_CONFIGS` that every release has set. */
+const LOCK_KEYS = ['max.message.bytes', 'retention.bytes', 'retention.ms']
+/** A response lists all configs of each topic, and the controller limits the records of one request. */
+const TOPICS_PER_REQUEST = 100
+const PARTITIONS_PER_REQUEST = 1000
+
+export const isTrue = (text: string | undefined): boolean => text?.trim().toLowerCase() === 'true'
+
+export const valuesOf = <Value>(outcomes: readonly Outcome<Value>[]): Value[] =>
+  outcomes.map(valueOf)
+
+export interface ExistingTopic {
+  readonly topicId: Uuid
+  readonly replicationFactor: number
+  /** What the topic itself sets of `RESTORE_CONFIGS` and `TIERED`. */
+  readonly configs: Configs
+  /** Whether it has the configs of an unfinished restore. */
+  readonly isLocked: boolean
+  /** Whether it was never written to. */
+  readonly isEmpty: boolean
+  readonly logs: readonly OffsetRange[]
+}
+
+export function splitForRequests<Topic extends { readonly source: TopicToRestore }>(
+  topics: readonly Topic[],
+): Topic[][] {
+  const lists: Topic[][] = []
+  let partitions = Infinity
+  for (const topic of topics) {
+    partitions += topic.source.partitionCount
+    if (partitions > PARTITIONS_PER_REQUEST || lists.at(-1)!.length === TOPICS_PER_REQUEST) {
+      lists.push([])
+      partitions = topic.source.partitionCount
+    }
+    lists.at(-1)!.push(topic)
+  }
+  return lists
+}
+
+/** Retries while brokers have not yet learned of a change that the controller has confirmed. */
+export async function untilKnown<Result>(
+  { client: { clock, operationMsMax = STALL_MS_DEFAULT } }: TargetCluster,
+  attempt: () => Promise<Result>,
+  staleCode?: number,
+): Promise<Result> {
+  const deadlineMs = clock.monotonicMs() + operationMsMax
+  for (let failures = 1; ; failures++) {
+    try {
+      return await attempt()
+    } catch (error) {
+      const isStale = error instanceof ClientError && error.errorCode === staleCode
+      if (!(isStale || isRetriable(error)) || clock.monotonicMs() > deadlineMs) throw error
+      await sleep(clock, backoffMs(failures, 20, 1000))
+    }
+  }
+}
+
+export async function readRanges(
+  admin: Admin,
+  partitions: readonly TopicPartition[],
+): Promise<Outcome<OffsetRange>[]> {
+  const list = (at: 'earliest' | 'latest') =>
+    admin.listOffsets(partitions.map(({ topic, partition }) => ({ topic, partition, at })))
+  const [starts, ends] = [await list('earliest'), await list('latest')]
+  return starts.map((start, index) => {
+    const end = ends[index]!
+    if (!start.ok) return start
+    return end.ok ? success({ startOffset: start.value.offset, endOffset: end.value.offset }) : end
+  })
+}
+
+/** Describes topics that the controller has. It waits until each is as `isCurrent` expects. */
+export async function readExisting(
+  cluster: TargetCluster,
+  names: readonly string[],
+  isCurrent: (topic: ExistingTopic, name: string) => boolean = () => true,
+): Promise<ReadonlyMap<string, ExistingTopic>> {
+  const { admin } = cluster
+  if (names.length === 0) return new Map()
+  return untilKnown(cluster, async () => {
+    const described = await admin.describeTopics(names)
+    const topics = names.map((name) => valueOf(described.get(name)!))
+    const keys = [...Object.keys(RESTORE_CONFIGS), TIERED]
+    const entries = await admin.describeConfigs(
+      names.map((name) => ({ type: 'topic', name, keys })),
+    )
+    const all = topics.flatMap(({ name, partitions }) =>
+      partitions.map(({ partition }) => ({ topic: name, partition })),
+    )
+    const ranges = valuesOf(await readRanges(admin, all))
+    return new Map(
+      topics.map(({ name, topicId, partitions }, index) => {
+        const effective = valueOf(entries[index]!)
+        const own = effective.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG')
+        const logs = ranges.splice(0, partitions.length)
+        const topic = {
+          topicId,
+          replicationFactor: partitions[0]!.replicas.length,
+          configs: Object.fromEntries(own.map((entry) => [entry.name, entry.value ?? ''])),
+          isLocked: LOCK_KEYS.every((key) =>
+            effective.some((entry) => entry.name === key && entry.value === RESTORE_CONFIGS[key]),
+          ),
+          isEmpty: logs.every(({ endOffset }) => endOffset === 0),
+          logs,
+        }
+        if (isCurrent(topic, name)) return [name, topic]
+        const message = `Topic ${name} lacks the changes that the restore made. Stop any tool that reverts them, and run the restore again.`
+        throw new ClientError('CLIENT_TIMED_OUT', message)
+      }),
+    )
+  })
+}
+
+/** Most admin requests name a topic, so they would reach another one that has replaced it. */
+export async function requireSameTopics(
+  admin: Admin,
+  targets: readonly RestoreTarget[],
+): Promise<void> {
+  const described = await admin.describeTopics([...new Set(targets.map(({ topic }) => topic))])
+  for (const { topic, topicId } of targets)
+    if (valueOf(described.get(topic)!).topicId !== topicId)
+      throw new RestoreError(`Topic ${topic} was deleted during the restore.`)
+}
+
+export const HAS_RECORDS =
+  'The topic already exists and has been written to. If an earlier restore has finished, nothing is left to do. Otherwise choose another name with --as, or leave the topic out.'
+
+/** Returns why a restore cannot write to the topic, if so. */
+export function findConflict(
+  { partitionCount }: TopicToRestore,
+  { isEmpty, isLocked, logs }: ExistingTopic,
+): string | undefined {
+  if (!isEmpty && !isLocked) return HAS_RECORDS
+  if (logs.length === partitionCount || (isEmpty && logs.length < partitionCount)) return undefined
+  const counts = `has ${logs.length} partitions, not ${partitionCount}`
+  return isEmpty
+    ? `The topic already exists and is empty, but ${counts}, so keys would move to other partitions. Stop the clients or correct the KafkaTopic that created it, and delete it.`
+    : `The unfinished restore ${counts}. ${START_OVER}`
+}
