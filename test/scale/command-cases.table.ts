@@ -18,6 +18,7 @@ export const commandCases: Readonly<Record<string, CommandCase>> = {
   produce: { args: WIDE },
   consume: { args: (node) => `${most(node.topicNames)} --exit` },
   'backup create': { args: 'backups --transaction-wait 1s' },
+  'backup restore': { args: 'backups --prefix restored- --dry-run --accept-damage' },
   'topic list': { args: '--internal' },
   'topic describe': { args: '' },
   'topic create': { args: (node) => most(node.names('more', 1000)) },

@@ -86,6 +86,12 @@ export const commands: readonly CommandEntry[] = [
     module: './commands/backup-create.ts',
   },
   {
+    words: ['backup', 'restore'],
+    summary: 'restore a cluster or topics from a backup, with the same offsets',
+    script: 'tier',
+    module: './commands/backup-restore.ts',
+  },
+  {
     words: ['backup', 'list'],
     summary: 'list the backups in a folder or bucket',
     script: 'tier',

@@ -27,4 +27,6 @@ export interface BackupRestoreOptions {
   readonly acceptsDamage?: boolean | undefined
   /** For a single broker and old fixtures: unlimited retention, one replica, and no ACLs or quotas. */
   readonly isForDevelopment?: boolean | undefined
+  /** Reports for how many partitions the plan has listed the objects. */
+  readonly onChecked?: ((count: number, total: number) => void) | undefined
 }

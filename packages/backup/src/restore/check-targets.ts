@@ -98,7 +98,11 @@ function draftTopic(source: TopicToRestore, overrides: TargetOverrides, brokers:
   return {
     source,
     state: 'new',
-    configs: { ...unlimited, ...Object.fromEntries(stored), ...overrides.configs },
+    configs: {
+      ...unlimited,
+      ...Object.fromEntries(stored),
+      ...(!source.keepsConfigs && overrides.configs),
+    },
     replicationFactor:
       overrides.replicationFactor ?? Math.min(source.replicationFactor ?? -1, brokers),
   }

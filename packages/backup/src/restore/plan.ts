@@ -13,6 +13,8 @@ export interface TopicToRestore {
   /** The old topic's configs and replication factor. They are adapted if the target cannot accept them. */
   readonly configs: Configs
   readonly replicationFactor?: number | undefined
+  /** Exempts the topic from the user's configs. */
+  readonly keepsConfigs?: boolean
   /** By partition number. It can be called more than once, and must always give the same result. */
   partitions(): Promise<readonly PartitionToRestore[]>
 }

@@ -1,0 +1,306 @@
+import { formatCount, type Uuid } from '@samsa/base'
+import { type Admin, RESTORE_CONFIGS } from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
+import { listNames } from '../create/gaps.ts'
+import { SCHEMAS_TOPIC } from '../create/topic-roles.ts'
+import { BackupError } from '../errors.ts'
+import type { BackupSummary, Configs, Gap, GroupOffset, Manifest } from '../format/manifest.ts'
+import type { OffsetRange } from '../format/record-objects.ts'
+import { matchesAny } from '../name-patterns.ts'
+import {
+  checkTargets,
+  type GroupToRestore,
+  RestoreError,
+  type RestoreProgress,
+  type RestoreTargets,
+  restoreTopics,
+  type TargetState,
+  type TargetTopic,
+} from '../restore/index.ts'
+import {
+  type Choice,
+  chooseSchemas,
+  chooseTopics,
+  type ChosenTopic,
+  isSelected,
+} from './choose-topics.ts'
+import {
+  findUsersWithoutPassword,
+  ONLY_SETTINGS,
+  planSettings,
+  restoreAcls,
+  restoreConfigsAndQuotas,
+  type SettingsPlan,
+} from './cluster-settings.ts'
+import { Findings, formatTime } from './findings.ts'
+import { chooseBackups } from './history.ts'
+import { type BackupRestoreOptions, RESTORED_PARTS } from './options.ts'
+import { type NamedTopic, type PreparedTopic, prepareTopics } from './plan-topics.ts'
+import { readTopicDefaults } from './topic-configs.ts'
+
+export interface PlannedTopic {
+  /** The name in the target cluster. */
+  readonly name: string
+  readonly sourceName: string
+  readonly sourceTopicId: Uuid
+  readonly backupId: string
+  readonly state: TargetState
+  readonly replicationFactor: number
+  readonly configs: Configs
+  /** The topic's `retention.ms` in the backup, if the restore extends it. */
+  readonly originalRetentionMs: number | null
+  readonly sizeBytes: number
+  readonly partitions: readonly (OffsetRange & { readonly partition: number })[]
+}
+
+export interface BackupRestorePlan extends SettingsPlan {
+  /** The chosen backup. For a point in time, it is the last one before, or else the first one. */
+  readonly backup: BackupSummary
+  readonly topics: readonly PlannedTopic[]
+  readonly groups: readonly GroupToRestore[]
+  readonly usersWithoutPassword: readonly string[]
+  readonly notes: readonly string[]
+  /** Reasons why the result may not be what the user wants. */
+  readonly warnings: readonly string[]
+  /** What is missing. It blocks the restore unless `acceptsDamage` is set. */
+  readonly damage: readonly string[]
+  readonly options: BackupRestoreOptions
+  readonly targets: RestoreTargets
+  /** Also receives the damage that is found while the records are read. */
+  readonly findings: Findings
+}
+
+export interface BackupRestoreResult {
+  /** The plan's damage, and the objects that turned out to be corrupt. */
+  readonly damage: readonly string[]
+}
+
+/** Compares the store with the target cluster. It changes nothing. */
+export async function planBackupRestore(options: BackupRestoreOptions): Promise<BackupRestorePlan> {
+  const { admin, skipped = [], isForDevelopment } = options
+  const findings = new Findings()
+  const choice = { ...(await chooseBackups(options, findings)), options, findings }
+  const manifest = choice.base ?? choice.next!
+  describePointInTime(choice)
+  const named = nameTopics(options, await chooseTopics(choice))
+  const { clusterId, brokers } = await admin.describeCluster()
+  named.push(...(await addSchemas(choice, named, clusterId)))
+
+  const parts = isWhole(options)
+    ? RESTORED_PARTS.filter((it) => !skipped.includes(it) && (it === 'groups' || !isForDevelopment))
+    : []
+  const restoresGroups = !skipped.includes('groups')
+  reportGaps(choice, named, restoresGroups ? [...parts, 'groups'] : parts)
+  const settings = await planSettings(admin, manifest, parts, findings)
+  const users = isWhole(options) && !isForDevelopment ? manifest.scramUsers : []
+  if (users === null) findings.addNote('Not in the backup', 'the names of SCRAM users')
+
+  const prepared = await prepareTopics(
+    choice,
+    named,
+    await readTopicDefaults(admin, brokers[0]!.nodeId),
+  )
+  const targets = await checkTargets(options, prepared, options).catch((error: unknown) => {
+    if (!(error instanceof RestoreError) || settings.acls.length === 0) throw error
+    // An earlier run may have been interrupted after it had finished the topics.
+    throw new RestoreError(
+      `${error.message}\nThe cluster lacks ${formatCount(settings.acls.length, 'ACL')} of the backup. To restore ACLs without topics, ${ONLY_SETTINGS}.`,
+    )
+  })
+  const byName = new Map(prepared.map((it) => [it.name, it]))
+  return {
+    ...settings,
+    backup: manifest.summary,
+    topics: targets.topics.map((it) => describeTopic(byName.get(it.source.name)!, it)),
+    groups: restoresGroups ? chooseGroups(named.filter((it) => it.manifest !== choice.next)) : [],
+    usersWithoutPassword: await findUsersWithoutPassword(admin, users ?? []),
+    notes: [...findings.notes, ...targets.notes],
+    warnings: [...findings.warnings],
+    damage: [...findings.damage].sort(),
+    options,
+    targets,
+    findings,
+  }
+}
+
+/** After a failure, a new plan with the same options continues the restore. */
+export async function restoreBackup(
+  plan: BackupRestorePlan,
+  onProgress: (progress: RestoreProgress) => void = () => {},
+): Promise<BackupRestoreResult> {
+  const { targets, groups, damage } = plan
+  const { admin, client, acceptsDamage } = plan.options
+  if (damage.length > 0 && !acceptsDamage)
+    throw new BackupError(
+      'BACKUP_DAMAGED',
+      `Nothing was restored, because backup ${plan.backup.id} is incomplete. ${damage[0]} To restore the rest, run "samsa backup restore" with --accept-damage.`,
+    )
+  await restoreTopics({
+    admin,
+    client,
+    targets,
+    groups,
+    onProgress,
+    skipGroupsFlag: '--skip groups',
+    beforeOpening: () => restoreConfigsAndQuotas(admin, plan),
+  })
+  // Any earlier, an ACL could take away the user's permission to finish the topics.
+  await restoreAcls(admin, plan.acls)
+  return { damage: [...plan.findings.damage].sort() }
+}
+
+const isWhole = ({ topics = [], newName, namePrefix }: BackupRestoreOptions): boolean =>
+  topics.length === 0 && newName === undefined && namePrefix === undefined
+
+function describePointInTime({ base, next, options: { atMs }, findings }: Choice): void {
+  if (atMs === undefined) return
+  const time = formatTime(atMs)
+  if (next === undefined) {
+    const { timeMs } = base!.summary
+    if (timeMs < atMs)
+      findings.warnings.add(
+        `The backups end at ${formatTime(timeMs)}, so the records from then until ${time} are missing.`,
+      )
+    return
+  }
+  if (base === undefined)
+    findings.warnings.add(`The backups begin at ${formatTime(next.summary.timeMs)}, after ${time}.`)
+  else
+    findings.addNote(
+      `All records, configs and group offsets of backup ${base.summary.id} are restored, so groups read the later records again.`,
+    )
+  findings.addNote(
+    `The next backup, ${next.summary.id}, adds its schemas, and each partition's records before the first with a timestamp after ${time}. Transactions that were open there are left out. One can be restored in part if it was committing at that time, or if timestamps are out of order.`,
+  )
+}
+
+function nameTopics(
+  { newName, namePrefix = '' }: BackupRestoreOptions,
+  topics: readonly ChosenTopic[],
+): NamedTopic[] {
+  if (newName !== undefined && topics.length !== 1)
+    throw new BackupError(
+      'BACKUP_REFUSED',
+      `--as renames one topic, but ${topics.length} are chosen. Choose one with --topic, or use --prefix.`,
+    )
+  return topics.map((it) => ({
+    ...it,
+    name: newName ?? namePrefix + it.topic.name,
+  }))
+}
+
+/** Records name their schemas by ID, so the registry's topic comes along unless the cluster has its own. */
+async function addSchemas(
+  choice: Choice,
+  topics: readonly NamedTopic[],
+  clusterId: string | null,
+): Promise<NamedTopic[]> {
+  const { options, findings } = choice
+  const { admin, excludedTopics = [] } = options
+  const name = SCHEMAS_TOPIC
+  const manifests = [choice.base, choice.next, ...new Set(topics.map((it) => it.manifest))]
+  const stored = manifests.find((it) => it?.topics.some((topic) => topic.name === name))
+  if (
+    stored === undefined ||
+    matchesAny(excludedTopics, name) ||
+    topics.some((it) => it.topic.name === name)
+  )
+    return []
+  if (!isWhole(options) && (await isInUse(admin, name))) {
+    if (stored.summary.clusterId !== clusterId)
+      findings.warnings.add(
+        `The backup is of another cluster, and this cluster keeps its own ${name}. Schema IDs in the restored records can name other schemas here, or none.`,
+      )
+    return []
+  }
+  const schemas = await chooseSchemas(choice, topics)
+  return schemas === undefined ? [] : [{ ...schemas, name, keepsConfigs: true }]
+}
+
+/** Whether a topic has records, and is no unfinished restore. */
+async function isInUse(admin: Admin, name: string): Promise<boolean> {
+  const outcome = (await admin.describeConfigs([{ type: 'topic', name }]))[0]!
+  if (!outcome.ok) {
+    const { errorCode } = outcome.failure
+    if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return false
+    if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) return true
+    throw outcome.failure
+  }
+  const isRestoring = outcome.value.some(
+    (it) => it.name === 'max.message.bytes' && it.value === RESTORE_CONFIGS[it.name],
+  )
+  return !isRestoring && (await admin.endOffset({ topic: name, partition: 0 })) > 0
+}
+
+function reportGaps(
+  { base, next, options, findings }: Choice,
+  topics: readonly ChosenTopic[],
+  parts: readonly Gap['part'][],
+): void {
+  const sources = new Map(topics.map((it) => [it.topic.name, it.manifest]))
+  const concerns = (manifest: Manifest, { part, topic }: Gap): boolean => {
+    if (part !== 'topics' && (!parts.includes(part) || (manifest === next && base !== undefined)))
+      return false
+    if (topic === undefined) return true
+    if (manifest !== base && manifest !== next) return sources.get(topic) === manifest
+    return sources.has(topic) || isSelected(options, topic)
+  }
+  for (const manifest of new Set([base, next, ...sources.values()])) {
+    if (manifest === undefined) continue
+    const { summary, gaps, partialTransactions } = manifest
+    for (const gap of gaps.filter((it) => concerns(manifest, it)))
+      findings[gap.kind === 'unreadable' ? 'damage' : 'warnings'].add(
+        `Backup ${summary.id}: ${gap.message}`,
+      )
+    if (partialTransactions.length > 0)
+      findings.warnings.add(
+        `Backup ${summary.id} may have only a part of the last transaction of these producers: ${listNames(partialTransactions)}.`,
+      )
+  }
+}
+
+/** Takes each topic's offsets from its own backup. An offset beyond that backup's end would skip the next one's records. */
+function chooseGroups(topics: readonly NamedTopic[]): GroupToRestore[] {
+  const groups = new Map<string, GroupToRestore>()
+  for (const [manifest, ofManifest] of Map.groupBy(topics, (it) => it.manifest)) {
+    const bySource = new Map(ofManifest.map((it) => [it.topic.name, it]))
+    for (const group of manifest.groups) {
+      const restored = group.topics.flatMap(({ name, offsets }) => {
+        const target = bySource.get(name)
+        if (target === undefined) return []
+        const limit = ([partition, offset, ...metadata]: GroupOffset): GroupOffset => {
+          const endOffset = target.topic.partitions[partition]?.endOffset ?? 0
+          const isExtended = (target.partitions[partition]?.endOffset ?? 0) > endOffset
+          return [partition, isExtended ? Math.min(offset, endOffset) : offset, ...metadata]
+        }
+        return [{ name: target.name, offsets: offsets.map(limit) }]
+      })
+      const key = `${group.type} ${group.groupId}`
+      if (restored.length > 0)
+        groups.set(key, { ...group, topics: [...(groups.get(key)?.topics ?? []), ...restored] })
+    }
+  }
+  return [...groups.values()]
+}
+
+function describeTopic(
+  { name, chosen, sizeBytes, originalRetentionMs }: PreparedTopic,
+  { state, replicationFactor, configs }: TargetTopic,
+): PlannedTopic {
+  return {
+    name,
+    sourceName: chosen.topic.name,
+    sourceTopicId: chosen.topic.topicId,
+    backupId: chosen.manifest.summary.id,
+    state,
+    replicationFactor,
+    configs,
+    originalRetentionMs,
+    sizeBytes,
+    partitions: chosen.partitions.map(({ partition, startOffset, endOffset }) => ({
+      partition,
+      startOffset,
+      endOffset,
+    })),
+  }
+}

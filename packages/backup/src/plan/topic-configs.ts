@@ -1,0 +1,53 @@
+/** Chooses configs with which the target cluster keeps a restored topic's records. */
+import { durationUnitMs } from '@samsa/base'
+import type { Admin } from '@samsa/client'
+import { type Configs, effectiveConfig, type TopicBackup } from '../format/manifest.ts'
+
+const HOUR_MS = durationUnitMs['h']!
+const DAY_MS = durationUnitMs['d']!
+
+const brokerKeys: Configs = {
+  'cleanup.policy': 'log.cleanup.policy',
+  'delete.retention.ms': 'log.cleaner.delete.retention.ms',
+  'max.message.bytes': 'message.max.bytes',
+  'message.timestamp.type': 'log.message.timestamp.type',
+}
+
+/** Reads the defaults of topic configs. The result is empty if the user may not describe the broker. */
+export async function readTopicDefaults(admin: Admin, brokerId: number): Promise<Configs> {
+  const keys = Object.values(brokerKeys)
+  const [outcome] = await admin.describeConfigs([{ type: 'broker', name: String(brokerId), keys }])
+  const values = new Map(outcome!.ok ? outcome!.value.map((it) => [it.name, it.value]) : [])
+  return Object.fromEntries(
+    Object.entries(brokerKeys).flatMap(([key, brokerKey]) => {
+      const value = values.get(brokerKey)
+      return typeof value === 'string' ? [[key, value]] : []
+    }),
+  )
+}
+
+/** Returns the topic's own configs, and the inherited ones for which the target has no default that is as generous. */
+export function chooseConfigs(topic: TopicBackup, defaults: Configs): Configs {
+  const toLimit = (text: string | undefined): number => (Number(text) < 0 ? Infinity : Number(text))
+  const isCovered = (key: string, value: string): boolean =>
+    defaults[key] === value || toLimit(defaults[key]) >= toLimit(value)
+  const kept = Object.entries(topic.inheritedConfigs).filter(
+    ([key, value]) => !isCovered(key, value),
+  )
+  return { ...Object.fromEntries(kept), ...topic.configs }
+}
+
+/** Returns undefined if the topic deletes no records by their age. */
+export function retentionMsOf(topic: TopicBackup, overrides: Configs): number | undefined {
+  const read = (key: string): string | undefined => overrides[key] ?? effectiveConfig(topic, key)
+  const retentionMs = Number(read('retention.ms'))
+  return retentionMs >= 0 && read('cleanup.policy')?.includes('delete') !== false
+    ? retentionMs
+    : undefined
+}
+
+/** Returns a longer retention if the oldest record would otherwise expire before consumers can catch up. */
+export function extendRetentionMs(retentionMs: number, oldestAgeMs: number): number | undefined {
+  if (oldestAgeMs + Math.min(retentionMs / 2, DAY_MS) <= retentionMs) return undefined
+  return Math.ceil((oldestAgeMs + DAY_MS) / HOUR_MS) * HOUR_MS
+}

@@ -1,0 +1,281 @@
+import {
+  type BackupRestoreOptions,
+  createBackup,
+  planBackupRestore,
+  restoreBackup,
+} from '@samsa/backup'
+import { type Acl, Producer, valueOf } from '@samsa/client'
+import { listObjects } from '@samsa/object-store/core'
+import { expect, test } from 'vitest'
+import { BackupWorld, produce, readValues } from './world.ts'
+
+const DAY_MS = 86_400_000
+const THOROUGH = { tags: 'thorough' } as const
+const AUTHORIZER = [
+  'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'allow.everyone.if.no.acl.found=true',
+]
+
+async function backUp(world: BackupWorld): Promise<string> {
+  const { manifest } = await createBackup(world.backupOptions())
+  await world.sleep(1000)
+  return manifest.summary.id
+}
+
+async function markTime(world: BackupWorld): Promise<number> {
+  await world.sleep(500)
+  const atMs = world.wallMs()
+  await world.sleep(500)
+  return atMs
+}
+
+type Options = Partial<BackupRestoreOptions>
+
+const plan = (world: BackupWorld, options: Options = {}, cluster = world.target) =>
+  planBackupRestore({
+    store: world.store(),
+    admin: cluster.admin,
+    client: cluster.options(),
+    ...options,
+  })
+
+async function restore(world: BackupWorld, options: Options = {}, cluster = world.target) {
+  const planned = await plan(world, options, cluster)
+  return { ...planned, damage: (await restoreBackup(planned)).damage }
+}
+
+async function create(
+  { source }: BackupWorld,
+  name: string,
+  records: Parameters<typeof produce>[2],
+  configs = {},
+) {
+  await source.admin.createTopic({ name, partitions: 1, configs })
+  await produce(source, name, records)
+}
+
+test('a point in time has the earlier group offsets, and records that were deleted later', () =>
+  new BackupWorld().run(async (world) => {
+    const { source } = world
+    const commit = (offset: number) =>
+      source.admin.alterGroupOffsets('g', [{ topic: 't', partition: 0, offset }])
+    await create(world, 't', ['a', 'b'])
+    await commit(1)
+    await backUp(world)
+    await produce(source, 't', ['c'])
+    const atMs = await markTime(world)
+    await using producer = new Producer(source.options())
+    await producer.sendAll(
+      [0, 1, -1].map((ms) => ({ topic: 't', value: `${ms}`, timestamp: atMs + ms })),
+    )
+    await commit(6)
+    await source.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 2 }])
+    await backUp(world)
+    await restore(world, { atMs, topics: ['t'], newName: 'u' }, source)
+    expect(await readValues(source, 'u')).toEqual(['0:a', '1:b', '2:c', '3:0'])
+    const offsets = valueOf((await source.admin.listGroupOffsets(['g'])).get('g')!)
+    expect(offsets.find((it) => it.topic === 'u')?.offset).toBe(1)
+    const late = await plan(world, { atMs: world.wallMs(), namePrefix: 'late-' }, source)
+    expect(late.warnings).toEqual([expect.stringContaining('The backups end at')])
+  }))
+
+test('a deleted or recreated topic comes from the backup that has it', THOROUGH, () =>
+  new BackupWorld().run(async (world) => {
+    const { source } = world
+    const valuesOf = async (newName: string, options: Options = {}) => {
+      const { warnings } = await restore(world, { topics: ['t'], newName, ...options }, source)
+      return [...(await readValues(source, newName)), warnings.join()]
+    }
+    await create(world, 'other', [])
+    await create(world, 't', ['first'])
+    const firstId = await backUp(world)
+    await source.admin.deleteTopic('t')
+    await backUp(world)
+    expect(await valuesOf('a')).toEqual(['0:first', expect.stringContaining(firstId)])
+    await create(world, 't', ['second'])
+    const secondId = await backUp(world)
+    expect(await valuesOf('b')).toEqual([
+      '0:second',
+      expect.stringContaining(`--backup ${firstId}`),
+    ])
+    const beforeMs = await markTime(world)
+    await source.admin.deleteTopic('t')
+    await create(world, 't', ['third'])
+    const afterMs = await markTime(world)
+    await backUp(world)
+    expect(await valuesOf('c', { atMs: beforeMs })).toEqual([
+      '0:second',
+      expect.stringContaining('the older topic'),
+    ])
+    expect(await valuesOf('d', { atMs: afterMs })).toEqual([
+      '0:third',
+      expect.stringContaining(`--backup ${secondId}`),
+    ])
+    await expect(valuesOf('e', { topics: ['typo'] })).rejects.toThrow('Found no topic typo')
+  }),
+)
+
+test(
+  'a point in time leaves out open transactions, and keeps schemas ahead and offsets behind',
+  THOROUGH,
+  () =>
+    new BackupWorld().run(async (world) => {
+      const { source, target } = world
+      const compacted = { 'cleanup.policy': 'compact' }
+      const schema = (version: number, value: string | null) => ({
+        key: JSON.stringify({ keytype: 'SCHEMA', version }),
+        value,
+      })
+      await create(world, '_schemas', [schema(1, 'one')], compacted)
+      await create(world, 'connect-offsets', [{ key: 'k', value: '1' }], compacted)
+      await create(world, 't', [])
+      await create(world, 'u', [])
+      await backUp(world)
+      await using producer = new Producer({ ...source.options(), transactionalId: 'x' })
+      await producer.initTransactions()
+      const begin = (value: string) => {
+        producer.beginTransaction()
+        return producer.sendAll(['t', 'u'].map((topic) => ({ topic, value })))
+      }
+      await begin('whole')
+      await producer.commitTransaction()
+      await begin('split')
+      await produce(source, 'u', [{ value: 'future', timestamp: world.wallMs() + 60_000 }])
+      await producer.commitTransaction()
+      await begin('open')
+      await produce(source, 't', ['plain'])
+      await produce(source, 'connect-offsets', [{ key: 'k', value: '2' }])
+      const atMs = await markTime(world)
+      await producer.commitTransaction()
+      await produce(source, '_schemas', [schema(2, 'two'), schema(1, null)])
+      await backUp(world)
+      await target.start()
+      await restore(world, { atMs })
+      expect(await readValues(target, 't')).toEqual(['0:whole', '5:plain'])
+      expect(await readValues(target, 'u')).toEqual(['0:whole'])
+      expect(await readValues(target, '_schemas')).toEqual(['0:one', '1:two'])
+      expect(await readValues(target, 'connect-offsets')).toEqual(['0:1'])
+    }),
+)
+
+test(
+  'a missing object blocks the restore, and a corrupt one stops it until that is accepted',
+  THOROUGH,
+  () =>
+    new BackupWorld().run(async (world) => {
+      await create(world, 't', [])
+      for (const value of 'abc') {
+        await produce(world.source, 't', [value])
+        await backUp(world)
+      }
+      const { objects } = world.store()
+      const { key, sizeBytes } = (await listObjects(objects, 'records/'))[1]!
+      await world.target.start()
+      const outdated = await plan(world, { newName: 'pruned' })
+      await objects.delete([key])
+      await expect(restoreBackup(outdated)).rejects.toThrow('their object is missing')
+      await expect(restore(world)).rejects.toThrow(/Nothing was restored.*Offsets 1 to 1 of t-0/)
+      await objects.put(key, new Uint8Array(sizeBytes))
+      await expect(restore(world)).rejects.toThrow(/is corrupt.*--accept-damage/)
+      await produce(world.source, 't', ['d'])
+      await backUp(world)
+      expect(await restore(world, { acceptsDamage: true })).toMatchObject({
+        topics: [{ state: 'unfinished' }],
+        damage: [expect.stringContaining('Offsets 1 to 1 of t-0')],
+      })
+      expect(await readValues(world.target, 't')).toEqual(['0:a', '2:c', '3:d'])
+    }),
+)
+
+test("chosen topics bring their schemas once, and survive the target's defaults", THOROUGH, () =>
+  new BackupWorld({ target: ['message.max.bytes=9000', 'log.retention.ms=1000'] }).run(
+    async (world) => {
+      await create(world, '_schemas', [{ key: 'k', value: 'v' }], { 'cleanup.policy': 'compact' })
+      await create(world, 'new', ['a'])
+      await create(world, 'old', [{ value: 'a', timestamp: world.wallMs() - 10 * DAY_MS }, 'b'])
+      await backUp(world)
+      await world.target.start()
+      const first = await restore(world, {
+        topics: ['new'],
+        namePrefix: 'x-',
+        configs: { 'cleanup.policy': 'delete' },
+      })
+      expect(first.topics).toMatchObject([
+        {
+          name: 'x-new',
+          configs: { 'max.message.bytes': '1048588', 'retention.ms': `${7 * DAY_MS}` },
+        },
+        { name: '_schemas', configs: { 'cleanup.policy': 'compact' } },
+      ])
+      expect(await plan(world, { topics: ['old'] })).toMatchObject({
+        topics: [
+          {
+            originalRetentionMs: 7 * DAY_MS,
+            configs: { 'retention.ms': `${11 * DAY_MS + 3_600_000}` },
+          },
+        ],
+        warnings: [expect.stringContaining('keeps its own _schemas')],
+      })
+      const { topics } = await plan(world, { topics: ['old'], isForDevelopment: true })
+      expect(topics[0]!.configs['retention.ms']).toBe('-1')
+    },
+  ),
+)
+
+test.for([true, false])(
+  'a whole restore adds the settings that the target lacks (authorizer: %s)',
+  THOROUGH,
+  (hasAuthorizer) =>
+    new BackupWorld({
+      source: [...AUTHORIZER, 'super.users=User:ANONYMOUS'],
+      target: hasAuthorizer ? AUTHORIZER : [],
+    }).run(async (world) => {
+      const { source, target } = world
+      const acl: Acl = {
+        resourceType: 'topic',
+        resourceName: 't',
+        patternType: 'literal',
+        principal: 'User:alice',
+        host: '*',
+        operation: 'read',
+        permission: 'allow',
+      }
+      const entity = { user: 'alice' }
+      const group = { type: 'group', name: 'g' } as const
+      await create(world, 't', ['a'])
+      await create(world, '__samsa_balancer', ['a'])
+      await source.admin.createAcls([acl])
+      await source.admin.alterClientQuotas([
+        { entity, set: { producer_byte_rate: 1, consumer_byte_rate: 2 } },
+      ])
+      await source.admin.alterConfigs([
+        { ...group, set: { 'share.auto.offset.reset': 'earliest' } },
+      ])
+      await target.start()
+      await target.admin.alterClientQuotas([{ entity, set: { producer_byte_rate: 3 } }])
+      await backUp(world)
+      expect(await plan(world, { topics: ['t'] })).toMatchObject({
+        acls: [],
+        quotas: [],
+        groupConfigs: [],
+      })
+      const { topics, warnings } = await restore(world)
+      await world.sleep(500)
+      expect(topics).toMatchObject([{ name: 't' }])
+      expect(hasAuthorizer ? await target.admin.describeAcls() : warnings).toEqual([
+        hasAuthorizer ? acl : expect.stringContaining('no authorizer'),
+      ])
+      expect(await target.admin.describeClientQuotas()).toEqual([
+        { entity, quotas: { producer_byte_rate: 3, consumer_byte_rate: 2 } },
+      ])
+      const [configs] = await target.admin.describeConfigs([
+        { ...group, keys: ['share.auto.offset.reset'] },
+      ])
+      expect(valueOf(configs!)).toMatchObject([{ value: 'earliest' }])
+      expect(await restore(world, { excludedTopics: ['*'] })).toMatchObject({
+        topics: [],
+        acls: [],
+        quotas: [],
+      })
+    }),
+)
