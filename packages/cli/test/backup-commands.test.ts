@@ -1,0 +1,120 @@
+import { globSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { BackupError, type BackupSummary } from '@samsa/backup'
+import { Producer } from '@samsa/client'
+import { ManualClock } from '@samsa/testkit/by-hand'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { hasEnded, readPidNamespace } from '../src/backup/locked-run.ts'
+import { runSchedule } from '../src/backup/schedule.ts'
+import { CommandError } from '../src/frame/command-error.ts'
+import { type CommandNode, startCommandNode } from './support/command-node.ts'
+import { run } from './support/run.ts'
+
+let node: CommandNode
+
+beforeAll(async () => {
+  node = await startCommandNode([])
+  await node.samsa('topic create orders drafts')
+  await using producer = new Producer(node.client)
+  for (const topic of ['orders', 'drafts']) await producer.send({ topic, value: 'a' })
+})
+
+afterAll(() => node.stop())
+
+async function expectFailure(line: string, code: number, text: string): Promise<void> {
+  const result = await node.samsa(`backup ${line}`)
+  expect(result.stdout + result.stderr).toContain(text)
+  expect(result.code).toBe(code)
+}
+
+test('backups are created, listed, pruned and verified', async () => {
+  const store = join(node.folder, 'backups')
+  const { id } = (await node.json(`backup create ${store}`)) as BackupSummary
+  await expectFailure(`create ${store} --topic orders --topic typo`, 1, 'has 1 gap')
+  await expectFailure(`verify ${store}`, 1, 'is intact, but has 1 gap')
+  expect(await node.json(`backup create ${store} --exclude d* --keep 3`)).toMatchObject({
+    copiedBytes: 0,
+    pruned: { deletedIds: [] },
+  })
+  expect(await node.json(`backup list ${store} --topic d* --max-age 1h`)).toMatchObject([{ id }])
+  await expectFailure(`list ${store} --topic drafts --max-age 1ms`, 1, 'exceeds --max-age')
+  expect(await node.json(`backup list ${store} --backup ${id} --topic orders`)).toMatchObject([
+    { contents: { topics: [{ name: 'orders', offsetCount: 1, sizeBytes: 69 }] } },
+  ])
+
+  await expectFailure(`prune ${store} --keep 1`, 1, 'Warning: topic drafts')
+  const preview = await node.json(`backup prune ${store} --keep 1 --dry-run`)
+  expect(preview).toMatchObject({ deletedObjects: 1 })
+  expect(await node.json(`backup prune ${store} --keep 1 --yes`)).toEqual(preview)
+  expect(await node.json(`backup verify ${store} --all`)).toMatchObject({ objectCount: 1 })
+  rmSync(globSync(`${store}/records/*/*/*`)[0]!)
+  await expectFailure(`verify ${store}`, 1, 'orders-0, offsets 0 to 0: an object is missing')
+})
+
+test.each([
+  ['create STORE/a/b', 1, 'Create or mount it first'],
+  ['create STORE --rate 5', 2, 'such as 20MiB'],
+  ['create STORE --skip topics', 2, 'one of groups'],
+  ['create STORE --http-address localhost:0', 2, 'needs --every'],
+  ['prune STORE --keep-for 30', 2, 'with a unit'],
+  ['prune STORE', 2, 'specify --keep'],
+  ['prune STORE --keep 1 --yes', 1, 'There are no backups'],
+  ['list STORE --max-age 1h', 1, 'no complete backup'],
+])('backup %s fails', (line, code, text) =>
+  expectFailure(line.replace('STORE', node.folder), code, text),
+)
+
+test('Ctrl-C leaves neither a backup nor a lock', async () => {
+  const store = join(node.folder, 'stopped')
+  const result = await run(['backup', 'create', store], node.environment, [], [], Promise.resolve())
+  expect(result.stderr).toContain('interrupted')
+  expect([result.code, globSync(`${store}/{locks,manifests}/*`)]).toEqual([1, []])
+})
+
+test.runIf(process.platform === 'linux')(
+  'only a process of this container can be known to have ended',
+  () => {
+    const gone = { name: '', pid: 2 ** 30, pidNamespace: readPidNamespace() }
+    const holders = [gone, { ...gone, pid: process.pid }, { ...gone, pidNamespace: 'another' }]
+    expect(holders.map(hasEnded)).toEqual([true, false, false])
+  },
+)
+
+test('a schedule outlasts an outage, and reports the last complete backup from the start', async () => {
+  const clock = new ManualClock()
+  const stop = new AbortController()
+  const url = Promise.withResolvers<string>()
+  const summaryAt = (timeMs: number, gapCount: number) => ({ timeMs, gapCount }) as BackupSummary
+  const outcomes = [new CommandError('down'), summaryAt(8000, 2), summaryAt(9000, 0)]
+  const schedule = {
+    clock,
+    net: node.client.net,
+    intervalMs: 20_000,
+    httpAddress: { host: '127.0.0.1', port: 0 },
+    signal: stop.signal,
+    printMessage: (line: string) => url.resolve(line.split(' ').at(-1)!),
+    listBackups: () => Promise.resolve([{ id: '', summary: summaryAt(7000, 0) }]),
+  }
+  const running = runSchedule({
+    ...schedule,
+    backUp: (onCreated) => {
+      const outcome = outcomes.shift()!
+      return outcome instanceof Error
+        ? Promise.reject(outcome)
+        : Promise.resolve(onCreated(outcome))
+    },
+  })
+  const scrape = async () =>
+    (await fetch(await url.promise, { headers: { connection: 'close' } })).text()
+  expect(await scrape()).toMatch(/complete_timestamp_seconds 7\n[^]*failures_total 1\n/)
+  await clock.advance(5000)
+  expect(await scrape()).toMatch(/complete_timestamp_seconds 7\n[^]*gaps 2\n/)
+  await clock.advance(20_000)
+  expect(await scrape()).toContain('complete_timestamp_seconds 9\n')
+  const refusal = new BackupError('BACKUP_REFUSED', 'another cluster')
+  await expect(runSchedule({ ...schedule, backUp: () => Promise.reject(refusal) })).rejects.toBe(
+    refusal,
+  )
+  stop.abort()
+  await running
+})
