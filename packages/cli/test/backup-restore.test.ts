@@ -10,7 +10,7 @@ test(
   { tags: 'thorough', timeout: 90_000 },
   async () => {
     const store = mkdtempSync(join(tmpdir(), 'samsa-backup-restore-'))
-    const node = await startCommandNode()
+    const node = await startCommandNode([])
     onTestFinished(async () => {
       await node.stop()
       rmSync(store, { recursive: true })
