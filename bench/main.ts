@@ -1,3 +1,4 @@
+import { measureBackup } from './backup/command.ts'
 import { compareBalancer } from './balancer/command.ts'
 import { batchCost } from './batch-cost/command.ts'
 import { compareBridge } from './bridge/command.ts'
@@ -51,6 +52,7 @@ const USAGE = `usage: pnpm bench COMMAND [--help]
   stalls               stalls during five minutes of saturation
   false-failovers      leader changes without a fault, on a busy machine
   tiered               tiered storage: produce while uploading, remote reads, a new replica
+  backup               samsa backup: rates of a backup and a restore, memory with 5,000 partitions
 
 Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set KAFKA_VERSION for another release):
   compare-targets      throughput, CPU and latency, against Samsa's targets or another commit
@@ -114,6 +116,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['compare-targets', withProgramOptions(compareTargets)],
   ['compare-saturation', withProgramOptions(compareSaturation)],
   ['compare-registry', withProgramOptions(compareRegistry)],
+  ['backup', withProgramOptions(measureBackup)],
   ['compare-queue', withProgramOptions(compareQueue)],
   ['compare-tools', withProgramOptions(compareTools)],
   ['compare-cli', withProgramOptions(compareCommandLines)],

@@ -161,6 +161,22 @@ test('the empty directories of a deleted topic are no topic', async () => {
   expect(await node.samsa(`tier restore ${copy} t --as other --dry-run`)).toMatchObject({ code: 0 })
 })
 
+test(
+  '--all restores the topics that are not excluded',
+  { tags: 'thorough' },
+  async ({ onTestFinished }) => {
+    const plain = await startCommandNode([])
+    onTestFinished(() => plain.stop())
+    const line = `tier restore ${store} --all --yes`
+    for (const wrong of ['t', '--as u'])
+      expect((await plain.samsa(`${line} ${wrong}`)).code).toBe(2)
+    expect((await plain.samsa(`${line} --exclude t`)).stderr).toContain('leaves no topic')
+    const { stdout } = await plain.samsa(`${line} -o json`)
+    expect(JSON.parse(stdout)).toMatchObject([{ topic: 't', isResumed: false }])
+    expect((await plain.samsa(line)).stderr).toContain('nothing is left to do')
+  },
+)
+
 test('a cluster without tiered storage restores to its disks, and says so', async ({
   onTestFinished,
 }) => {

@@ -77,13 +77,12 @@ export async function checkTargets(
     fitToReplicas(check, draft)
   }
   conflicts.throwIfAny()
-  const topics = drafts.map(({ existing: _, ...topic }) => topic)
   const isTiered = ({ configs }: TargetTopic): boolean => isTrue(configs[TIERED])
   const isPaused = await isAwaitingRepair(admin)
-  const local = topics.filter((it) => it.state !== 'restored' && (isPaused || !isTiered(it)))
+  const local = drafts.filter((it) => it.state !== 'restored' && (isPaused || !isTiered(it)))
   await requireFreeSpace(admin, local, isPaused ? BEFORE_REPAIR : WITHOUT_TIERING)
   return {
-    topics,
+    topics: drafts,
     notes: [...notes.format(NAMES_PER_NOTE), ...(isPaused ? [REPAIR_NOTE] : [])],
     waitsForUploads: !isPaused,
   }

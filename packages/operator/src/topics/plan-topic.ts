@@ -1,5 +1,10 @@
 /** Computes the changes needed to make a topic match its KafkaTopic. No I/O. */
-import type { ConfigChange, MorePartitions, NewTopic } from '@samsa/client'
+import {
+  type ConfigChange,
+  type MorePartitions,
+  type NewTopic,
+  RESTORE_CONFIGS,
+} from '@samsa/client'
 import type { Warning } from '../runtime/conditions.ts'
 import { configText } from '../resources/config-text.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
@@ -109,13 +114,17 @@ export function changesOf(
   const change = { type: 'topic', name, set: Object.fromEntries(set), remove } as const
   return {
     partitions: partitions > live.replicaCounts.length ? { name, partitions } : undefined,
-    configs: set.length + remove.length > 0 ? change : undefined,
+    configs: set.length + remove.length > 0 && !isBeingRestored(live) ? change : undefined,
     problems: unsupportedOf(resource, live, changesReplicas).map((message) => ({
       reason: 'NotSupported',
       message,
     })),
   }
 }
+
+/** Reverting these configs would let producers and retention into a topic that lacks some of its records. */
+const isBeingRestored = ({ configs }: LiveTopic): boolean =>
+  Object.entries(RESTORE_CONFIGS).every(([key, value]) => configs.get(key) === value)
 
 function addThrottledReplicas(present: string, given: string): string {
   const split = (list: string): readonly string[] => list.match(/[^,\s]+/g) ?? []

@@ -1,3 +1,4 @@
+import { RESTORE_CONFIGS } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { selects } from '../../src/kube/selector.ts'
 import type { KafkaTopic } from '../../src/resources/topic.ts'
@@ -89,6 +90,15 @@ test('longs that differ in their last digit are different values', () => {
 test('a config value that is a map is rejected, and the error names its key', () => {
   const spec = { config: { retention: { ms: 5 } } }
   expect(specProblem(resource('a', {}, { spec }), 'all')?.message).toContain('for retention.')
+})
+
+test('the configs of a topic are not reverted while it is being restored', () => {
+  const changeOf = (configs: Readonly<Record<string, string>>) => {
+    const live = { topicId: 'id', replicaCounts: [3], configs: new Map(Object.entries(configs)) }
+    return changesOf(resource('a'), live, 'all').configs
+  }
+  expect(changeOf(RESTORE_CONFIGS)).toBeUndefined()
+  expect(changeOf({ 'max.message.bytes': '1' })?.remove).toEqual(['max.message.bytes'])
 })
 
 test('a partition being reassigned does not count as a replication factor change', () => {
