@@ -78,8 +78,8 @@ function writeOutputs(results: readonly BuiltScripts[]): void {
 }
 
 function withLoadedScripts(script: string): readonly string[] {
-  // Any node's config can enable tiered storage.
-  if (script === 'node') return [script, 'remote', 'remote-worker']
+  // Any node's config can enable tiered storage, and `samsa dev` can start from a backup.
+  if (script === 'node') return [script, 'remote', 'remote-worker', 'tier']
   return [script, ...(services[script]?.loads ?? [])]
 }
 

@@ -28,6 +28,7 @@ export const scriptNames: readonly string[] = [
 /** The entry points of the scripts that hold more than commands and a service. */
 const specialEntries: Readonly<Record<string, string>> = {
   node: `${ENTRIES}/node.ts`,
+  tier: `${ENTRIES}/tier.ts`,
   schemas: 'packages/serde/src/text.ts',
   connectors: `${ENTRIES}/connectors.ts`,
   'schema-worker': 'packages/registry/src/node/schema-worker.ts',
@@ -226,6 +227,11 @@ const siblingScriptsPlugin: Plugin = {
     // Only a node with tiered storage, and the commands that read a bucket, load this script.
     build.onResolve({ filter: /^@samsa\/remote\/node$/ }, () => ({
       path: './remote.cjs',
+      external: true,
+    }))
+    // Only a local cluster that starts from a backup loads the code that restores it.
+    build.onResolve({ filter: /^\.\.\/scripts\/tier\.ts$/ }, () => ({
+      path: './tier.cjs',
       external: true,
     }))
     // Only `faultTest` and its command load the code of fault tests.

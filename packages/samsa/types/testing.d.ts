@@ -23,6 +23,11 @@ export interface KafkaOptions {
   readonly brokers?: number | undefined
   /** Topics to create at startup. Maps each name to a partition count or to `TopicOptions`. */
   readonly topics?: Readonly<Record<string, number | TopicOptions>> | undefined
+  /**
+   * A folder or bucket of `samsa backup create`. Its topics, group offsets and schemas are restored before `topics` are
+   * created, with unlimited retention. A `directory` is restored only once.
+   */
+  readonly from?: string | BackupOptions | undefined
   /** Broker configs, as in Kafka's `server.properties`. An unknown key is an error. */
   readonly configs?: Configs | undefined
   /**
@@ -71,6 +76,17 @@ export interface KafkaOptions {
    * so that you get an error that says what the call was waiting for.
    */
   readonly timeoutMs?: number | undefined
+}
+
+export interface BackupOptions {
+  /** A folder, or a URL such as `s3://BUCKET/PREFIX`. */
+  readonly store: string
+  /** An ID from `samsa backup list`. Defaults to the newest backup. */
+  readonly backup?: string | undefined
+  /** Restores the records as of this time instead. A string without a time zone is in UTC. */
+  readonly at?: Date | string | undefined
+  /** Names, in which `*` matches any text. Defaults to all. Connect's topics are restored only if named in full. */
+  readonly topics?: readonly string[] | undefined
 }
 
 interface Login<Mechanism> {

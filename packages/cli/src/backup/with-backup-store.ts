@@ -17,7 +17,7 @@ export const backupStoreWord: Word<string> = word(
 
 /** Opens a folder or bucket that exists. Failed requests are retried. */
 export const withBackupStore: <Value>(
-  terminal: Terminal,
+  terminal: Pick<Terminal, 'environment'>,
   location: string,
   task: (store: BackupStore) => Promise<Value>,
 ) => Promise<Value> = withStore

@@ -7,6 +7,7 @@ import {
   type StaticConfig,
   WAIT_FOR_AUTO_CREATED_TOPICS,
 } from '@samsa/broker'
+import type { BackupSource } from '../backup/start-from-backup.ts'
 import { detectInvocation } from '../frame/invocation.ts'
 import { bootstrapText, dialAddress } from '../node/client-listener.ts'
 import { loadConfigAndWarn } from '../node/load-config.ts'
@@ -92,6 +93,30 @@ export const devCommand: Command = command({
     with: withOption,
     ...nodeOptions,
     'log-level': logLevelOption('warn'),
+    from: text({
+      section: 'Backup',
+      value: 'STORE',
+      about: 'start with the newest backup in this folder or bucket',
+      completes: 'folder',
+      elsewhere: ['restore'],
+    }),
+    'from-backup': text({
+      section: 'Backup',
+      value: 'ID',
+      about: 'restore this backup instead',
+      elsewhere: ['backup'],
+    }),
+    'from-time': text({
+      section: 'Backup',
+      value: 'TIME',
+      about: 'restore the records as of this time',
+      elsewhere: ['at'],
+    }),
+    'from-topic': texts({
+      section: 'Backup',
+      value: 'PATTERN',
+      about: 'restore only these topics; * matches any text',
+    }),
     tls: flag({
       section: 'Security',
       about: 'require TLS, with generated certificates',
@@ -128,6 +153,11 @@ without TLS or authentication.`,
   async run({ options: given }) {
     const { nodeOverrides, serviceOverrides } = splitOverrides(given.override, given.with)
     const options = { ...given, override: nodeOverrides }
+    const source = checkSource(given.from, {
+      backup: given['from-backup'],
+      at: given['from-time'],
+      topics: given['from-topic'].flatMap((list) => list.split(',')),
+    })
     const docker = DockerListener.from(options)
     const directory = new DevDirectory(options.data, options.ephemeral, options.override)
     const logger = createLogger(options['log-level'])
@@ -148,6 +178,7 @@ without TLS or authentication.`,
     const override = [...(tier?.overrides ?? []), ...nodeOverrides]
     const setup = {
       ...options,
+      connectOverrides: serviceOverrides.get('connect') ?? [],
       directory,
       docker,
       httpPort,
@@ -155,6 +186,7 @@ without TLS or authentication.`,
       override,
       security,
       services,
+      source,
       tier,
     }
     return options.brokers > 1 ? runCluster(setup) : runLoneNode(setup)
@@ -174,6 +206,18 @@ function parseTopics(lists: readonly string[], label: string): readonly DevTopic
   throw new UsageError(`${label} lists the same topic twice.`)
 }
 
+function checkSource(
+  store: string | undefined,
+  choice: Omit<BackupSource, 'store'>,
+): BackupSource | undefined {
+  const { backup, at, topics } = choice
+  if (backup !== undefined && at !== undefined)
+    throw new UsageError('--from-backup and --from-time cannot be used together.')
+  if (store !== undefined) return { store, ...choice }
+  if ((backup ?? at ?? topics?.[0]) === undefined) return undefined
+  throw new UsageError('--from-backup, --from-time and --from-topic need --from STORE.')
+}
+
 /** Loads the security code only if a security option is given. */
 async function prepareSecurity(
   given: SecurityArgs,
@@ -186,6 +230,7 @@ async function prepareSecurity(
 
 interface DevSetup {
   readonly brokers: number
+  readonly connectOverrides: readonly string[]
   readonly directory: DevDirectory
   readonly docker: DockerListener | undefined
   readonly httpPort: number
@@ -195,6 +240,7 @@ interface DevSetup {
   readonly 'ready-file': string | undefined
   readonly security: DevSecurity | undefined
   readonly services: DevServices | undefined
+  readonly source: BackupSource | undefined
   readonly tier: DevTier | undefined
   readonly topic: readonly DevTopic[]
 }
@@ -265,23 +311,29 @@ async function runCluster(setup: DevSetup): Promise<number> {
   })
 }
 
-/** Creates the users and the topics, before the nodes are reported as ready. */
+/** Creates the users, restores the backup and creates the topics, before the nodes are reported as ready. */
 async function prepareNodes(
-  { directory, logger, security, topic: topics }: DevSetup,
+  { connectOverrides, directory, logger, security, source, topic: topics }: DevSetup,
   nodes: readonly RunningNode[],
   configs: readonly StaticConfig[],
 ): Promise<void> {
   await security?.finish(nodes)
   // If `log.dirs` is set, the directory has only now been created, for the clients' credentials.
   await directory.writeGitIgnore()
-  if (topics.length === 0) return
+  if (topics.length === 0 && source === undefined) return
   const addresses = nodes.flatMap(
     (node, at) =>
       (security === undefined
         ? dialAddress(node, configs[at]!)
         : node.addresses.get('PLAINTEXT')) ?? [],
   )
-  if (addresses.length === 0) throw new CommandError('--topic needs a listener without TLS.')
+  if (addresses.length === 0)
+    throw new CommandError(`${source ? '--from' : '--topic'} needs a listener without TLS.`)
+  if (source !== undefined) {
+    const { restoreDevBackup } = await import('../local/dev-backup.ts')
+    const target = { nodes: addresses, directory: configs[0]!.metadataLogDir, logger }
+    await restoreDevBackup(source, target, connectOverrides)
+  }
   const { createDevTopics } = await import('../local/dev-topics.ts')
   await createDevTopics(topics, addresses, logger)
 }

@@ -1,3 +1,5 @@
+export type { BackupSource } from '../backup/start-from-backup.ts'
 export { addUsers } from './add-users.ts'
 export { javaProperties, librdkafkaProperties, propertiesText } from './credentials.ts'
+export { restoreLocalCluster } from './dev-backup.ts'
 export { createLocalCa, LocalSecurity, validateUser } from './local-security.ts'

@@ -30,7 +30,7 @@ export function describeEmpty({ objects, prefix }: SegmentStore): string {
 
 /** `lacking` collects the features of S3 that the store turns out not to have. */
 export async function withStore<Value>(
-  terminal: Terminal,
+  terminal: Pick<Terminal, 'environment'>,
   location: string,
   task: (store: SegmentStore, lacking: ReadonlySet<OptionalFeature>) => Promise<Value>,
 ): Promise<Value> {

@@ -22,6 +22,7 @@ const BROKERS_MAX = 9
 
 const optionNames = [
   'topics',
+  'from',
   'brokers',
   'configs',
   'with',

@@ -3,6 +3,7 @@ import { addUsers } from '@samsa/cli/local'
 import type * as api from '../../types/testing.d.ts'
 import { withStartAdvice } from '../start-failure.ts'
 import { TestCluster } from './cluster.ts'
+import { parseFrom, restoreFrom } from './from-backup.ts'
 import { TemporaryDirectories } from './temporary-directories.ts'
 import { RestartableNode } from './restartable-node.ts'
 import { NodeAddresses } from './node-addresses.ts'
@@ -22,6 +23,7 @@ export const startKafka: typeof api.startKafka = async (options = {}) =>
 export async function startWithSettings(settings: TestSettings): Promise<api.TestKafka> {
   const { options } = settings
   const services = new TestServices(settings)
+  const source = parseFrom(options.from)
   const topics = Object.entries(options.topics ?? {}).map(([name, it]) => newTopicOf(name, it))
   const nodeAddresses = new NodeAddresses(settings.ids, options.port ?? 0, settings.security)
   const storages = createStorages(settings, temporaryDirectories)
@@ -31,15 +33,13 @@ export async function startWithSettings(settings: TestSettings): Promise<api.Tes
   await withStartAdvice(startNodes(nodes, nodeAddresses))
   const kafka = new TestKafka(new TestCluster(settings, nodes), services)
   try {
+    const addresses = nodes.map(({ address }) => address)
+    if (source !== undefined) await restoreFrom(source, settings, addresses, storages[0]!.directory)
     await kafka.prepare(topics)
     const { clock, random, security } = settings
     if (security !== undefined) {
       const net = new NodeNet({ holdsProcess: false })
-      await addUsers(
-        security,
-        nodes.map(({ address }) => address),
-        { clock, net, random },
-      )
+      await addUsers(security, addresses, { clock, net, random })
     }
     await services.start(kafka.clientConfig().java)
     return kafka

@@ -51,13 +51,16 @@ export class TestKafka implements api.TestKafka {
     return this.#nodeOf(await findController(this.#cluster))
   }
 
-  /** Creates the topics that must exist before the test starts. */
+  /** Creates the topics that must exist before the test starts, except those that a backup has brought. */
   async prepare(topics: readonly NewTopic[]): Promise<void> {
     await this.#cluster.withClient(async (client) => {
+      const { from } = this.#cluster.settings.options
+      const existing = from === undefined ? [] : await client.admin.listTopics()
+      const missing = topics.filter(({ name }) => existing.every((it) => it.name !== name))
       // The first coordinator lookups create __consumer_offsets and __transaction_state. Do them now, so that the
       // test's groups and transactions need not wait.
       await Promise.all([
-        createTopicsAndWait(this.#cluster, client, topics),
+        createTopicsAndWait(this.#cluster, client, missing),
         client.admin.listGroupOffsets(['']),
         client.admin.describeTransactions([OWN_CLIENT_ID]),
       ])
