@@ -3,6 +3,7 @@ import {
   createBackup,
   planBackupRestore,
   restoreBackup,
+  writeManifest,
 } from '@samsa/backup'
 import { type Acl, Producer, valueOf } from '@samsa/client'
 import { listObjects } from '@samsa/object-store/core'
@@ -92,6 +93,8 @@ test('a deleted or recreated topic comes from the backup that has it', THOROUGH,
     await source.admin.deleteTopic('t')
     await backUp(world)
     expect(await valuesOf('a')).toEqual(['0:first', expect.stringContaining(firstId)])
+    const matching = await plan(world, { topics: ['*t*'], namePrefix: 'x-' }, source)
+    expect(matching.warnings).toEqual([expect.stringContaining(`${firstId} has more matching`)])
     await create(world, 't', ['second'])
     const secondId = await backUp(world)
     expect(await valuesOf('b')).toEqual([
@@ -278,4 +281,42 @@ test.for([true, false])(
         quotas: [],
       })
     }),
+)
+
+test('a point in time continues in a new chain, unless that follows a truncation', THOROUGH, () =>
+  new BackupWorld().run(async (world) => {
+    const { source } = world
+    await create(world, 't', ['a'])
+    await backUp(world)
+    await produce(source, 't', ['lost', 'c'])
+    const atMs = await markTime(world)
+    await produce(source, 't', ['late'])
+    await source.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 2 }])
+    const { manifest } = await createBackup({ ...world.backupOptions(), isFull: true })
+    const { warnings } = await restore(world, { atMs, newName: 'u' }, source)
+    expect(await readValues(source, 'u')).toEqual(['0:a', '2:c'])
+    expect(warnings).toContainEqual(expect.stringContaining('Offsets 1 to 1 of t-0 were deleted'))
+
+    Object.assign(manifest.topics[0]!.partitions[0]!, { followsTruncation: true })
+    await writeManifest(world.store(), manifest)
+    await restore(world, { atMs, newName: 'v' }, source)
+    expect(await readValues(source, 'v')).toEqual(['0:a'])
+  }),
+)
+
+test('an unreadable topic blocks only a restore that includes it', THOROUGH, () =>
+  new BackupWorld().run(async (world) => {
+    await create(world, 't', ['a'])
+    const { manifest } = await createBackup(world.backupOptions())
+    const gap = {
+      kind: 'unreadable',
+      part: 'topics',
+      topic: 'secret',
+      message: 'It is missing.',
+    } as const
+    await writeManifest(world.store(), { ...manifest, gaps: [gap] })
+    await expect(restore(world, { namePrefix: 'x-' }, world.source)).rejects.toThrow(gap.message)
+    await restore(world, { namePrefix: 'x-', excludedTopics: ['secret'] }, world.source)
+    expect(await readValues(world.source, 'x-t')).toEqual(['0:a'])
+  }),
 )

@@ -68,6 +68,14 @@ export async function chooseTopics(choice: Choice): Promise<ChosenTopic[]> {
       `Backup ${choice.base!.summary.id} has no topic ${pattern}. It is restored as of ${formatTime(manifest.summary.timeMs)}, from the last backup that has it, ${id}.`,
     )
   }
+  if (patterns.some((pattern) => pattern.includes('*'))) {
+    const names = new Set(chosen.map(({ topic }) => topic.name))
+    const id = await earlier.findLast(({ name }) => isWanted(name) && !names.has(name))
+    if (id !== undefined)
+      findings.warnings.add(
+        `The earlier backup ${id} has more matching topics, which are left out. To restore a deleted topic, give --topic its full name.`,
+      )
+  }
   for (const { topic } of patterns.length === 0 ? [] : chosen) {
     const id = await earlier.findPredecessor(topic)
     if (id !== undefined) findings.warnings.add(describeRecreation(topic.name, 'newer', id))

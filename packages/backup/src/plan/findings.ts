@@ -1,7 +1,7 @@
+import { isoTime } from '@samsa/base'
 import { listNames } from '../create/gaps.ts'
 
-export const formatTime = (timeMs: number): string =>
-  new Date(timeMs).toISOString().replace('.000Z', 'Z')
+export const formatTime = (timeMs: number): string => isoTime(timeMs).replace('.000Z', 'Z')
 
 /** Collects the sentences of a plan. */
 export class Findings {

@@ -1,4 +1,5 @@
 /** Finds backups by time or by topic, without reading all manifests. */
+import { isoTime } from '@samsa/base'
 import { BackupError, isDamage } from '../errors.ts'
 import {
   type BackupStore,
@@ -43,7 +44,7 @@ export async function chooseBackups(
   const index =
     atMs === undefined
       ? ids.indexOf(backupId ?? ids.at(-1)!)
-      : await bisect(-1, ids.length, async (at) => (await readTimeMs(store, ids[at]!)) <= atMs)
+      : await bisect(-1, ids.length, (at) => isTakenBy(store, ids[at]!, atMs))
   const read = (at: number): Promise<Manifest> =>
     readManifest(store, ids[at]!).catch((error: unknown) => {
       const other = ids[at - 1] ?? ids[at + 1]
@@ -68,12 +69,12 @@ export async function chooseBackups(
 }
 
 /** A damaged manifest must not prevent the search for another one, so the time in its ID is used. */
-async function readTimeMs(store: BackupStore, id: string): Promise<number> {
+async function isTakenBy(store: BackupStore, id: string, atMs: number): Promise<boolean> {
   try {
-    return (await readSummary(store, id)).timeMs
+    return (await readSummary(store, id)).timeMs <= atMs
   } catch (error) {
     if (!isDamage(error)) throw error
-    return Date.parse(id.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'))
+    return id <= isoTime(atMs).replaceAll(/[-:]|\.\d+/g, '')
   }
 }
 

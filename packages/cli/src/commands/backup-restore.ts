@@ -29,7 +29,7 @@ import { time } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { Progress } from '../tier/progress.ts'
 
-const DATE_MS_MAX = 8.64e15
+const TIME_MS_MAX = Date.UTC(9999, 0)
 
 const restoreOptions = {
   backup: text({ value: 'ID', about: 'the backup to restore', without: 'the newest' }),
@@ -131,7 +131,7 @@ function checkOptions(options: Options): void {
   ] as const)
     if (options[one] !== undefined && options[other] !== undefined)
       throw new UsageError(`give --${one} or --${other}, not both.`)
-  if (Math.abs(Number(options.at)) > DATE_MS_MAX)
+  if (Number(options.at) < 0 || Number(options.at) > TIME_MS_MAX)
     throw new UsageError(`--at expects a time such as 2026-05-01T09:30, got "${options.at}".`)
 }
 
