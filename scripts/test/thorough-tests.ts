@@ -6,6 +6,7 @@ export const THOROUGH_TAG = 'thorough'
 /** Whole files are listed instead of tagged, so that `pnpm test` does not even load them. */
 export const thoroughFiles: readonly string[] = [
   'bench/test/sink.test.ts',
+  'packages/cli/test/backup-commands.test.ts',
   'packages/cli/test/debug-commands.test.ts',
   'packages/cli/test/docs-command.test.ts',
   'packages/cli/test/kafka-tools-partitions.test.ts',

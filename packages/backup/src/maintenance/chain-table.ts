@@ -1,4 +1,4 @@
-const ENTRIES_MAX = 100_000
+const ENTRIES_MAX = 50_000
 
 /**
  * Entries by the folder of their chain, in bounded memory. Thousands of backups can name millions of chains, so a table
