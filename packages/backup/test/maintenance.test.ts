@@ -123,7 +123,7 @@ class History {
     for (const [partition, chain] of lists.flatMap((chains) => [...chains.entries()])) {
       const listed = await listChainFolder(this.store, this.#folderOf(partition, chain))
       const { objects, missing } = resolveChain(listed, chain)
-      expect(missing).toEqual([])
+      if (missing.length > 0) throw new Error(`offsets are missing: ${JSON.stringify(missing)}`)
       for (const { key } of objects) keys.add(key)
     }
     return keys

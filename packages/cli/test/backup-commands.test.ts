@@ -60,9 +60,11 @@ test.each([
   ['prune STORE', 2, 'specify --keep'],
   ['prune STORE --keep 1 --yes', 1, 'There are no backups'],
   ['list STORE --max-age 1h', 1, 'no complete backup'],
-])('backup %s fails', (line, code, text) =>
-  expectFailure(line.replace('STORE', node.folder), code, text),
-)
+])('backup %s fails', async (line, code, text) => {
+  const result = await node.samsa(`backup ${line.replace('STORE', node.folder)}`)
+  expect(result.stderr).toContain(text)
+  expect(result.code).toBe(code)
+})
 
 test('Ctrl-C leaves neither a backup nor a lock', async () => {
   const store = join(node.folder, 'stopped')
@@ -71,14 +73,12 @@ test('Ctrl-C leaves neither a backup nor a lock', async () => {
   expect([result.code, globSync(`${store}/{locks,manifests}/*`)]).toEqual([1, []])
 })
 
-test.runIf(process.platform === 'linux')(
-  'only a process of this container can be known to have ended',
-  () => {
-    const gone = { name: '', pid: 2 ** 30, pidNamespace: readPidNamespace() }
-    const holders = [gone, { ...gone, pid: process.pid }, { ...gone, pidNamespace: 'another' }]
-    expect(holders.map(hasEnded)).toEqual([true, false, false])
-  },
-)
+test('only a process of this container can be known to have ended', (context) => {
+  context.skip(process.platform !== 'linux', 'only Linux has PID namespaces')
+  const gone = { name: '', pid: 2 ** 30, pidNamespace: readPidNamespace() }
+  const holders = [gone, { ...gone, pid: process.pid }, { ...gone, pidNamespace: 'another' }]
+  expect(holders.map(hasEnded)).toEqual([true, false, false])
+})
 
 test('a schedule outlasts an outage, and reports the last complete backup from the start', async () => {
   const clock = new ManualClock()
