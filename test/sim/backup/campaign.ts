@@ -255,6 +255,7 @@ class Campaign {
 
   #prune(host: string): Promise<void> {
     return this.#withLock(host, async (store, lock) => {
+      if ((await listBackupIds(store)).length === 0) return
       const policy = { keepCount: this.#random.between(1, 3), nowMs: this.#world.wallMs() }
       const { deletedIds } = await pruneBackups(store, lock, policy)
       this.history.count('a backup is pruned', deletedIds.length)
