@@ -1,5 +1,6 @@
 /** Compares a restored cluster with the history. Of the backup, it uses only the time and what the run reported. */
-import { type TopicPartition, valueOf } from '@samsa/client'
+import type { TopicPartition } from '@samsa/base'
+import { valueOf } from '@samsa/client'
 import type { SimCluster } from '../support/sim-cluster.ts'
 import {
   COMPACTED,

@@ -1,5 +1,6 @@
 /** What the source's clients did and observed. Restores are checked against this, without the code of backups. */
-import type { ConsumedRecord, TopicPartition } from '@samsa/client'
+import type { TopicPartition } from '@samsa/base'
+import type { ConsumedRecord } from '@samsa/client'
 
 /** The input of the groups. Nothing is deleted from it. */
 export const ORDERS = { topic: 'orders', partition: 0 } as const

@@ -1,4 +1,5 @@
-import { ClientError, Consumer, Producer, type TopicPartition, valueOf } from '@samsa/client'
+import type { TopicPartition } from '@samsa/base'
+import { ClientError, Consumer, Producer, valueOf } from '@samsa/client'
 import { ShareConsumer } from '@samsa/client/share'
 import type { Prng } from '@samsa/testkit'
 import {
