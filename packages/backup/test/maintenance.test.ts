@@ -156,7 +156,7 @@ test('an interrupted prune leaves what is needed, and a finished one frees the r
     const needed = await history.listNeeded()
     // The newest backup's chains are kept beyond their ends.
     const extra = [...bucket.objects.keys()].filter(
-      (key) => key.endsWith('.log') && !needed.has(key),
+      (key) => key.endsWith('.batches') && !needed.has(key),
     )
     expect(
       extra.filter((key) => !newest.some((it) => key.includes(it))),

@@ -35,7 +35,7 @@ test(
     })
     expect(await restore('--topic t --prefix x- --yes')).toMatch(/x-t[^]*exit 1/)
 
-    rmSync(globSync(join(store, 'records/*/*/*.log'))[0]!)
+    rmSync(globSync(join(store, 'records/*/*/*.batches'))[0]!)
     for (const flag of ['--dry-run', '--yes'])
       expect(await restore(`--topic t --as u ${flag}`)).toMatch(
         /damage: Offsets 0 to 0[^]*--accept-damage[^]*exit 1/,

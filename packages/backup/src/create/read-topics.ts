@@ -46,7 +46,7 @@ export async function readTopics(
   if (listed.some(({ topicId }) => topicId === ZERO_UUID))
     throw new BackupError(
       'BACKUP_REFUSED',
-      'The cluster reports no topic IDs, so a recreated topic could not be told from the old one. Backups need Apache Kafka 2.8 or later.',
+      'The cluster reports no topic IDs, so a recreated topic would be mistaken for the old one. Backups need Apache Kafka 2.8 or later.',
     )
   const topics: SourceTopic[] = []
   while (listed.length > 0) {

@@ -10,7 +10,8 @@ import type { Chain } from './manifest.ts'
 
 /** An object is one Fetch response at most, and only a single batch makes that large. */
 export const OBJECT_BYTES_MAX: number = 256 * 1024 * 1024
-const OBJECT_NAME = /^(\d{20})-(\d{20})-([\da-f]{8})-([\da-f]{8})\.log$/
+/** The extension is not `.log`, which many `.gitignore` files and cleanup jobs match. */
+const OBJECT_NAME = /^(\d{20})-(\d{20})-([\da-f]{8})-([\da-f]{8})\.batches$/
 
 export interface OffsetRange {
   readonly startOffset: number
@@ -54,7 +55,7 @@ export function computeChecksum(link: ObjectLink, bytes: Uint8Array): number {
 }
 
 export const formatObjectName = (name: ObjectName): string =>
-  `${formatLink(name)}-${formatChecksum(name.checksum)}.log`
+  `${formatLink(name)}-${formatChecksum(name.checksum)}.batches`
 
 /** Returns undefined for a file that no backup has written. */
 export function parseObjectName(name: string): ObjectName | undefined {
