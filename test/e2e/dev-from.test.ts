@@ -77,6 +77,16 @@ test('a data directory is restored once, and rejects another choice', slow, asyn
   )
 })
 
+test('records that a data directory already has are not overwritten', slow, async () => {
+  const options = { directory: join(cwd, 'used'), timeoutMs }
+  await using kafka = await startKafka({ ...options, topics: { orders: 1 } })
+  await kafka.produce('orders', 'mine')
+  await kafka.stop()
+  await expect(startKafka({ ...options, from: store })).rejects.toThrow(
+    /orders.* Use a new data directory\.$/,
+  )
+})
+
 test('a missing store stops the start with one line', slow, async () => {
   await expect(samsa('dev -p 0 --ephemeral --from nowhere')).rejects.toMatchObject({
     code: 1,

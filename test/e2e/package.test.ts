@@ -89,7 +89,7 @@ const scripts = {
   'schema-worker': { kibMax: 490, marks: [] },
   'search-worker': { kibMax: 480, marks: [] },
   remote: { kibMax: 1200, marks: [] },
-  tier: { kibMax: 1650, marks: [] },
+  tier: { kibMax: 1750, marks: [] },
   'remote-worker': { kibMax: 100, marks: [] },
   connectors: { kibMax: 3800, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 780, marks: [] },

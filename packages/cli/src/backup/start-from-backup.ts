@@ -5,6 +5,7 @@
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { type BackupRestoreOptions, planBackupRestore, restoreBackup } from '@samsa/backup'
+import { RestoreError } from '@samsa/backup/restore'
 import { type Address, type Clock, type Logger, tryParseObject } from '@samsa/base'
 import { NodeNet, NodeRandom } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
@@ -73,7 +74,14 @@ export async function startFromBackup(given: BackupSource, target: LocalTarget):
   return withBackupStore({ environment: process.env }, location, async (store) => {
     const replicationFactor = Math.min(nodes.length, REPLICAS_MAX)
     const choice = { ...wanted, topics, excludedTopics, replicationFactor, isForDevelopment: true }
-    const plan = await planBackupRestore({ store, admin, client, ...choice })
+    const plan = await planBackupRestore({ store, admin, client, ...choice }).catch(
+      async (cause: unknown) => {
+        if (!(cause instanceof RestoreError) || (await admin.listTopics()).length === 0) throw cause
+        // The error's own advice names options of `samsa backup restore`.
+        const [problem] = cause.message.split(/\.(?:\s|$)/)
+        throw new CommandError(`${problem}. Use a new data directory.`, { cause })
+      },
+    )
     for (const warning of plan.warnings) logger.log('warn', warning)
     const point = wanted.atMs === undefined ? { backupId: plan.backup.id } : wanted
     // A damaged plan is rejected before it changes anything, so the directory stays free for another backup.
