@@ -32,7 +32,6 @@ import {
 import { Workload } from './workload.ts'
 import { BackupWorld } from './world.ts'
 
-const ROUNDS = 5
 const RUN_MS_MAX = 1_800_000
 const STORE_FAULTS = {
   drop: 0.01,
@@ -44,7 +43,11 @@ const STORE_FAULTS = {
   partialDelete: 0.2,
 }
 
-export async function runSeed(seed: number, say?: (line: string) => void): Promise<SeedResult> {
+export async function runSeed(
+  seed: number,
+  say?: (line: string) => void,
+  rounds = 5,
+): Promise<SeedResult> {
   const random = Prng.of(seed, 'scenario')
   const world = new BackupWorld({
     seed,
@@ -65,7 +68,7 @@ export async function runSeed(seed: number, say?: (line: string) => void): Promi
   })
   const campaign = new Campaign(world, random)
   const failure = await world
-    .run(() => campaign.run(), RUN_MS_MAX)
+    .run(() => campaign.run(rounds), RUN_MS_MAX)
     .then(
       () => undefined,
       (error: Error) => (say?.(String(error.stack)), error.message),
@@ -101,7 +104,7 @@ class Campaign {
     }
   }
 
-  async run(): Promise<void> {
+  async run(rounds: number): Promise<void> {
     const world = this.#world
     const accidents = new Accidents(world, this.history, this.#workload)
     await this.#prepareSource()
@@ -109,7 +112,7 @@ class Campaign {
     await this.#workload.start()
     await Promise.all([
       this.#hasFaults ? accidents.run() : Promise.resolve(),
-      this.#runRounds().then(() => (accidents.isOver = true)),
+      this.#runRounds(rounds).then(() => (accidents.isOver = true)),
     ])
     await this.#start('backup', (host) => this.#backUp(host, false))
     await Promise.all(this.#observed.values())
@@ -148,7 +151,7 @@ class Campaign {
     ])
   }
 
-  async #runRounds(): Promise<void> {
+  async #runRounds(rounds: number): Promise<void> {
     const [world, random] = [this.#world, this.#random]
     const run = (kind: 'backup' | 'prune', mayBeKilled: boolean): Promise<unknown> =>
       this.#start(
@@ -165,7 +168,7 @@ class Campaign {
         world.trace(messageOf(error))
         this.#count(`a ${kind} fails with ${(error as BackupError).code}`)
       })
-    for (let round = 0; round < ROUNDS; round++) {
+    for (let round = 0; round < rounds; round++) {
       await world.sleep(random.between(500, random.pick([3000, 9000])))
       if (this.#chance(0.25)) world.bucket.faults = STORE_FAULTS
       const runs = [run('backup', this.#chance(0.3))]
