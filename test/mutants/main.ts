@@ -2,7 +2,7 @@
  * `pnpm suite mutants [--seconds S] [NAME…]`: injects each bug and runs the suites for its area until one of them fails,
  * one mutant per core. Prints one row per mutant, and exits with 1 if a mutant survives. A name is that of a mutant, or
  * of an area: `capture`, `controller`, `replication`, `operations`, `recovery`, `transactions`, `groups`, `shares`,
- * `streams`, `connectors`, `worker`, `threads`, `hangs`, `mirror` or `tiered`. `--seconds` tries a sample for about that long.
+ * `streams`, `connectors`, `worker`, `threads`, `hangs`, `mirror`, `tiered` or `backup`. `--seconds` tries a sample for about that long.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
@@ -10,6 +10,7 @@ import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { duration, parseCommandLine, print } from '../support/command-line.ts'
 import { sampleFor } from '../support/sample.ts'
+import { backupMutants } from './backup-mutants.ts'
 import { captureMutants } from './capture-mutants.ts'
 import { connectorMutants } from './connector-mutants.ts'
 import { controllerMutants } from './controller-mutants.ts'
@@ -128,6 +129,11 @@ const reassigningCluster: Suite = {
 const transactingCluster: Suite = {
   name: 'simulated transactions',
   args: ['test/sim/cluster/main.ts', '--transactions', '--seeds', '99', '--bail'],
+}
+
+const simulatedBackups: Suite = {
+  name: 'backup simulation',
+  args: ['test/sim/backup/main.ts', '--seeds', '60', '--bail'],
 }
 
 const simulatedMirror: Suite = {
@@ -252,6 +258,7 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
   if (tieredMutants.includes(mutant)) return tieredSuites
   if (streamsMutants.includes(mutant))
     return [{ name: 'streams groups', args: vitest('packages/coordinator/test/streams-group') }]
+  if (backupMutants.includes(mutant)) return [simulatedBackups]
   if (mirrorMutants.includes(mutant)) return [simulatedMirror]
   if (groupMutants.includes(mutant))
     return [likeliestSuite === groupModel.name ? groupModel : transactingCluster]
@@ -324,6 +331,7 @@ const parts = new Map([
   ['threads', networkThreadMutants],
   ['mirror', mirrorMutants],
   ['tiered', tieredMutants],
+  ['backup', backupMutants],
 ])
 const { seconds, names } = parseCommandLine({ seconds: duration(undefined) }, [
   ...parts.keys(),

@@ -1,3 +1,4 @@
+import { backupMutants } from './backup-mutants.ts'
 import { captureMutants } from './capture-mutants.ts'
 import { connectorMutants } from './connector-mutants.ts'
 import { controllerMutants } from './controller-mutants.ts'
@@ -35,4 +36,5 @@ export const mutants: readonly Mutant[] = [
   ...networkThreadMutants,
   ...mirrorMutants,
   ...tieredMutants,
+  ...backupMutants,
 ]
