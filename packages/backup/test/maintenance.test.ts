@@ -91,6 +91,7 @@ class History {
       topics: [{ ...topic, topicId: this.topicId, partitions: this.chains }],
       groups: [],
       partialTransactions: [],
+      selection: { topics: [], excludedTopics: [], groups: [], skipped: [] },
       gaps: [],
       acls: [],
       quotas: [],

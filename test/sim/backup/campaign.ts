@@ -290,7 +290,10 @@ class Campaign {
       )
     }
     while (!(await this.#start('restore', restore, this.#chance(0.3)))) await this.#world.sleep(500)
+    const mayLackTombstones = topics.some((it) => it.partitions[0]!.mayLackTombstones)
+    if (mayLackTombstones) this.#count('a backup reports that it may lack tombstones')
     const cut = {
+      mayLackTombstones,
       timeMs,
       partialTransactions,
       unreadable,

@@ -22,6 +22,8 @@ export interface Cut {
   /** The source's log start offsets after the run. */
   readonly startOffsets: ReadonlyMap<TopicPartition, number>
   readonly partialTransactions: readonly string[]
+  /** Whether the backup reports that its copy took longer than tombstones are kept. */
+  readonly mayLackTombstones: boolean
   /** The topics, or `groups`, that the run reported as unreadable. */
   readonly unreadable: ReadonlySet<string>
 }
@@ -145,9 +147,11 @@ export class RestoreCheck {
           write.mayBeCommitted &&
           (offset < 0 || (offset > latest.offset && this.#isPartial(write))),
       )
-      if (found?.isTombstone === false || !(latest.isTombstone || mayBeDeleted))
+      const isResurrected = found?.isTombstone === false && !this.#cut.mayLackTombstones
+      if (isResurrected || !(latest.isTombstone || mayBeDeleted))
         return `has ${found?.signature ?? 'nothing'} instead of ${latest.signature} at offset ${latest.offset}, ${this.#whyRequired(latest, endOffset)}`
-      this.#history.count('a key stays deleted without its tombstone')
+      if (found?.isTombstone !== false)
+        this.#history.count('a key stays deleted without its tombstone')
     }
     return undefined
   }

@@ -284,3 +284,15 @@ test.each([
       { source: AUTHORIZER },
     ),
 )
+
+test('a copy that outlasts its tombstones says so, and the next run copies the partition again', () =>
+  new BackupWorld({ source: CLEANER }).run(async (world) => {
+    await createState(world, 1000)
+    await produce(world.source, 'state', [{ key: 'kept', value: null }])
+    const slow = await backUpAround(world, 'state', () => compactAway(world, 2))
+    expect(slow).toMatchObject({
+      gaps: [],
+      topics: [{ partitions: [{ mayLackTombstones: true }] }],
+    })
+    expect(await readBackup(world, await backUp(world), 'state')).not.toContain('0:kept')
+  }))

@@ -2,6 +2,7 @@ import {
   type BackupRestoreOptions,
   createBackup,
   planBackupRestore,
+  pruneBackups,
   restoreBackup,
   writeManifest,
 } from '@samsa/backup'
@@ -320,3 +321,73 @@ test('an unreadable topic blocks only a restore that includes it', THOROUGH, () 
     expect(await readValues(world.source, 'x-t')).toEqual(['0:a'])
   }),
 )
+
+test('a scheduled backup leaves out an unfinished restore, which then continues', () =>
+  new BackupWorld().run(async (world) => {
+    const { source } = world
+    await create(world, 't', ['a', 'b', 'c'])
+    await createBackup({ ...world.backupOptions(), objectBytesMax: 1 })
+    await source.admin.deleteTopic('t')
+    const interrupted = restoreBackup(
+      await plan(world, { topics: ['t'] }, source),
+      ({ restoredOffsets }) => {
+        if (restoredOffsets > 0) throw new Error('killed')
+      },
+    )
+    await expect(interrupted).rejects.toThrow('killed')
+    expect((await createBackup(world.backupOptions())).manifest).toMatchObject({
+      topics: [],
+      gaps: [{ topic: 't' }],
+    })
+    await restore(world, { topics: ['t'] }, source)
+    expect(await readValues(source, 't')).toEqual(['0:a', '1:b', '2:c'])
+  }))
+
+test('a backup of one topic does not displace that of the cluster', () =>
+  new BackupWorld().run(async (world) => {
+    const options = world.backupOptions()
+    for (const name of ['t', 'u']) await create(world, name, ['a'])
+    await backUp(world)
+    await createBackup({ ...options, topics: ['t'] })
+    const { warnings } = await plan(world, { namePrefix: 'old.' }, world.source)
+    expect(warnings).toEqual([expect.stringContaining('it was made with --topic t')])
+    const pruned = await pruneBackups(options.store, options.lock, {
+      keepCount: 1,
+      nowMs: world.wallMs(),
+    })
+    expect(pruned.deletedIds).toEqual([])
+    expect((await createBackup(options)).manifest.summary.copiedBytes).toBe(0)
+  }))
+
+test('records that reach their retention during the restore are kept', () =>
+  new BackupWorld({ source: ['log.retention.check.interval.ms=1000'] }).run(async (world) => {
+    const { source } = world
+    await create(world, 't', ['a'], { 'retention.ms': '30000' })
+    await backUp(world)
+    const planned = await plan(world, { topics: ['t'], newName: 'u' }, source)
+    await world.until(
+      'the original expires',
+      async () => (await source.read('t')).length === 0,
+      10_000,
+    )
+    expect((await restoreBackup(planned)).notes).toEqual([
+      expect.stringContaining('retention.ms=30000'),
+    ])
+    await world.sleep(5000)
+    expect(await readValues(source, 'u')).toEqual(['0:a'])
+  }))
+
+test('a group that first commits after a point in time starts before the added records', () =>
+  new BackupWorld().run(async (world) => {
+    const { source } = world
+    await create(world, 't', ['a'])
+    await backUp(world)
+    await produce(source, 't', ['b'])
+    const atMs = await markTime(world)
+    await source.admin.alterGroupOffsets('g', [{ topic: 't', partition: 0, offset: 2 }])
+    await backUp(world)
+    const { groups } = await plan(world, { atMs, topics: ['t'], newName: 'u' }, source)
+    expect(groups).toEqual([
+      { groupId: 'g', type: 'consumer', topics: [{ name: 'u', offsets: [[0, 1]] }] },
+    ])
+  }))

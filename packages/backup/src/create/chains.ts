@@ -19,9 +19,10 @@ export class StoredChains {
   readonly #options: BackupOptions
   readonly #afterId: string | null
   readonly #entries = new Map<string, Entry>()
+  readonly #earlierIds: ReadonlySet<string>
   #savedBytes = 0
 
-  /** `afterId` is the newest backup, and `previous` the newest that can be read. */
+  /** `afterId` is the newest backup, and `previous` the one that this run continues. */
   constructor(
     options: BackupOptions,
     afterId: string | null,
@@ -31,12 +32,17 @@ export class StoredChains {
     this.#options = options
     this.#afterId = afterId
     this.hasCheckpoint = checkpoint !== undefined
-    for (const entry of checkpoint?.chains ?? []) this.set(entry.topicId, entry.partition, entry)
-    for (const { topicId, partitions } of this.hasCheckpoint ? [] : (previous?.topics ?? []))
+    for (const { topicId, partitions } of previous?.topics ?? [])
       for (const [partition, stored] of partitions.entries()) {
         const { openTransactions: _open, followsTruncation: _reported, ...chain } = stored
         this.set(topicId, partition, chain)
       }
+    for (const entry of checkpoint?.chains ?? []) this.set(entry.topicId, entry.partition, entry)
+    this.#earlierIds = new Set(this.#entries.values().map(({ chainId }) => chainId))
+  }
+
+  isOfEarlierRun({ chainId }: Chain): boolean {
+    return this.#earlierIds.has(chainId)
   }
 
   get(topicId: Uuid, partition: number): Chain | undefined {

@@ -7,7 +7,6 @@ import { Admin } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { BackupError, isDamage } from '../errors.ts'
 import {
-  type BackupStore,
   checkpointKey,
   claimStore,
   listBackupIds,
@@ -16,11 +15,25 @@ import {
   requireSameCluster,
   writeManifest,
 } from '../format/backup-store.ts'
-import { type Gap, isCompacted, type Manifest, type TopicBackup } from '../format/manifest.ts'
+import {
+  formatSelection,
+  type Gap,
+  isCompacted,
+  type Manifest,
+  type Selection,
+  type TopicBackup,
+} from '../format/manifest.ts'
 import { matchesAny } from '../name-patterns.ts'
 import { StoredChains } from './chains.ts'
 import { Copier } from './copier.ts'
-import { compareTopics, errorCodeIn, listNames, namePartitions, unreadable } from './gaps.ts'
+import {
+  compareTopics,
+  describeDoubts,
+  errorCodeIn,
+  listNames,
+  namePartitions,
+  unreadable,
+} from './gaps.ts'
 import type { BackupOptions, BackupResult } from './options.ts'
 import { PartitionCopy } from './partition-copy.ts'
 import { readGroups } from './read-groups.ts'
@@ -32,6 +45,7 @@ import { isPurgedAfterUse, SCHEMAS_TOPIC, type SourceTopic } from './topic-roles
 /** Each pass copies only what was written during the one before, so the second is almost always the last. */
 const PASSES_MAX = 8
 const PASS_PAUSE_MS = 100
+const SEARCHED_BACKUPS_MAX = 32
 const KEEPS_CHANGING = `Records were deleted, compacted or truncated while they were copied, ${PASSES_MAX} times in a row. Raise the topic's retention or min.compaction.lag.ms, or the backup's --rate.`
 
 interface Run {
@@ -72,7 +86,7 @@ async function runBackup(options: BackupOptions, admin: Admin): Promise<BackupRe
   const { clusterId } = await admin.describeCluster()
   const ids = await listBackupIds(store)
   const newestId = ids.at(-1) ?? null
-  const previous = await readNewestIntact(store, ids, notes)
+  const previous = await findPrevious(options, ids, notes)
   requireSameCluster(store, previous?.summary.clusterId ?? clusterId, clusterId)
   await claimStore(store, clusterId)
   const chains = new StoredChains(
@@ -109,27 +123,50 @@ async function runBackup(options: BackupOptions, admin: Admin): Promise<BackupRe
     await writeManifest(store, { summary, ...body })
     // The new manifest has outdated the checkpoint, so one that remains does no harm.
     if (chains.hasCheckpoint) await store.objects.delete([checkpointKey(store)]).catch(() => [])
-    return { manifest: { summary, ...body }, notes: [...notes] }
+    return {
+      manifest: { summary, ...body },
+      notes: [...notes, ...describeDoubts(summary.id, body.topics, body.partialTransactions)],
+    }
   } catch (error) {
     await chains.saveCheckpoint().catch(() => undefined)
     throw error
   }
 }
 
-async function readNewestIntact(
-  store: BackupStore,
+function selectionOf({ topics, excludedTopics, groups, skipped }: BackupOptions): Selection {
+  const sort = <Text extends string>(texts: readonly Text[] = []): Text[] =>
+    [...new Set(texts)].sort()
+  return {
+    topics: sort(topics),
+    excludedTopics: sort(excludedTopics),
+    groups: sort(groups),
+    skipped: sort(skipped),
+  }
+}
+
+/** Finds the backup to continue: a recent one with the same selection, or else the newest that can be read. */
+async function findPrevious(
+  options: BackupOptions,
   ids: readonly string[],
   notes: Set<string>,
 ): Promise<Manifest | undefined> {
-  for (const id of ids.toReversed()) {
+  const wanted = formatSelection(selectionOf(options))
+  let newest: Manifest | undefined
+  for (const id of ids.slice(-SEARCHED_BACKUPS_MAX).reverse()) {
     try {
-      return await readManifest(store, id)
+      const manifest = await readManifest(options.store, id)
+      if (formatSelection(manifest.selection) === wanted) return manifest
+      newest ??= manifest
     } catch (error) {
       if (!isDamage(error)) throw error
       notes.add(`${error.message} This backup does not need it.`)
     }
   }
-  return undefined
+  if (newest !== undefined)
+    notes.add(
+      `Backup ${newest.summary.id} was made with other values of --topic, --exclude, --group or --skip. Pruning keeps the last backup of each selection, until you delete it with "samsa backup prune STORE --backup ID".`,
+    )
+  return newest
 }
 
 function chooseId(timeMs: number, newestId: string | null): string {
@@ -143,7 +180,7 @@ function chooseId(timeMs: number, newestId: string | null): string {
 }
 
 async function copyCluster(run: Run): Promise<Pass> {
-  const { options, chains, notes } = run
+  const { options, chains } = run
   const copier = new Copier(options, chains)
   try {
     for (let passes = 1; ; passes++) {
@@ -153,10 +190,6 @@ async function copyCluster(run: Run): Promise<Pass> {
         copies.toSorted((one, other) => rank(one.range.source) - rank(other.range.source)),
         timeMs,
       )
-      for (const { range } of copies.filter((copy) => copy.mayLackTombstones))
-        notes.add(
-          `Copying topic ${range.topic} took longer than its delete.retention.ms, so a key that was deleted meanwhile may be in the backup.`,
-        )
       const isDeleted = ({ range }: PartitionCopy): boolean =>
         errorCodeIn(range.failure) === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
       if (passes === PASSES_MAX || !copies.some((it) => it.isOutdated || isDeleted(it))) return pass
@@ -223,6 +256,7 @@ async function describePass(run: Run, pass: Pass): Promise<Omit<Manifest, 'summa
   )
   const changes = previous === undefined ? [] : compareTopics(previous, topics)
   return {
+    selection: selectionOf(options),
     topics,
     groups,
     ...settings,

@@ -5,7 +5,7 @@
  * | --- | --- | --- |
  * | The log starts above the chain's end. | new | if it starts above the range's start |
  * | The log was truncated below the chain's end. | new | unless the range shows it already |
- * | Compaction has removed records, and may have removed a tombstone for a key of the chain. | new | no |
+ * | Compaction has removed records, and may have removed a tombstone for a key of the chain. | new, once per run | no |
  * | Compaction has removed records, whose successors may be above the range. | extended | yes |
  *
  * A backup with an outdated range would lack records, so the run reads all ranges again, and copies what is new.
@@ -35,14 +35,11 @@ export class PartitionCopy {
   /** Why the chain ends before the range: an error, or whole sentences. */
   failure: unknown
   isOutdated = false
-  /** Whether a new chain took longer to copy than tombstones are kept. Any consumer can then miss one. */
-  mayLackTombstones = false
   /** Resolves once all objects of the chain are in the store. */
   stored: Promise<void> = Promise.resolve()
   readonly #options: BackupOptions
   readonly #chains: StoredChains
   #chain: Chain
-  #isNewChain = false
 
   constructor(options: BackupOptions, chains: StoredChains, range: PartitionRange) {
     this.#options = options
@@ -54,10 +51,11 @@ export class PartitionCopy {
     this.#chain = chain
     if (range.failure !== undefined) return
     const hasDoubled = chain.sizeBytes > 2 * (chain.initialBytes ?? Infinity) + GROWTH_BYTES_MIN
+    const isDoubtful = chain.mayLackTombstones === true && chains.isOfEarlierRun(chain)
     if (endOffset < chain.endOffset) this.restart(Math.min(startOffset, endOffset), true)
-    else if (startOffset > chain.endOffset || (hasDoubled && isCompacted(source)))
+    else if (startOffset > chain.endOffset || isDoubtful || (hasDoubled && isCompacted(source)))
       this.restart(startOffset)
-    else if (startOffset > chain.startOffset) this.#chain = { ...chain, startOffset }
+    else this.#advance({ ...chain, startOffset: Math.max(startOffset, chain.startOffset) })
   }
 
   get position(): number {
@@ -86,7 +84,7 @@ export class PartitionCopy {
   append(fetched: Fetched): boolean {
     const { store, client } = this.#options
     const { source, partition, stableOffset } = this.range
-    const chain = this.#chain
+    let chain = this.#chain
     const { bytes, endOffset, lastEpoch, hasHoles } = takeBatches(
       fetched,
       chain.endOffset,
@@ -95,11 +93,11 @@ export class PartitionCopy {
     )
     if (endOffset === chain.endOffset) return false
     if (hasHoles && chain.startOffset < chain.endOffset && this.#haveTombstonesExpired()) {
-      if (!this.#isNewChain) {
+      if (this.#chains.isOfEarlierRun(chain)) {
         this.restart(chain.startOffset)
         return true
       }
-      this.mayLackTombstones = isCompacted(source)
+      if (isCompacted(source)) chain = { ...chain, mayLackTombstones: true }
     }
     if (hasHoles && fetched.endOffset > stableOffset) this.isOutdated = true
     const link = { startOffset: chain.endOffset, endOffset, previousChecksum: chain.checksum }
@@ -133,7 +131,6 @@ export class PartitionCopy {
 
   #createChain(startOffset: number): Chain {
     const { clock, random } = this.#options.client
-    this.#isNewChain = true
     return {
       chainId: Buffer.from(random.bytes(CHAIN_ID_BYTES)).toString('hex'),
       startOffset,

@@ -80,18 +80,19 @@ async function readEndsOnce(admin: Admin, starts: readonly PartitionRange[]): Pr
   const before = await describeTransactions(admin)
   for (const stage of ['progress', 'records', 'schemas'] as const)
     await fillOffsets(admin, stages.get(stage) ?? [], 'endOffset')
-  await fillOpenTransactions(admin, ranges)
+  const progressWriters = await fillOpenTransactions(admin, ranges)
   const after = await describeTransactions(admin)
   const partial = new Set(
     [...after.keys()].filter((id) => !isSteady(before.get(id), after.get(id))),
   )
   const byProducer = new Map([...before.values()].map((it) => [it?.producerId, it]))
   for (const range of ranges) {
-    // A transaction that may have been committed earlier stays in, because the group offsets can include its commit.
+    // A transaction stays in if the backup may have the offsets that it committed, for a group or a connector.
     range.openTransactions = range.openTransactions.filter(({ producerId }) => {
       const transaction = byProducer.get(producerId)
       if (transaction === undefined) partial.add(`producer ID ${producerId}`)
-      return transaction !== undefined && transaction.state !== 'PrepareCommit'
+      if (transaction === undefined || transaction.state === 'PrepareCommit') return false
+      return !(partial.has(transaction.transactionalId) && progressWriters.has(producerId))
     })
   }
   return { ranges, partialTransactions: [...partial].sort() }
@@ -118,19 +119,24 @@ async function fillOffsets(
   }
 }
 
+/** Returns the producers that may have an unfinished transaction in a partition that stores progress. */
 async function fillOpenTransactions(
   admin: Admin,
   ranges: readonly PartitionRange[],
-): Promise<void> {
+): Promise<ReadonlySet<number>> {
+  const progressWriters = new Set<number>()
   const unstable = ranges.filter((it) => it.failure === undefined && it.stableOffset < it.endOffset)
   for (const [index, outcome] of (await admin.describeProducers(unstable)).entries()) {
     const range = unstable[index]!
     if (outcome.ok) {
+      if (storesProgress(range.source, range.partition))
+        for (const { producerId } of outcome.value) progressWriters.add(producerId)
       range.openTransactions = outcome.value
         .filter(({ startOffset }) => startOffset >= 0 && startOffset < range.endOffset)
         .map(({ producerId, startOffset }) => ({ producerId, firstOffset: startOffset }))
     } else if (!isUnsupported(outcome.failure)) range.failure = outcome.failure
   }
+  return progressWriters
 }
 
 async function describeTransactions(admin: Admin): Promise<Transactions> {

@@ -1,5 +1,11 @@
 import { ZERO_UUID } from '@samsa/base'
-import type { Acl, Admin, ConfigEntry, TopicDescription } from '@samsa/client'
+import {
+  type Acl,
+  type Admin,
+  type ConfigEntry,
+  RESTORE_CONFIGS,
+  type TopicDescription,
+} from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { BackupError } from '../errors.ts'
 import { type Configs, type Gap, INHERITED_KEYS } from '../format/manifest.ts'
@@ -13,9 +19,11 @@ const TOPICS_PER_REQUEST_MAX = 100
 /** The brokers own this topic, but do not report it as internal. */
 const REMOTE_METADATA_TOPIC = '__remote_log_metadata'
 
-type Selection = Pick<BackupOptions, 'topics' | 'excludedTopics'>
+const BEING_RESTORED = 'Its restore is unfinished. Finish the restore, or delete the topic.'
 
-export function isChosen({ topics, excludedTopics = [] }: Selection, name: string): boolean {
+type TopicFilter = Pick<BackupOptions, 'topics' | 'excludedTopics'>
+
+export function isChosen({ topics, excludedTopics = [] }: TopicFilter, name: string): boolean {
   if (name === REMOTE_METADATA_TOPIC || matchesAny(excludedTopics, name)) return false
   return name === SCHEMAS_TOPIC || matchesAny(orAll(topics), name)
 }
@@ -37,7 +45,7 @@ export function pickConfigs(
 /** Lists the chosen topics with their configs. */
 export async function readTopics(
   admin: Admin,
-  selection: Selection,
+  selection: TopicFilter,
   gaps: Gap[],
 ): Promise<SourceTopic[]> {
   const listed = (await admin.listTopics()).filter(
@@ -54,7 +62,9 @@ export async function readTopics(
     const outcomes = await admin.describeConfigs(some.map(({ name }) => ({ type: 'topic', name })))
     for (const [index, outcome] of outcomes.entries()) {
       const topic = some[index]!
-      if (outcome.ok) topics.push(toSourceTopic(topic, outcome.value))
+      if (outcome.ok && isBeingRestored(outcome.value))
+        gaps.push(unreadable('topics', `topic ${topic.name}`, BEING_RESTORED, topic.name))
+      else if (outcome.ok) topics.push(toSourceTopic(topic, outcome.value))
       else if (isUnauthorized(outcome.failure))
         gaps.push(unreadable('topics', `topic ${topic.name}`, outcome.failure, topic.name))
       else if (outcome.failure.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
@@ -63,6 +73,15 @@ export async function readTopics(
   }
   return topics
 }
+
+/** A backup of such a topic would have a part of its records, and the configs that lock it. */
+const isBeingRestored = (entries: readonly ConfigEntry[]): boolean =>
+  Object.entries(RESTORE_CONFIGS).every(([key, text]) =>
+    entries.some(
+      ({ name, value, source }) =>
+        name === key && value === text && source === 'DYNAMIC_TOPIC_CONFIG',
+    ),
+  )
 
 function toSourceTopic(
   { name, topicId, partitions }: TopicDescription,
@@ -87,7 +106,7 @@ function toSourceTopic(
  */
 export async function findHiddenTopics(
   admin: Admin,
-  selection: Selection,
+  selection: TopicFilter,
   acls: readonly Acl[],
   disappeared: readonly string[],
 ): Promise<Gap[]> {

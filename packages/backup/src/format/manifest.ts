@@ -25,12 +25,27 @@ export interface BackupSummary {
 
 export interface Manifest extends ClusterSettings {
   readonly summary: BackupSummary
+  readonly selection: Selection
   readonly topics: readonly TopicBackup[]
   readonly groups: readonly GroupBackup[]
   /** The producers whose last transaction may be in the backup only in part, by transactional ID if that is known. */
   readonly partialTransactions: readonly string[]
   readonly gaps: readonly Gap[]
 }
+
+/** The sorted options that limited a backup. All are empty for a whole cluster. */
+export interface Selection {
+  readonly topics: readonly string[]
+  readonly excludedTopics: readonly string[]
+  readonly groups: readonly string[]
+  readonly skipped: readonly OptionalPart[]
+}
+
+/** Returns the command's flags, which are the same for the same selection. */
+export const formatSelection = ({ topics, excludedTopics, groups, skipped }: Selection): string =>
+  Object.entries({ topic: topics, exclude: excludedTopics, group: groups, skip: skipped })
+    .flatMap(([flag, values]) => values.map((value) => `--${flag} ${value}`))
+    .join(' ')
 
 /** A list is null if it was skipped or could not be read. */
 export interface ClusterSettings {
@@ -58,7 +73,10 @@ export const INHERITED_KEYS: readonly string[] = [
   'cleanup.policy',
   'delete.retention.ms',
   'max.message.bytes',
+  'message.timestamp.after.max.ms',
+  'message.timestamp.before.max.ms',
   'message.timestamp.type',
+  'min.compaction.lag.ms',
   'retention.bytes',
   'retention.ms',
 ]
@@ -83,6 +101,8 @@ export interface Chain {
   readonly initialBytes: number | null
   /** Set until a backup has reported that this chain replaces one whose log was truncated. */
   readonly followsTruncation?: true
+  /** Set if the copy took longer than tombstones are kept, so that it may have a key that was deleted meanwhile. */
+  readonly mayLackTombstones?: true
 }
 
 export interface PartitionBackup extends Chain {
@@ -112,6 +132,8 @@ export type GroupOffset = readonly [partition: number, offset: number, metadata?
  * | `expired` | Records were deleted before any backup had them. |
  * | `truncated` | The cluster has lost records that the previous backup has. |
  * | `recreated` | The previous backup has another topic of this name. |
+ *
+ * A reader treats an unknown kind as `unreadable`.
  */
 export interface Gap {
   readonly kind: 'unreadable' | 'expired' | 'truncated' | 'recreated'

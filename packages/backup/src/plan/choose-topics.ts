@@ -157,7 +157,7 @@ async function takeAtTime(
     } else if (existed && (before === undefined || name !== SCHEMAS_TOPIC)) {
       chosen.set(name, { ...later, partitions })
       findings.addNote(
-        'No backup before that time has these topics, so they get no group offsets, and lack any records that were deleted before the next backup',
+        'No backup before that time has these topics, so groups read them from the start, and they lack any records that were deleted before the next backup',
         name,
       )
       if (before !== undefined)

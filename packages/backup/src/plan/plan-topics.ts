@@ -26,6 +26,8 @@ export interface PreparedTopic extends TopicToRestore {
   readonly chosen: ChosenTopic
   /** The topic's `retention.ms` in the backup, if the restore extends it. */
   readonly originalRetentionMs: number | null
+  /** Set unless the user has chosen the retention, or the topic deletes no records by their age. */
+  readonly expiry: { readonly oldestMs: number; readonly retentionMs: number } | undefined
 }
 
 const overridesOf = ({ options }: Pick<Choice, 'options'>, topic: NamedTopic): Configs =>
@@ -51,12 +53,10 @@ export async function prepareTopics(
       const { name, topic, partitions, keepsConfigs = false } = chosen
       const ageMs = options.client.clock.wallMs() - oldestMs
       const longerMs = retentionMs === undefined ? undefined : extendRetentionMs(retentionMs, ageMs)
-      const isExtended = longerMs !== undefined && !('retention.ms' in overridesOf(choice, chosen))
-      if (isExtended)
-        findings.addNote(
-          `retention.ms is raised to keep the oldest records for another day. Once consumers have caught up, run "samsa config alter --topic NAME retention.ms=${retentionMs}" for`,
-          name,
-        )
+      const mayExtend =
+        retentionMs !== undefined && !('retention.ms' in overridesOf(choice, chosen))
+      const isExtended = mayExtend && longerMs !== undefined
+      if (isExtended) findings.addNote(describeExtension(retentionMs), name)
       else if (longerMs !== undefined)
         findings.addNote('The given retention.ms deletes records soon after the restore in', name)
       addServiceNotes(topic, findings)
@@ -67,7 +67,8 @@ export async function prepareTopics(
         keepsConfigs,
         partitionCount: partitions.length,
         replicationFactor: isForDevelopment ? 1 : topic.replicationFactor,
-        originalRetentionMs: isExtended ? retentionMs! : null,
+        originalRetentionMs: isExtended ? retentionMs : null,
+        expiry: mayExtend ? { oldestMs, retentionMs: longerMs ?? retentionMs } : undefined,
         configs: {
           ...chooseConfigs(topic, defaults),
           ...(isExtended && { 'retention.ms': String(longerMs) }),
@@ -78,6 +79,25 @@ export async function prepareTopics(
       }
     },
   )
+}
+
+const describeExtension = (retentionMs: number): string =>
+  `retention.ms is raised to keep the oldest records for another day. Once consumers have caught up, run "samsa config alter --topic NAME retention.ms=${retentionMs}" for`
+
+/** Records age during a long restore. Returns new configs for the topics whose planned retention no longer keeps them. */
+export function extendRetentionAgain(
+  topics: readonly PreparedTopic[],
+  nowMs: number,
+  findings: Findings,
+): Map<string, Configs> {
+  const changes = new Map<string, Configs>()
+  for (const { name, expiry, originalRetentionMs } of topics) {
+    const longerMs = expiry && extendRetentionMs(expiry.retentionMs, nowMs - expiry.oldestMs)
+    if (longerMs === undefined) continue
+    changes.set(name, { 'retention.ms': String(longerMs) })
+    findings.addNote(describeExtension(originalRetentionMs ?? expiry!.retentionMs), name)
+  }
+  return changes
 }
 
 /** Lists each partition's objects, and reads the header of its first batch if the topic has a retention time. */

@@ -1,10 +1,16 @@
 import { formatCount, type Uuid } from '@samsa/base'
 import { type Admin, RESTORE_CONFIGS } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import { listNames } from '../create/gaps.ts'
+import { describeDoubts } from '../create/gaps.ts'
 import { SCHEMAS_TOPIC } from '../create/topic-roles.ts'
 import { BackupError } from '../errors.ts'
-import type { BackupSummary, Configs, Gap, GroupOffset, Manifest } from '../format/manifest.ts'
+import {
+  type BackupSummary,
+  type Configs,
+  formatSelection,
+  type Gap,
+  type Manifest,
+} from '../format/manifest.ts'
 import type { OffsetRange } from '../format/record-objects.ts'
 import { matchesAny } from '../name-patterns.ts'
 import {
@@ -17,6 +23,7 @@ import {
   type TargetState,
   type TargetTopic,
 } from '../restore/index.ts'
+import { chooseGroups } from './choose-groups.ts'
 import {
   type Choice,
   chooseSchemas,
@@ -35,8 +42,16 @@ import {
 import { Findings, formatTime } from './findings.ts'
 import { chooseBackups } from './history.ts'
 import { type BackupRestoreOptions, RESTORED_PARTS } from './options.ts'
-import { type NamedTopic, type PreparedTopic, prepareTopics } from './plan-topics.ts'
+import {
+  extendRetentionAgain,
+  type NamedTopic,
+  type PreparedTopic,
+  prepareTopics,
+} from './plan-topics.ts'
 import { readTopicDefaults } from './topic-configs.ts'
+
+/** With these gaps, a backup still has all that the cluster had at its time. */
+const GAPS_BETWEEN_BACKUPS: readonly Gap['kind'][] = ['expired', 'truncated', 'recreated']
 
 export interface PlannedTopic {
   /** The name in the target cluster. */
@@ -66,6 +81,7 @@ export interface BackupRestorePlan extends SettingsPlan {
   readonly damage: readonly string[]
   readonly options: BackupRestoreOptions
   readonly targets: RestoreTargets
+  readonly prepared: readonly PreparedTopic[]
   /** Also receives the damage that is found while the records are read. */
   readonly findings: Findings
 }
@@ -73,6 +89,8 @@ export interface BackupRestorePlan extends SettingsPlan {
 export interface BackupRestoreResult {
   /** The plan's damage, and the objects that turned out to be corrupt. */
   readonly damage: readonly string[]
+  /** What was not known when the plan was made. */
+  readonly notes: readonly string[]
 }
 
 /** Compares the store with the target cluster. It changes nothing. */
@@ -82,6 +100,11 @@ export async function planBackupRestore(options: BackupRestoreOptions): Promise<
   const choice = { ...(await chooseBackups(options, findings)), options, findings }
   const manifest = choice.base ?? choice.next!
   describePointInTime(choice)
+  const selection = formatSelection(manifest.selection)
+  if (selection !== '' && !options.topics?.length)
+    findings.warnings.add(
+      `Backup ${manifest.summary.id} is not of the whole cluster: it was made with ${selection}.`,
+    )
   const named = nameTopics(options, await chooseTopics(choice))
   const { clusterId, brokers } = await admin.describeCluster()
   named.push(...(await addSchemas(choice, named, clusterId)))
@@ -112,13 +135,14 @@ export async function planBackupRestore(options: BackupRestoreOptions): Promise<
     ...settings,
     backup: manifest.summary,
     topics: targets.topics.map((it) => describeTopic(byName.get(it.source.name)!, it)),
-    groups: restoresGroups ? chooseGroups(named.filter((it) => it.manifest !== choice.next)) : [],
+    groups: restoresGroups ? chooseGroups(named, choice.next) : [],
     usersWithoutPassword: await findUsersWithoutPassword(admin, users ?? []),
     notes: [...findings.notes, ...targets.notes],
     warnings: [...findings.warnings],
     damage: [...findings.damage].sort(),
     options,
     targets,
+    prepared,
     findings,
   }
 }
@@ -129,24 +153,28 @@ export async function restoreBackup(
   onProgress: (progress: RestoreProgress) => void = () => {},
 ): Promise<BackupRestoreResult> {
   const { targets, groups, damage } = plan
+  const late = new Findings()
   const { admin, client, acceptsDamage } = plan.options
   if (damage.length > 0 && !acceptsDamage)
     throw new BackupError(
       'BACKUP_DAMAGED',
       `Nothing was restored, because backup ${plan.backup.id} is incomplete. ${damage[0]} To restore the rest, run "samsa backup restore" with --accept-damage.`,
     )
-  await restoreTopics({
+  const { notes } = await restoreTopics({
     admin,
     client,
     targets,
     groups,
     onProgress,
     skipGroupsFlag: '--skip groups',
-    beforeOpening: () => restoreConfigsAndQuotas(admin, plan),
+    beforeOpening: async () => {
+      await restoreConfigsAndQuotas(admin, plan)
+      return extendRetentionAgain(plan.prepared, client.clock.wallMs(), late)
+    },
   })
   // Any earlier, an ACL could take away the user's permission to finish the topics.
   await restoreAcls(admin, plan.acls)
-  return { damage: [...plan.findings.damage].sort() }
+  return { damage: [...plan.findings.damage].sort(), notes: [...notes, ...late.notes] }
 }
 
 const isWhole = ({ topics = [], newName, namePrefix }: BackupRestoreOptions): boolean =>
@@ -243,44 +271,22 @@ function reportGaps(
       return false
     if (topic === undefined) return true
     if (manifest !== base && manifest !== next) return sources.get(topic) === manifest
-    return sources.has(topic) || isSelected(options, topic)
+    // If another backup stands in for this one, a warning has said so.
+    return sources.has(topic)
+      ? manifest.topics.some(({ name }) => name === topic)
+      : isSelected(options, topic)
   }
   for (const manifest of new Set([base, next, ...sources.values()])) {
     if (manifest === undefined) continue
     const { summary, gaps, partialTransactions } = manifest
     for (const gap of gaps.filter((it) => concerns(manifest, it)))
-      findings[gap.kind === 'unreadable' ? 'damage' : 'warnings'].add(
+      findings[GAPS_BETWEEN_BACKUPS.includes(gap.kind) ? 'warnings' : 'damage'].add(
         `Backup ${summary.id}: ${gap.message}`,
       )
-    if (partialTransactions.length > 0)
-      findings.warnings.add(
-        `Backup ${summary.id} may have only a part of the last transaction of these producers: ${listNames(partialTransactions)}.`,
-      )
+    const chosen = manifest.topics.filter(({ name }) => sources.get(name) === manifest)
+    for (const doubt of describeDoubts(summary.id, chosen, partialTransactions))
+      findings.warnings.add(doubt)
   }
-}
-
-/** Takes each topic's offsets from its own backup. An offset beyond that backup's end would skip the next one's records. */
-function chooseGroups(topics: readonly NamedTopic[]): GroupToRestore[] {
-  const groups = new Map<string, GroupToRestore>()
-  for (const [manifest, ofManifest] of Map.groupBy(topics, (it) => it.manifest)) {
-    const bySource = new Map(ofManifest.map((it) => [it.topic.name, it]))
-    for (const group of manifest.groups) {
-      const restored = group.topics.flatMap(({ name, offsets }) => {
-        const target = bySource.get(name)
-        if (target === undefined) return []
-        const limit = ([partition, offset, ...metadata]: GroupOffset): GroupOffset => {
-          const endOffset = target.topic.partitions[partition]?.endOffset ?? 0
-          const isExtended = (target.partitions[partition]?.endOffset ?? 0) > endOffset
-          return [partition, isExtended ? Math.min(offset, endOffset) : offset, ...metadata]
-        }
-        return [{ name: target.name, offsets: offsets.map(limit) }]
-      })
-      const key = `${group.type} ${group.groupId}`
-      if (restored.length > 0)
-        groups.set(key, { ...group, topics: [...(groups.get(key)?.topics ?? []), ...restored] })
-    }
-  }
-  return [...groups.values()]
 }
 
 function describeTopic(

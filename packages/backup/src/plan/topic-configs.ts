@@ -10,7 +10,10 @@ const brokerKeys: Configs = {
   'cleanup.policy': 'log.cleanup.policy',
   'delete.retention.ms': 'log.cleaner.delete.retention.ms',
   'max.message.bytes': 'message.max.bytes',
+  'message.timestamp.after.max.ms': 'log.message.timestamp.after.max.ms',
+  'message.timestamp.before.max.ms': 'log.message.timestamp.before.max.ms',
   'message.timestamp.type': 'log.message.timestamp.type',
+  'min.compaction.lag.ms': 'log.cleaner.min.compaction.lag.ms',
 }
 
 /** Reads the defaults of topic configs. The result is empty if the user may not describe the broker. */
@@ -48,6 +51,6 @@ export function retentionMsOf(topic: TopicBackup, overrides: Configs): number | 
 
 /** Returns a longer retention if the oldest record would otherwise expire before consumers can catch up. */
 export function extendRetentionMs(retentionMs: number, oldestAgeMs: number): number | undefined {
-  if (oldestAgeMs + Math.min(retentionMs / 2, DAY_MS) <= retentionMs) return undefined
+  if (oldestAgeMs + Math.min(retentionMs, DAY_MS) / 2 <= retentionMs) return undefined
   return Math.ceil((oldestAgeMs + DAY_MS) / HOUR_MS) * HOUR_MS
 }

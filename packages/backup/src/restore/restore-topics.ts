@@ -2,6 +2,7 @@
 import { forEachLimited } from '@samsa/base'
 import { BatchRestorer } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
+import type { Configs } from '../format/manifest.ts'
 import type { OffsetRange } from '../format/record-objects.ts'
 import { RestoreError, START_OVER, TopicSentences } from './errors.ts'
 import {
@@ -37,8 +38,11 @@ export interface Restore extends TargetCluster {
   /** How the command leaves out the groups, for error messages. */
   readonly skipGroupsFlag: string
   readonly onProgress?: ((progress: RestoreProgress) => void) | undefined
-  /** Runs after the records and offsets are written. If it fails, the restore can still be continued. */
-  readonly beforeOpening?: (() => Promise<void>) | undefined
+  /**
+   * Runs after the records and offsets are written, and returns last changes to the topics' configs. If it fails, the
+   * restore can still be continued.
+   */
+  readonly beforeOpening?: (() => Promise<ReadonlyMap<string, Configs> | void>) | undefined
 }
 
 type Plans = ReadonlyMap<string, readonly PartitionToRestore[]>
@@ -69,8 +73,12 @@ export async function restoreTopics(restore: Restore): Promise<{ readonly notes:
   const failures = await commitGroups(admin, groups, plans)
   requireGroups(failures, "The records are restored, but not these groups' offsets.")
   const notes = await findGroupsAhead(admin, plans)
-  await restore.beforeOpening?.()
-  for (const some of splitForRequests(topics))
+  const changes = await restore.beforeOpening?.()
+  const final = topics.map((it) => ({
+    ...it,
+    configs: { ...it.configs, ...changes?.get(it.source.name) },
+  }))
+  for (const some of splitForRequests(final))
     valuesOf(await admin.alterConfigs(some.map(buildOpening)))
   return { notes }
 }

@@ -59,7 +59,7 @@ const declared = {
   exclude: texts({ value: 'PATTERN', about: 'leave out these topics' }),
   group: texts({ value: 'PATTERN', about: 'back up only the offsets of these groups' }),
   skip: skipOption(OPTIONAL_PARTS),
-  full: flag({ about: 'copy all records again, not only the new ones' }),
+  full: flag({ about: 'copy all records again; omit it to continue an interrupted run' }),
   rate: rateOption,
   'transaction-wait': duration({
     value: 'DURATION',

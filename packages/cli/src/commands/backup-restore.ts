@@ -145,10 +145,13 @@ async function restore(
   const again = `run the command again with ${atMs === undefined ? `--backup ${plan.backup.id}` : `--at ${formatTime(atMs)}`}.`
   if (options.output === 'text') terminal.printMessage(`If the restore is interrupted, ${again}`)
   const progress = new Progress(terminal)
-  const { damage } = await restoreBackup(plan, ({ restoredOffsets, totalOffsets, isWaiting }) => {
-    const waiting = isWaiting ? '; waiting for uploads (see samsa status)' : ''
-    progress.update(() => `restored ${restoredOffsets} of ${totalOffsets} offsets${waiting}`)
-  })
+  const { damage, notes } = await restoreBackup(
+    plan,
+    ({ restoredOffsets, totalOffsets, isWaiting }) => {
+      const waiting = isWaiting ? '; waiting for uploads (see samsa status)' : ''
+      progress.update(() => `restored ${restoredOffsets} of ${totalOffsets} offsets${waiting}`)
+    },
+  )
     .finally(() => progress.clear())
     .catch((cause: unknown) => {
       if (!(cause instanceof BrokerError) || cause.code === 'BACKUP_REFUSED') throw cause
@@ -159,7 +162,8 @@ async function restore(
           : `To continue, ${again}`
       throw new CommandError(`${cause.message}\n${advice}`, { cause })
     })
-  const report = { ...buildRestoreReport(plan), damage }
+  const planned = buildRestoreReport(plan)
+  const report = { ...planned, damage, notes: [...planned.notes, ...notes] }
   const except = damage.length > 0 ? ', except for the damage above' : ''
   await show(
     terminal,
@@ -167,6 +171,6 @@ async function restore(
     backupRestoreShape,
     report,
     () =>
-      `${formatSentences('damage', damage, Infinity)}Restored ${describeContents(plan)}${except}.\n`,
+      `${formatSentences('note', notes)}${formatSentences('damage', damage, Infinity)}Restored ${describeContents(plan)}${except}.\n`,
   )
 }

@@ -1,0 +1,57 @@
+import type { GroupBackup, GroupOffset, Manifest } from '../format/manifest.ts'
+import type { GroupToRestore } from '../restore/index.ts'
+import type { NamedTopic } from './plan-topics.ts'
+
+/** A group's offsets, by the topic's name in the target cluster and by partition. */
+type Offsets = Map<string, Map<number, GroupOffset>>
+
+/**
+ * Takes each topic's offsets from its own backup. For a point in time, a group must not skip the records that the next
+ * backup adds. So it starts before them at the latest, also if it first commits in the next backup.
+ */
+export function chooseGroups(
+  topics: readonly NamedTopic[],
+  next: Manifest | undefined,
+): GroupToRestore[] {
+  const groups = new Map<string, Omit<GroupBackup, 'topics'> & { readonly offsets: Offsets }>()
+  const add = ({ groupId, type }: GroupBackup, target: NamedTopic, stored: GroupOffset): void => {
+    const group = groups.get(groupId) ?? { groupId, type, offsets: new Map() as Offsets }
+    const ofTopic = group.offsets.get(target.name) ?? new Map<number, GroupOffset>()
+    if (group.type !== type || ofTopic.has(stored[0])) return
+    groups.set(groupId, group)
+    group.offsets.set(target.name, ofTopic.set(stored[0], stored))
+  }
+  const addAll = (manifest: Manifest, targets: readonly NamedTopic[]): void => {
+    const bySource = new Map(targets.map((it) => [it.topic.name, it]))
+    for (const group of manifest.groups)
+      for (const { name, offsets } of group.topics) {
+        const target = bySource.get(name)
+        for (const stored of target === undefined ? [] : offsets) {
+          const addedAt = findFirstAdded(target!, stored[0], next)
+          if (addedAt !== undefined && stored[1] > addedAt)
+            add(group, target!, [stored[0], addedAt])
+          else if (addedAt !== undefined || manifest !== next) add(group, target!, stored)
+        }
+      }
+  }
+  for (const [manifest, targets] of Map.groupBy(topics, (it) => it.manifest))
+    if (manifest !== next) addAll(manifest, targets)
+  if (next !== undefined) addAll(next, topics)
+  return [...groups.values()].map(({ offsets, ...group }) => ({
+    ...group,
+    topics: [...offsets].map(([name, ofTopic]) => ({ name, offsets: [...ofTopic.values()] })),
+  }))
+}
+
+/** Returns the offset from which the next backup adds records to a partition, if it adds any. */
+function findFirstAdded(
+  target: NamedTopic,
+  partition: number,
+  next: Manifest | undefined,
+): number | undefined {
+  const restored = target.partitions[partition]
+  if (restored === undefined) return undefined
+  const own = target.manifest === next ? undefined : target.topic.partitions[partition]
+  const offset = own?.endOffset ?? restored.startOffset
+  return restored.endOffset > offset ? offset : undefined
+}
