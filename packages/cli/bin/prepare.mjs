@@ -100,7 +100,7 @@ function disablePretenuring() {
 /**
  * A scrape creates a burst of garbage, to which V8 would respond by growing the young generation to 128 MB and the
  * old one to four times its live size. An exporter that keeps both small needs half the memory. Loading the
- * schemas makes a registry's heap grow in the same way.
+ * schemas makes a registry's heap grow in the same way, and so do the responses that a backup reads.
  */
 function keepHeapSmall() {
   v8.setFlagsFromString('--semi-space-growth-factor=1')
@@ -148,7 +148,7 @@ export function prepare(needs = forSources) {
   loadBuiltinModules(isServer || command === 'dev')
   disableParallelScavenge()
   keepClassFieldsFast()
-  if (command === 'exporter' || isRegistry) keepHeapSmall()
+  if (command === 'exporter' || command === 'backup' || isRegistry) keepHeapSmall()
   if (command === 'bridge') collectGarbageEarly()
   if (command === 'dev' || command === 'mirror') collectYoungGenerationEarly()
   if (command === 'dev') disablePretenuring()

@@ -6,7 +6,7 @@ import {
   restoreBackup,
   writeManifest,
 } from '@samsa/backup'
-import { type Acl, Producer, valueOf } from '@samsa/client'
+import { type Acl, Consumer, Producer, valueOf } from '@samsa/client'
 import { listObjects } from '@samsa/object-store/core'
 import { expect, test } from 'vitest'
 import { BackupWorld, produce, readValues } from './world.ts'
@@ -390,4 +390,38 @@ test('a group that first commits after a point in time starts before the added r
     expect(groups).toEqual([
       { groupId: 'g', type: 'consumer', topics: [{ name: 'u', offsets: [[0, 1]] }] },
     ])
+  }))
+
+test('a rerun with a newer backup does not delete the records that the first run has rescued', () =>
+  new BackupWorld().run(async (world) => {
+    const { source } = world
+    const options = { topics: ['t'], newName: 'old' }
+    await create(world, 't', ['a', 'b', 'c'])
+    await createBackup({ ...world.backupOptions(), objectBytesMax: 1 })
+    await source.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 1 }])
+    const interrupted = restoreBackup(await plan(world, options, source), ({ restoredOffsets }) => {
+      if (restoredOffsets > 1) throw new Error('killed')
+    })
+    await expect(interrupted).rejects.toThrow('killed')
+    await backUp(world)
+    await expect(restore(world, options, source)).rejects.toThrow('Offsets 0 to 0 of old-0 differ')
+    expect(await readValues(source, 'old')).toEqual(['0:a', '1:b'])
+  }))
+
+test('a running group prevents the plan for its own topic, but not a copy under another name', () =>
+  new BackupWorld().run(async (world) => {
+    const { source } = world
+    for (const name of ['t', 'other']) await create(world, name, ['a'])
+    await source.admin.alterGroupOffsets('g', [{ topic: 't', partition: 0, offset: 1 }])
+    await backUp(world)
+    await source.admin.deleteTopic('t')
+    await using consumer = new Consumer({
+      ...source.options(),
+      groupId: 'g',
+      offsetReset: 'earliest',
+    })
+    consumer.subscribe(['other'])
+    await world.until('the member has joined', async () => (await consumer.poll(1000)).length > 0)
+    await expect(plan(world, { topics: ['t'] }, source)).rejects.toThrow('Group g: It has members')
+    expect((await restore(world, { topics: ['t'], newName: 'old' }, source)).groups).toEqual([])
   }))

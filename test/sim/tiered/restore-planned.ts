@@ -30,6 +30,8 @@ export async function restorePlanned(
     targets: await checkTargets({ admin, client }, [topic], overrides),
     groups: groupsToRestore(new Map([[name, plan]])),
     skipGroupsFlag: '--skip-groups',
+    mayRaiseStart: true,
+    keepsCommittedOffsets: true,
     onProgress: ({ restoredOffsets }) => onProgress?.(restoredOffsets),
   })
 }

@@ -74,7 +74,7 @@ export async function requireBackups(
 }
 
 export const describeNoBackups = (store: BackupStore): string =>
-  `There are no backups in ${describeStore(store)}. Name the folder or URL that "samsa backup create" was given.`
+  `There are no backups in ${describeStore(store)}. Name the folder or URL that "samsa backup create" was given, and let its first run finish.`
 
 /** Returns the size of the objects that a restore of each topic reads, by the topic's name. */
 export async function measureTopics(

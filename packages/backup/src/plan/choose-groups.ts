@@ -1,18 +1,44 @@
 import type { GroupBackup, GroupOffset, Manifest } from '../format/manifest.ts'
-import type { GroupToRestore } from '../restore/index.ts'
+import { checkGroups, requireGroups } from '../restore/group-offsets.ts'
+import type { GroupToRestore, RestoreTargets } from '../restore/index.ts'
+import type { Choice } from './choose-topics.ts'
 import type { NamedTopic } from './plan-topics.ts'
 
 /** A group's offsets, by the topic's name in the target cluster and by partition. */
 type Offsets = Map<string, Map<number, GroupOffset>>
 
+export const SKIP_GROUPS = '--skip groups'
+
+/** A group with members prevents a restore, unless the topics get new names, which the group does not read. */
+export async function planGroups(
+  { options, next, findings }: Choice,
+  topics: readonly NamedTopic[],
+  targets: RestoreTargets,
+): Promise<GroupToRestore[]> {
+  const groups = chooseGroups(topics, next)
+  const ranges = new Map(topics.map(({ name, partitions }) => [name, partitions]))
+  for (const { state, source } of targets.topics)
+    if (state === 'restored') ranges.delete(source.name)
+  const failures = await checkGroups(options.admin, groups, ranges)
+  if (topics.every(({ name, topic }) => name === topic.name)) {
+    requireGroups(failures, 'Nothing was changed.', SKIP_GROUPS)
+    return groups
+  }
+  for (const { groupId } of groups)
+    findings.addNote(
+      failures.has(groupId)
+        ? 'These groups are running or cannot be described, so they get no offsets for the new names'
+        : `These groups get offsets, and so show lag, for the new names too, unless you add ${SKIP_GROUPS}`,
+      groupId,
+    )
+  return groups.filter(({ groupId }) => !failures.has(groupId))
+}
+
 /**
  * Takes each topic's offsets from its own backup. For a point in time, a group must not skip the records that the next
  * backup adds. So it starts before them at the latest, also if it first commits in the next backup.
  */
-export function chooseGroups(
-  topics: readonly NamedTopic[],
-  next: Manifest | undefined,
-): GroupToRestore[] {
+function chooseGroups(topics: readonly NamedTopic[], next: Manifest | undefined): GroupToRestore[] {
   const groups = new Map<string, Omit<GroupBackup, 'topics'> & { readonly offsets: Offsets }>()
   const add = ({ groupId, type }: GroupBackup, target: NamedTopic, stored: GroupOffset): void => {
     const group = groups.get(groupId) ?? { groupId, type, offsets: new Map() as Offsets }

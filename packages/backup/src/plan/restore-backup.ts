@@ -23,7 +23,7 @@ import {
   type TargetState,
   type TargetTopic,
 } from '../restore/index.ts'
-import { chooseGroups } from './choose-groups.ts'
+import { planGroups, SKIP_GROUPS } from './choose-groups.ts'
 import {
   type Choice,
   chooseSchemas,
@@ -130,12 +130,13 @@ export async function planBackupRestore(options: BackupRestoreOptions): Promise<
       `${error.message}\nThe cluster lacks ${formatCount(settings.acls.length, 'ACL')} of the backup. To restore ACLs without topics, ${ONLY_SETTINGS}.`,
     )
   })
+  const groups = restoresGroups ? await planGroups(choice, named, targets) : []
   const byName = new Map(prepared.map((it) => [it.name, it]))
   return {
     ...settings,
     backup: manifest.summary,
     topics: targets.topics.map((it) => describeTopic(byName.get(it.source.name)!, it)),
-    groups: restoresGroups ? chooseGroups(named, choice.next) : [],
+    groups,
     usersWithoutPassword: await findUsersWithoutPassword(admin, users ?? []),
     notes: [...findings.notes, ...targets.notes],
     warnings: [...findings.warnings],
@@ -166,7 +167,7 @@ export async function restoreBackup(
     targets,
     groups,
     onProgress,
-    skipGroupsFlag: '--skip groups',
+    skipGroupsFlag: SKIP_GROUPS,
     beforeOpening: async () => {
       await restoreConfigsAndQuotas(admin, plan)
       return extendRetentionAgain(plan.prepared, client.clock.wallMs(), late)

@@ -178,7 +178,7 @@ function fitToExisting(check: Check, draft: Draft, existing: ExistingTopic): boo
   draft.state = existing.isLocked ? 'unfinished' : 'empty'
   if (draft.state === 'empty') {
     const note =
-      'The topic exists and is empty, so the restore uses it. Stop its clients until the restore has finished.'
+      'The topic exists and is empty, so the restore uses it, and replaces its configs. Stop its clients until the restore has finished.'
     check.notes.add(source.name, note)
   }
   if (!isTrue(existing.configs[TIERED])) {

@@ -141,7 +141,7 @@ export async function requireSameTopics(
 }
 
 export const HAS_RECORDS =
-  'The topic already exists and has been written to. If an earlier restore has finished, nothing is left to do. Otherwise choose another name with --as, or leave the topic out.'
+  'The topic already exists and has been written to. If a restore wrote it, that restore has finished. Otherwise restore beside it with --as. To replace it, stop all that writes to it, including Connect or a registry, save any records that you need, and delete it.'
 
 /** Returns why a restore cannot write to the topic, if so. */
 export function findConflict(

@@ -1,11 +1,12 @@
 /**
- * Restores the offsets of consumer groups and share groups. They replace what a group has for a restored partition,
+ * Restores the offsets of consumer groups and share groups. By default they replace what a group has for a restored partition,
  * because that can be from a deleted topic, and would then skip or repeat records.
  */
 import { forEachLimited, partitionNameOf, type TopicPartition } from '@samsa/base'
-import { type Admin, ClientError, type Outcome } from '@samsa/client'
+import { type Admin, ClientError, type Outcome, valueOf } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import type { OffsetRange } from '../format/record-objects.ts'
+import { RestoreError } from './errors.ts'
 import type { GroupToRestore } from './plan.ts'
 
 const PARALLEL_GROUPS = 8
@@ -18,12 +19,44 @@ interface OffsetToRestore extends TopicPartition {
   readonly metadata: string
 }
 
-/** Returns a sentence for each group whose offsets cannot be set now. */
+/** A sentence with the reason, by group ID. */
+type GroupFailures = ReadonlyMap<string, string>
+
+export function requireGroups(failures: GroupFailures, state: string, skipFlag: string): void {
+  if (failures.size === 0) return
+  const reasons = [...failures].map(([groupId, reason]) => `Group ${groupId}: ${reason}`).sort()
+  const advice = `${state} Stop the groups' members and run the restore again, or add ${skipFlag}.`
+  throw new RestoreError([...reasons, advice].join('\n'))
+}
+
+/** Leaves out the partitions for which a consumer group already has an offset. */
+export async function omitCommitted(
+  admin: Admin,
+  groups: readonly GroupToRestore[],
+): Promise<GroupToRestore[]> {
+  const outcomes = await admin.listGroupOffsets(groups.map(({ groupId }) => groupId))
+  return groups.map((group) => {
+    const outcome = outcomes.get(group.groupId)!
+    // `checkGroups` reports a missing ACL, together with the way out.
+    if (!outcome.ok && outcome.failure.errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED)
+      return group
+    const committed = new Set(valueOf(outcome).map(partitionNameOf))
+    const topics = group.topics.map(({ name, offsets }) => ({
+      name,
+      offsets: offsets.filter(
+        ([partition]) => !committed.has(partitionNameOf({ topic: name, partition })),
+      ),
+    }))
+    return { ...group, topics }
+  })
+}
+
+/** Returns the groups whose offsets cannot be set now. */
 export const checkGroups = (
   admin: Admin,
   groups: readonly GroupToRestore[],
   ranges: RestoredRanges,
-): Promise<string[]> =>
+): Promise<GroupFailures> =>
   listFailures(groups, ranges, async (group, offsets) => {
     const { groupId, type } = group
     const described: Outcome<{ readonly members: readonly unknown[] }> = (
@@ -40,12 +73,12 @@ export const checkGroups = (
     return 'It has members. Offsets can be set only without any, even if they read other topics.'
   })
 
-/** Returns a sentence for each group whose offsets were not set. */
+/** Returns the groups whose offsets were not set. */
 export const commitGroups = (
   admin: Admin,
   groups: readonly GroupToRestore[],
   ranges: RestoredRanges,
-): Promise<string[]> =>
+): Promise<GroupFailures> =>
   listFailures(groups, ranges, async (group, offsets) => {
     const outcomes = await (group.type === 'share'
       ? admin.alterShareGroupOffsets(group.groupId, offsets)
@@ -80,14 +113,14 @@ async function listFailures(
   groups: readonly GroupToRestore[],
   ranges: RestoredRanges,
   attempt: (group: GroupToRestore, offsets: OffsetToRestore[]) => Promise<string | undefined>,
-): Promise<string[]> {
-  const failures: string[] = []
+): Promise<GroupFailures> {
+  const failures = new Map<string, string>()
   await forEachLimited(groups, PARALLEL_GROUPS, async (group) => {
     const offsets = clampOffsets(group, ranges)
     const failure = offsets.length === 0 ? undefined : await attempt(group, offsets)
-    if (failure !== undefined) failures.push(`Group ${group.groupId}: ${failure}`)
+    if (failure !== undefined) failures.set(group.groupId, failure)
   })
-  return failures.sort()
+  return failures
 }
 
 /** Outside the range, a consumer would reset its offset, or skip the new records that reuse the offsets. */

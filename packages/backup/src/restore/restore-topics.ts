@@ -4,7 +4,7 @@ import { BatchRestorer } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import type { Configs } from '../format/manifest.ts'
 import type { OffsetRange } from '../format/record-objects.ts'
-import { RestoreError, START_OVER, TopicSentences } from './errors.ts'
+import { START_OVER, TopicSentences } from './errors.ts'
 import {
   readRanges,
   requireSameTopics,
@@ -12,7 +12,13 @@ import {
   untilKnown,
   valuesOf,
 } from './existing-topics.ts'
-import { checkGroups, commitGroups, findGroupsAhead } from './group-offsets.ts'
+import {
+  checkGroups,
+  commitGroups,
+  findGroupsAhead,
+  omitCommitted,
+  requireGroups,
+} from './group-offsets.ts'
 import type {
   GroupToRestore,
   PartitionToRestore,
@@ -37,6 +43,10 @@ export interface Restore extends TargetCluster {
   readonly groups: readonly GroupToRestore[]
   /** How the command leaves out the groups, for error messages. */
   readonly skipGroupsFlag: string
+  /** Whether to delete records that an earlier run restored, and that the source's retention has deleted since. */
+  readonly mayRaiseStart?: boolean
+  /** Whether an offset that a group has already committed takes precedence over the restored one. */
+  readonly keepsCommittedOffsets?: boolean
   readonly onProgress?: ((progress: RestoreProgress) => void) | undefined
   /**
    * Runs after the records and offsets are written, and returns last changes to the topics' configs. If it fails, the
@@ -48,15 +58,18 @@ export interface Restore extends TargetCluster {
 type Plans = ReadonlyMap<string, readonly PartitionToRestore[]>
 
 export async function restoreTopics(restore: Restore): Promise<{ readonly notes: string[] }> {
-  const { admin, client, groups, targets } = restore
+  const { admin, client, targets, mayRaiseStart = false } = restore
+  const groups = restore.keepsCommittedOffsets
+    ? await omitCommitted(admin, restore.groups)
+    : restore.groups
   const topics = targets.topics.filter(({ state }) => state !== 'restored')
   const plans = new Map<string, readonly PartitionToRestore[]>()
   for (const { source } of topics) plans.set(source.name, await source.partitions())
-  const requireGroups = (failures: readonly string[], state: string): void => {
-    const advice = `${state} Stop the groups' members and run the restore again, or add ${restore.skipGroupsFlag}.`
-    if (failures.length > 0) throw new RestoreError([...failures, advice].join('\n'))
-  }
-  requireGroups(await checkGroups(admin, groups, plans), 'Nothing was changed.')
+  requireGroups(
+    await checkGroups(admin, groups, plans),
+    'Nothing was changed.',
+    restore.skipGroupsFlag,
+  )
 
   using restorer = new BatchRestorer(client)
   const totalOffsets = [...plans.values()]
@@ -68,10 +81,18 @@ export async function restoreTopics(restore: Restore): Promise<{ readonly notes:
     restore.onProgress?.({ restoredOffsets, totalOffsets, isWaiting })
   }
   const { waitsForUploads } = targets
-  await writeTopics({ admin, client, restorer, waitsForUploads, onProgress }, topics, plans)
+  await writeTopics(
+    { admin, client, restorer, waitsForUploads, mayRaiseStart, onProgress },
+    topics,
+    plans,
+  )
 
   const failures = await commitGroups(admin, groups, plans)
-  requireGroups(failures, "The records are restored, but not these groups' offsets.")
+  requireGroups(
+    failures,
+    "The records are restored, but not these groups' offsets.",
+    restore.skipGroupsFlag,
+  )
   const notes = await findGroupsAhead(admin, plans)
   const changes = await restore.beforeOpening?.()
   const final = topics.map((it) => ({

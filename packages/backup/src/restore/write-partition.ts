@@ -40,6 +40,7 @@ export const createBuffers = (tools: BatchTools, topicBytesMax: number): WriteBu
 export interface WriteContext extends TargetCluster {
   readonly restorer: BatchRestorer
   readonly waitsForUploads: boolean
+  readonly mayRaiseStart: boolean
   /** Reports further restored offsets, and whether the partition is waiting for the brokers' uploads. */
   onProgress(addedOffsets: number, isWaiting: boolean): void
 }
@@ -190,9 +191,10 @@ export class PartitionWriter {
       if (hasRecords && range.startOffset <= this.#endOffset) break
       endOffset = range.startOffset
     }
-    // The restore deletes what is below its start, unless nothing has shown that these records are its own.
+    // The restore deletes what is below its start, so records there must be its own, and deleted in the source.
+    const mayDelete = hasRecords && this.#context.mayRaiseStart
     const below = intersect(log, { startOffset: 0, endOffset: plan.startOffset })
-    if (!hasRecords && (await compareRange(comparison, below, undefined)) === 'different')
+    if (!mayDelete && (await compareRange(comparison, below, undefined)) === 'different')
       throw differs(target, below)
     this.#endOffset = log.endOffset
   }

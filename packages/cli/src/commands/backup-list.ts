@@ -2,6 +2,7 @@ import {
   type BackupStore,
   describeNoBackups,
   describeStore,
+  formatSelection,
   listBackups,
   type ListedBackup,
   matchesAny,
@@ -22,6 +23,10 @@ import { type Cell, formatPairs, table } from '../frame/table.ts'
 
 const contentsShape = object('null without --backup', {
   clusterId: string('', 'MkU3OEVBNTcwNTJENDM2Qg'),
+  selection: string(
+    'the flags that limited the backup; empty for a whole cluster',
+    '--topic orders',
+  ),
   topics: list(
     '',
     object('', {
@@ -136,6 +141,7 @@ async function readContents(
   const sizes = await measureTopics(store, topics)
   const contents = {
     clusterId: summary.clusterId,
+    selection: formatSelection(manifest.selection),
     topics: topics.map(({ name, topicId, partitions }) => ({
       name,
       topicId,
@@ -191,6 +197,7 @@ function formatContents(contents: typeof contentsShape.example): string {
   const absent = 'not backed up'
   const pairs: [string, string][] = [
     ['cluster', clusterId],
+    ['selection', contents.selection || 'everything'],
     ['size', formatSize(topics.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0))],
     ['ACLs', String(aclCount ?? absent)],
     ['quotas', String(quotaCount ?? absent)],

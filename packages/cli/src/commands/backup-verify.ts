@@ -40,7 +40,7 @@ export const backupVerifyCommand: Command = command({
     ...outputOption,
   },
   notes:
-    'It needs no cluster, and only reads the store. Exits with 1 if a backup is damaged or has gaps.',
+    'It needs no cluster, and only reads the store. Exits with 1 if a backup is damaged, or the newest one checked has gaps.',
   examples: [{ line: 'samsa backup verify ./backups --all' }],
   json,
 
@@ -69,7 +69,10 @@ export const backupVerifyCommand: Command = command({
       () =>
         `${result.backups.map(formatBackup).join('')}${describeRead(result.objectCount, result.sizeBytes)}.\n${needsFull ? ADVICE : ''}`,
     )
-    return backups.some((it) => it.damageCount + it.gapCount > 0) ? ExitCode.failed : ExitCode.done
+    // The gaps of earlier backups were reported when they arose, and nothing can close them.
+    return backups.some((it) => it.damageCount > 0) || backups.at(-1)!.gapCount > 0
+      ? ExitCode.failed
+      : ExitCode.done
   },
 })
 

@@ -47,7 +47,7 @@ export const logRepairCommand: Command = command({
   json,
   notes: `Removes unreadable batches from the log, and accepts the loss of missing segments. The other batches keep their
 offsets, and consumers skip the gap. Lost transaction markers are written again; a transaction whose outcome is
-unknown is aborted. Indexes, leader epochs and producer state are rebuilt. Make a backup first.
+unknown is aborted. Indexes, leader epochs and producer state are rebuilt. Copy the directory first.
 
 Repair a partition only if no other broker has an intact copy. If another broker leads the partition, move the corrupt
 partition directory out of the log directory instead and start the node, which then replicates it from the leader.`,

@@ -203,6 +203,8 @@ async function restore(context: Context, stored: readonly StoredTopic[]): Promis
     targets,
     groups: groupsToRestore(plans),
     skipGroupsFlag: '--skip-groups',
+    mayRaiseStart: true,
+    keepsCommittedOffsets: true,
     onProgress({ restoredOffsets, totalOffsets, isWaiting }) {
       const waiting = isWaiting ? '; waiting for uploads (see samsa status)' : ''
       progress.update(() => `restored ${restoredOffsets} of ${totalOffsets} offsets${waiting}`)

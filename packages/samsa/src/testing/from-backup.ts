@@ -11,6 +11,7 @@ import type { TestSettings } from './settings.ts'
 /** Throws a `TypeError` if the option is invalid. */
 export function parseFrom(from: api.KafkaOptions['from']): BackupSource | undefined {
   if (from === undefined) return undefined
+  if (from instanceof URL) return parseFrom(from.href)
   const given: api.BackupOptions = typeof from === 'string' ? { store: from } : from
   rejectUnknownOptions('startKafka: from', given, ['store', 'backup', 'at', 'topics'])
   const { store, backup, topics = [] } = given
