@@ -27,8 +27,8 @@ export interface AppendOwner {
 }
 
 /**
- * The appends of one request, as columns with one row for each partition. The owner fills in a row and passes it to
- * `PartitionLog.enqueue`, and the log fills in its result.
+ * The appends of one request, as columns with one row for each partition, or for each restored batch. The owner fills in
+ * a row and passes it to `PartitionLog.enqueue`, and the log fills in its result.
  */
 export class AppendTable {
   readonly origin: AppendOrigin

@@ -50,7 +50,8 @@ const ADMIN_CLIENT_ID = '__admin_client'
  *   ISR, nothing is written and the error is NOT_ENOUGH_REPLICAS.
  * - If a partition is listed twice, only its last batch is appended.
  * - Errors include a message and the invalid records from v8, and the current leader from v10.
- * - A partition with Samsa's restore field (`restoredBatchTag`) also needs ALTER on the topic.
+ * - A partition with Samsa's restore field (`restoredBatchTag`) also needs ALTER on the topic. A request with one
+ *   topic and only such entries may repeat a partition, because each batch names its offset.
  * - The request waits for logs that this node, as their leader, is still opening.
  */
 export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
@@ -118,7 +119,9 @@ function serve(
 function topicsOf(request: ProduceRequest, context: NodeContext): ProduceRequestTopic[] {
   const { topicData } = request
   if (topicData.length === 0) return topicData
-  if (topicData.length === 1 && topicData[0]!.partitionData.length === 1) return topicData
+  const { partitionData } = topicData[0]!
+  if (topicData.length === 1 && (partitionData.length === 1 || partitionData.every(isRestored)))
+    return topicData
   const { replicas } = context.services
   const usesIds = context.version >= TOPIC_ID_VERSION
   const mayWrite = (topic: TopicResource): boolean => context.may('write', topic, 'never')
@@ -126,6 +129,11 @@ function topicsOf(request: ProduceRequest, context: NodeContext): ProduceRequest
     ? lastOfEach(topicData)
     : topicData
 }
+
+const isRestored = ({
+  unknownTaggedFields: fields,
+}: ProduceRequestTopic['partitionData'][number]): boolean =>
+  fields !== null && restoredBatchTag.decode(fields) !== undefined
 
 function addTopic(
   operation: ProduceOperation,

@@ -82,15 +82,11 @@ export class BatchRestorer {
   }
 
   /**
-   * Sends all batches at once, and waits for every response. It does not retry: after a `ClientError`, any of them
+   * Sends all batches in one request. It does not retry: after a `ClientError`, any of them
    * may be written. OFFSET_OUT_OF_RANGE means that the log did not end at a batch's base offset.
    */
   write(target: RestoreTarget, batches: readonly BatchToRestore[]): Promise<void> {
-    return this.#atLeader(target, async (connection) => {
-      const sent = batches.map((batch) => this.#send(connection, target, batch))
-      for (const result of await Promise.allSettled(sent))
-        if (result.status === 'rejected') throw result.reason
-    })
+    return this.#atLeader(target, (connection) => this.#send(connection, target, batches))
   }
 
   /** Reads back at least the batches from one offset up to another, including uncommitted ones. It does not retry. */
@@ -136,26 +132,30 @@ export class BatchRestorer {
   async #send(
     connection: ClientConnection,
     target: RestoreTarget,
-    batch: BatchToRestore,
+    batches: readonly BatchToRestore[],
   ): Promise<void> {
-    const data = produceRequestTopicPartition({
-      index: target.partition,
-      records: batch.bytes === null ? null : recordsOf(batch.bytes),
-      unknownTaggedFields: restoredBatchTag.encode(batch),
-    })
+    const partitionData = batches.map((batch) =>
+      produceRequestTopicPartition({
+        index: target.partition,
+        records: batch.bytes === null ? null : recordsOf(batch.bytes),
+        unknownTaggedFields: restoredBatchTag.encode(batch),
+      }),
+    )
     const request = produceRequest({
       acks: -1,
       timeoutMs: this.#cluster.settings.requestMsMax,
-      topicData: [produceRequestTopic({ topicId: target.topicId, partitionData: [data] })],
+      topicData: [produceRequestTopic({ topicId: target.topicId, partitionData })],
     })
     const version = connection.versionOf(produceApi, TOPIC_ID_VERSION)
     const { responses } = await connection.send(produceApi, version, request)
-    const result = responses[0]?.partitionResponses[0]
-    const what = `${describe(target)} at offset ${batch.baseOffset}`
-    if (result !== undefined && result.errorCode !== ErrorCode.NONE)
-      throw new RejectedError(what, result.errorCode, result.errorMessage)
-    if (result?.baseOffset !== batch.baseOffset)
+    for (const [index, { baseOffset }] of batches.entries()) {
+      const result = responses[0]?.partitionResponses[index]
+      if (result?.errorCode === ErrorCode.NONE && result.baseOffset === baseOffset) continue
+      const what = `${describe(target)} at offset ${baseOffset}`
+      if (result !== undefined && result.errorCode !== ErrorCode.NONE)
+        throw new RejectedError(what, result.errorCode, result.errorMessage)
       throw new ClientError('CLIENT_BAD_RESPONSE', `${what}: the broker did not keep the offset.`)
+    }
   }
 }
 
