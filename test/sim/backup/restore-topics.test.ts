@@ -91,7 +91,7 @@ test(
     }
     const topic = topicOf('t', batches, { configs, partitionCount: 2, replicationFactor: 3 })
     const beforeOpening = async () =>
-      expect(await configsOf(cluster, 't')).toMatchObject({ 'cleanup.policy': 'delete' })
+      void expect(await configsOf(cluster, 't')).toMatchObject({ 'cleanup.policy': 'delete' })
     const { states, notes } = await restore(cluster, [topic, { ...topic, name: 'u' }], {
       beforeOpening,
     })
@@ -154,7 +154,9 @@ test(
     expect((await restore(cluster, topics, { groups })).states).toEqual(['restored', 'unfinished'])
     expect(await cluster.consume('t')).toEqual(labels(0, 3, 'r'))
     expect(valueOf((await admin.listGroupOffsets(['g'])).get('g')!)).toMatchObject([{ offset: 3 }])
-    await expect(restore(cluster, topics)).rejects.toThrow(/^Topics t, u: .*nothing is left to do/)
+    await expect(restore(cluster, topics)).rejects.toThrow(
+      /^Topics t, u: .*that restore has finished/,
+    )
   }),
 )
 
