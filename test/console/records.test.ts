@@ -275,7 +275,7 @@ test("Produce encodes with the topic's schema by default, and warns of plain tex
   await page.getByRole('dialog').getByRole('button', { name: 'Produce', exact: true }).click()
   expect((await kafka.read('counts', { count: 2 }))[1]!.value).toHaveLength(6)
   await click(tab, 'Produce')
-  await page.getByText('encoded with the schema').waitFor()
+  await page.getByText('for the Avro schema').waitFor()
   await page.getByLabel('Value format').selectOption('text')
   await page.getByText("This topic's values have a schema").waitFor()
   await tab.check('produce-without-schema')

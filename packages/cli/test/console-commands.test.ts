@@ -37,6 +37,7 @@ function listSamples(topic: string, name: string): Samples {
     produceJson: [
       [topic, undefined, decoded],
       [topic, 0, raw],
+      [topic, 0, decoded, 'shop.Key', 'shop.Order'],
     ],
     produceCopy: [[topic, 'any']],
     consumeRecord: [[record]],

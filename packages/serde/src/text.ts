@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer'
 import { AsyncCache, type Awaitable, whenReady } from './async-cache.ts'
 import { BoundedCache } from './bounded-cache.ts'
+import { type ExampleOptions, findExample } from './examples/example.ts'
 import type { compileFilter } from './filter/record-filter.ts'
 import { type Json, JsonNumber, parseJson, stringifyJson } from './json.ts'
 import { CACHED_SCHEMAS_MAX, RegistryClient } from './registry/client.ts'
@@ -46,12 +47,20 @@ export interface EncoderRequest {
 
 export interface TextEncoder {
   readonly schemaId: number
+  readonly format: SchemaFormat
+  readonly recordName: string | undefined
+  /** The message types of a Protobuf schema, each of which a request can name. */
+  readonly messages: readonly string[]
   encode(json: string): Uint8Array
+  /** Returns JSON that `encode` accepts, or undefined if none was found. Its dates and times are `nowMs`. */
+  createExample(nowMs: number): string | undefined
 }
 
 type OnWarning = (warning: string) => void
 
 interface Codec {
+  readonly messages?: readonly string[]
+  buildExample(options: ExampleOptions, name: string | undefined): Json | undefined
   /** Returns the full name of the Avro record or Protobuf message, or the title of the JSON schema. */
   resolveName(name: string | undefined): string | undefined
   createEncoder(name: string | undefined): (json: string) => Uint8Array
@@ -105,7 +114,15 @@ export class TextSerde {
       throw new SerdeError('schema', `Schema ${chosen.id} is ${chosen.format}, not ${format}.`)
     const codec = await this.#compileOnce(chosen)
     const encode = codec.createEncoder(recordName)
-    return { schemaId: chosen.id, encode: (json) => frame(chosen.id, encode(json)) }
+    return {
+      schemaId: chosen.id,
+      format: chosen.format,
+      recordName: codec.resolveName(recordName),
+      messages: codec.messages ?? [],
+      encode: (json) => frame(chosen.id, encode(json)),
+      createExample: (nowMs) =>
+        findExample((options) => codec.buildExample(options, recordName), encode, nowMs),
+    }
   }
 
   findSubject(topic: string, part: 'key' | 'value'): string | undefined {
@@ -144,8 +161,10 @@ export class TextSerde {
   async #compile(source: SchemaSource): Promise<Codec> {
     if (source.format === 'AVRO') {
       const { AvroSchema, avroFromJson, avroToJson } = await import('./formats/avro.ts')
+      const { buildAvroExample } = await import('./examples/avro.ts')
       const schema = new AvroSchema(source)
       return {
+        buildExample: (options) => buildAvroExample(schema.root, options),
         resolveName: () => schema.recordName,
         createEncoder: () => (json) =>
           schema.encode(
@@ -162,6 +181,7 @@ export class TextSerde {
     }
     if (source.format === 'PROTOBUF') {
       const { ProtobufSchema, protobufFromJson } = await import('./formats/protobuf.ts')
+      const { buildProtobufExample } = await import('./examples/protobuf.ts')
       const schema = new ProtobufSchema(source, {
         countsMapEntries: this.#countsMapEntries,
         onAmbiguity: this.#onWarning,
@@ -172,6 +192,8 @@ export class TextSerde {
         throw new SerdeError('schema', `The Protobuf schema has no message ${name}.`)
       }
       return {
+        messages: schema.messageNames,
+        buildExample: (options, name) => buildProtobufExample(find(name), options),
         resolveName: (name) => find(name).fullName,
         createEncoder(name) {
           const message = find(name)
@@ -187,9 +209,15 @@ export class TextSerde {
         },
       }
     }
+    return this.#compileJson(source)
+  }
+
+  async #compileJson(source: SchemaSource): Promise<Codec> {
     const { JsonSchema } = await import('./formats/json-schema.ts')
+    const { buildJsonExample } = await import('./examples/json-schema.ts')
     const schema = new JsonSchema(source)
     return {
+      buildExample: (options) => buildJsonExample(schema.root, options),
       resolveName: () => schema.recordName,
       createEncoder: () => (json) => {
         const compact = compactJson(json)

@@ -17,7 +17,8 @@ import { listTransactions } from './transactions/list-transactions.ts'
 import { countRecords } from './records/count-records.ts'
 import { exportRecords } from './records/export-records.ts'
 import { draftRecord, getRecord } from './records/get-record.ts'
-import { findSubjects, produceRecord, resendRecord, routeRecord } from './records/produce-record.ts'
+import { produceRecord, resendRecord, routeRecord } from './records/produce-record.ts'
+import { createExample, findSubjects } from './records/produce-schemas.ts'
 import { readRecords } from './records/read-records.ts'
 import {
   getConnection,
@@ -45,6 +46,7 @@ export const operations: Operations<Omit<Contract, keyof SessionContract>> = {
   'records.get': getRecord,
   'records.draft': draftRecord,
   'records.subjects': findSubjects,
+  'records.example': createExample,
   'records.route': routeRecord,
   'records.produce': produceRecord,
   'records.resend': resendRecord,

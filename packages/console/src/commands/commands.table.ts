@@ -56,8 +56,22 @@ export const shownCommands = {
 
   produceLines: (topic: string, partition: number | undefined): Invocation =>
     invoke('produce', [topic], { '-p': partition }),
-  produceJson: (topic: string, partition: number | undefined, parts: SchemaParts): Invocation =>
-    withSchemas(invoke('produce', [topic], { '-f': 'json', '-p': partition }), parts),
+  produceJson: (
+    topic: string,
+    partition: number | undefined,
+    parts: SchemaParts,
+    keyMessage?: string,
+    valueMessage?: string,
+  ): Invocation =>
+    withSchemas(
+      invoke('produce', [topic], {
+        '-f': 'json',
+        '-p': partition,
+        '--key-message': keyMessage,
+        '--value-message': valueMessage,
+      }),
+      parts,
+    ),
   produceCopy: (topic: string, partition: number | 'any'): Invocation =>
     invoke('produce', [topic], { '-f': 'json', '-p': partition, '--timestamp': '@-0s' }),
   // With a count instead of an end, it would print the next record once compaction has removed this one.

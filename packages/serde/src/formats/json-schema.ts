@@ -43,9 +43,14 @@ export class JsonSchema {
     this.recordName = typeof title === 'string' ? title : undefined
   }
 
+  /** Throws `SerdeError` if the schema is invalid. */
+  get root(): SchemaNode {
+    return (this.#root ??= this.#load())
+  }
+
   /** Throws `SerdeError` unless the text is JSON that matches the schema. Numbers are compared with all digits. */
   validate(text: string): void {
-    const { all } = (this.#root ??= this.#load())
+    const { all } = this.root
     const rounded = translateErrors('record', 'Invalid JSON', () => JSON.parse(text) as Json)
     const violation = translateErrors('record', 'Cannot validate the value', () => {
       const value = LONG_NUMBER.test(text) ? parseJson(text) : rounded

@@ -71,6 +71,11 @@ export class ProtobufSchema {
       }
   }
 
+  /** The full names of the file's message types, with outer messages first. */
+  get messageNames(): readonly string[] {
+    return Array.from(this.#prefixes.keys(), ({ fullName }) => fullName)
+  }
+
   /** Finds a message type in the `.proto` file by its short or full name. Without a name, returns the first. */
   findMessage(name: string = this.recordName): MessageType | undefined {
     const all = [...this.#prefixes.keys()]

@@ -1,5 +1,6 @@
 export * from './decimal.ts'
 export * from './load.ts'
+export * from './sampler.ts'
 export * from './schema-node.ts'
 export * from './schema-pattern.ts'
 export * from './validator.ts'

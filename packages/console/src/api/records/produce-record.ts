@@ -1,7 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { Producer, type TopicDescription, UnconfirmedWriteError } from '@samsa/client'
 import { partitionForKey } from '@samsa/protocol'
-import { ignoreStatuses } from '@samsa/service/connect-api'
 import type { Operation, OperationContext } from '../frame/operation.ts'
 import { ProblemError } from '../frame/problem.ts'
 import {
@@ -15,7 +14,6 @@ import {
   type Shape,
   text,
 } from '../frame/shape.ts'
-import { openSubject } from '../services/registry-access.ts'
 import { findTopic, topicName } from '../topics/read-topic.ts'
 import { HEADERS_MAX, knownRecordFields, rejectMarker, withRecord } from './get-record.ts'
 import { SchemaCodec } from './schema-codec.ts'
@@ -37,10 +35,15 @@ import type {
 const RECORD_BYTES_MAX = 100 * 1024 * 1024
 const DELIVERY_MS_MAX = 15_000
 
+export const schemaFields: {
+  readonly schemaId: Shape<number | undefined>
+  readonly message: Shape<string | undefined>
+} = { schemaId: optional(integer(1, 2 ** 31 - 1)), message: optional(text(4096, 1)) }
+
 const payloadShape = object<Payload>({
   encoding: oneOf('text', 'base64', 'schema'),
   text: text(32 * 1024 * 1024),
-  schemaId: optional(integer(1, 2 ** 31 - 1)),
+  ...schemaFields,
 })
 
 /** Java's producer hashes every key with murmur2. librdkafka uses CRC-32, and treats an empty key as none. */
@@ -50,20 +53,6 @@ function routeKey(key: Uint8Array | null, partitionCount: number): KeyRoute {
     murmur2: key === null ? null : partitionForKey(key, partitionCount),
     crc32: key === null || key.length === 0 ? null : crc32(key) % partitionCount,
   }
-}
-
-export const findSubjects: Operation<RecordContract['records.subjects']> = {
-  kind: 'read',
-  uses: 'registry',
-  input: object<{ readonly topic: string }>({ topic: topicName }),
-  async run({ topic }, context) {
-    const hasSchema = async (part: string): Promise<boolean> => {
-      const send = await openSubject(context, `${topic}-${part}`)
-      return (await send('subjects', '/versions').catch(ignoreStatuses(404))) !== undefined
-    }
-    const [key, value] = await Promise.all([hasSchema('key'), hasSchema('value')])
-    return { key, value }
-  },
 }
 
 export const routeRecord: Operation<RecordContract['records.route']> = {

@@ -1,9 +1,9 @@
-import type { SerdeError, TextSerde } from '@samsa/serde/text'
+import type { SerdeError, TextEncoder, TextSerde } from '@samsa/serde/text'
 import type { OperationContext } from '../frame/operation.ts'
 import { ProblemError } from '../frame/problem.ts'
 import { openSubject, requireSchemaAccess } from '../services/registry-access.ts'
 import { NO_REGISTRY, type Part, SchemaDecoder, type SchemaLookup } from './schema-decoder.ts'
-import type { Payload } from './types.ts'
+import type { Payload, SchemaChoice } from './types.ts'
 
 function createSerdeSlot(): { serde?: TextSerde; close(): void } {
   return { close: () => {} }
@@ -14,7 +14,8 @@ async function openSerde({ config, kafka }: OperationContext): Promise<TextSerde
   if (config.urls.registry.length === 0) throw new ProblemError('invalid', NO_REGISTRY)
   const { TextSerde } = await import('@samsa/serde/text')
   return (kafka.own(createSerdeSlot).serde ??= new TextSerde(
-    config.services.registry.properties,
+    // A version that the user has just registered must apply at once.
+    [['latest.cache.ttl.sec', '0'], ...config.services.registry.properties],
     'plain',
   ))
 }
@@ -45,7 +46,7 @@ export class SchemaCodec extends SchemaDecoder {
   /** Rejects with `ProblemError` if the text is invalid in its encoding. */
   async encode(part: Part | 'headers', payload: Payload | null): Promise<Uint8Array | null> {
     if (payload === null) return null
-    const { encoding, schemaId, text } = payload
+    const { encoding, text } = payload
     const invalid = (problem: string) =>
       new ProblemError(
         'invalid',
@@ -62,19 +63,29 @@ export class SchemaCodec extends SchemaDecoder {
       throw invalid('is not valid Base64.')
     }
     if (part === 'headers') throw invalid('cannot have a schema.')
+    return this.withEncoder(part, payload, (encoder) => encoder.encode(text))
+  }
+
+  /** Rejects with `ProblemError` if the user may not see the schema, or if it cannot encode. */
+  async withEncoder<Value>(
+    part: Part,
+    { schemaId, message: recordName }: SchemaChoice,
+    use: (encoder: TextEncoder) => Value,
+  ): Promise<Value> {
     const topic = this.#topic
     try {
       const serde = await openSerde(this.#context)
       if (schemaId === undefined) await openSubject(this.#context, `${topic}-${part}`)
       else await requireSchemaAccess(this.#context, schemaId, serde.findSubject(topic, part) ?? '')
-      const encoder = await serde.createEncoder({ topic, part, format: undefined, schemaId })
-      return encoder.encode(text)
+      return use(
+        await serde.createEncoder({ topic, part, format: undefined, schemaId, recordName }),
+      )
     } catch (error) {
       if ((error as Error).name !== 'SerdeError') throw error
       const { kind, message } = error as SerdeError
       throw kind === 'unavailable'
         ? new ProblemError(kind, message)
-        : invalid(`cannot be encoded. ${message}`)
+        : new ProblemError('invalid', `The ${part} cannot be encoded. ${message}`, part)
     }
   }
 }

@@ -7,6 +7,7 @@ export interface RecordContract {
   'records.get': Read<GetInput, RecordView>
   'records.draft': Read<KnownRecord, RecordDraft>
   'records.subjects': Read<{ readonly topic: string }, TopicSubjects>
+  'records.example': Read<ExampleInput, SchemaExample>
   'records.route': Read<RouteInput, KeyRoute>
   'records.produce': Write<ProduceInput, RecordAddress>
   'records.resend': Write<ResendInput, RecordAddress>
@@ -159,11 +160,17 @@ export interface GetInput extends RecordAddress {
 }
 
 /** A key, a value or a part of a header to produce. */
-export interface Payload {
+export interface Payload extends SchemaChoice {
   readonly encoding: Content['encoding']
   readonly text: string
-  /** For `schema`. The default is the latest schema of the subject TOPIC-key or TOPIC-value. */
+}
+
+/** Applies to the encoding `schema`. */
+export interface SchemaChoice {
+  /** The default is the latest schema of the subject TOPIC-key or TOPIC-value. */
   readonly schemaId?: number | undefined
+  /** The default is the first message type of a Protobuf schema. */
+  readonly message?: string | undefined
 }
 
 export interface PayloadHeader {
@@ -189,8 +196,26 @@ export interface KeyRoute extends Readonly<Record<KeyHash, number | null>> {
   readonly partitionCount: number
 }
 
-/** Whether the registry has a schema for a topic's keys, and for its values. */
-export type TopicSubjects = Readonly<Record<'key' | 'value', boolean>>
+/** Whether the registry has the subjects TOPIC-key and TOPIC-value. */
+export interface TopicSubjects extends Readonly<Record<'key' | 'value', boolean>> {
+  /** For a topic without such subjects, the schema IDs of its newest records. */
+  readonly recentIds: Readonly<Record<'key' | 'value', number | undefined>>
+}
+
+export interface ExampleInput extends SchemaChoice {
+  readonly topic: string
+  readonly part: 'key' | 'value'
+}
+
+export interface SchemaExample {
+  readonly schemaId: number
+  readonly format: 'AVRO' | 'JSON' | 'PROTOBUF'
+  readonly recordName: string | undefined
+  /** The message types of a Protobuf schema. */
+  readonly messages: readonly string[]
+  /** JSON that the schema encodes, unless none was found. */
+  readonly text: string | undefined
+}
 
 export interface ProduceInput extends RecordDraft {
   readonly topic: string

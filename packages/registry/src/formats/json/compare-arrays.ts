@@ -4,6 +4,7 @@ import {
   type ConstraintOf,
   type Constraints,
   listTypes,
+  type Sampler,
   selectKind,
 } from '@samsa/serde/json-schema-parser'
 import {
@@ -14,7 +15,6 @@ import {
   explainSubschema,
   nestDifferences,
 } from './difference.ts'
-import type { Sampler } from './sampler.ts'
 
 export function compareItems(
   comparer: Comparer,

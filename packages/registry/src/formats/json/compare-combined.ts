@@ -5,6 +5,7 @@ import {
   type ConstraintOf,
   type Constraints,
   listTypes,
+  type Sampler,
   selectKind,
   VALUE_TYPES,
 } from '@samsa/serde/json-schema-parser'
@@ -17,7 +18,6 @@ import {
   explainSubschema,
   proposeAll,
 } from './difference.ts'
-import type { Sampler } from './sampler.ts'
 
 type Union = ConstraintOf<'union'>
 

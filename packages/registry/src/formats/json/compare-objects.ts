@@ -10,6 +10,7 @@ import {
   type Constraints,
   escapePointer,
   listTypes,
+  type Sampler,
   type SchemaNode,
   selectKind,
   shorten,
@@ -23,7 +24,6 @@ import {
   nestDifferences,
   proposeAll,
 } from './difference.ts'
-import type { Sampler } from './sampler.ts'
 
 type Properties = ConstraintOf<'properties'>
 

@@ -6,13 +6,13 @@ import {
   type Constraints,
   isMultipleOf,
   listTypes,
+  type Sampler,
   selectKind,
   shorten,
   VALUE_TYPES,
   type ValueType,
 } from '@samsa/serde/json-schema-parser'
 import { type Comparer, type Difference, explainKeyword } from './difference.ts'
-import type { Sampler } from './sampler.ts'
 
 function nameTypes(types: readonly ValueType[]): string[] {
   return types

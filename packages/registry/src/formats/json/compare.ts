@@ -9,6 +9,7 @@ import {
   type ConstraintOf,
   type Constraints,
   listTypes,
+  type Sampler,
   selectKind,
   targetOf,
   Validator,
@@ -48,7 +49,6 @@ import {
   DIFFERENCES_MAX,
   proposeAll,
 } from './difference.ts'
-import type { Sampler } from './sampler.ts'
 
 /** Two recursive schemas can be compared to a greater depth than either has. This limit protects the stack. */
 const COMPARISON_DEPTH_MAX = 3 * SCHEMA_DEPTH_MAX

@@ -1,8 +1,12 @@
 /** What the comparisons of all keywords share. */
 import type { Json } from '@samsa/serde'
-import { type Constraints, shorten, type Validator } from '@samsa/serde/json-schema-parser'
+import {
+  type Constraints,
+  type Sampler,
+  shorten,
+  type Validator,
+} from '@samsa/serde/json-schema-parser'
 import type { CompatibilityPolicy } from '../parsed-schema.ts'
-import type { Sampler } from './sampler.ts'
 
 /** The most differences that are reported. Through shared definitions, one change can occur at exponentially many paths. */
 export const DIFFERENCES_MAX = 50

@@ -2,6 +2,7 @@
 import { stringifyJson } from '@samsa/serde'
 import {
   loadJsonSchema,
+  Sampler,
   type SchemaNode,
   shorten,
   Validator,
@@ -17,7 +18,6 @@ import {
 } from '../parsed-schema.ts'
 import { SchemaComparer } from './compare.ts'
 import type { Difference } from './difference.ts'
-import { Sampler } from './sampler.ts'
 import { writeStoredText } from './stored-text.ts'
 import { writeTypeScript } from './to-typescript.ts'
 import { findAcceptedHarm } from './warnings.ts'

@@ -8,6 +8,7 @@ import {
   type Constraints,
   listBranches,
   listTypes,
+  Sampler,
   type SchemaNode,
   selectKind,
   shorten,
@@ -24,7 +25,6 @@ import {
   nestDifferences,
   proposeAll,
 } from './difference.ts'
-import { Sampler } from './sampler.ts'
 
 /** The search has steps of its own, so that a schema which passes the check never fails over its warnings. */
 const SEARCH_STEPS_MAX = 5_000_000

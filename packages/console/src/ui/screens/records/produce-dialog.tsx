@@ -26,8 +26,10 @@ import {
   type HeaderEntry,
   useDraft,
 } from './produce-draft.ts'
+import { SchemaHelp } from './produce-schema.tsx'
 
 const COMMAND_LENGTH_MAX = 1000
+const VALUE_ROWS_MAX = 12
 
 function entryOf(payload: Payload | null): Entry {
   return {
@@ -37,38 +39,39 @@ function entryOf(payload: Payload | null): Entry {
   }
 }
 
-function payloadOf({ format, text, schemaId }: Entry): Payload | null {
+function payloadOf({ format, text, schemaId, message }: Entry): Payload | null {
   return format === 'null'
     ? null
-    : { encoding: format, text, schemaId: format === 'schema' ? schemaId : undefined }
+    : { encoding: format, text, ...(format === 'schema' && { schemaId, message }) }
 }
 
 const EMPTY: Entry = { format: 'text', text: '', isDefault: true }
 
 /** Typing into a null field gives it the default format. */
 function withText(entry: Entry, text: string): Entry {
-  return { ...(entry.format === 'null' ? EMPTY : entry), text }
+  return { ...entry, ...(entry.format === 'null' && EMPTY), text }
 }
 
 /** The state of the key or the value, whose default format follows the topic's subject once that has loaded. */
-function useEntry(initial: Entry, hasSchema = false): readonly [Entry, (entry: Entry) => void] {
-  const [entry, setEntry] = useState(initial)
-  return [entry.isDefault && hasSchema ? { ...entry, format: 'schema' } : entry, setEntry]
+function useEntry(part: 'key' | 'value', initial: Entry, subjects: TopicSubjects | undefined) {
+  const [typed, onChange] = useState(initial)
+  const recentId = subjects?.recentIds[part]
+  const hasSchema = subjects?.[part] === true || recentId !== undefined
+  const entry: Entry = {
+    ...typed,
+    format: typed.isDefault && hasSchema ? 'schema' : typed.format,
+    schemaId: typed.schemaId ?? recentId,
+  }
+  const isGuess = recentId !== undefined && initial.schemaId === undefined
+  return { part, entry, hasSchema, isGuess, onChange }
 }
 
 function SchemaNotice({ subjects, draft }: { subjects: Query<TopicSubjects>; draft: RecordDraft }) {
-  const plain = (['key', 'value'] as const).filter((part) => draft[part]?.encoding === 'text')
-  if (plain.length > 0 && subjects.problem)
-    return (
-      <Notice tone="warning">
-        It is unknown whether this topic has a schema. {subjects.problem.message}
-      </Notice>
-    )
-  const part = plain.find((each) => subjects.data?.[each])
-  if (part === undefined) return null
+  const isPlain = draft.key?.encoding === 'text' || draft.value?.encoding === 'text'
+  if (!isPlain || !subjects.problem) return null
   return (
     <Notice tone="warning">
-      This topic's {part}s have a schema, and its consumers may fail on plain text.
+      It is unknown whether this topic has a schema. {subjects.problem.message}
     </Notice>
   )
 }
@@ -110,7 +113,6 @@ function shownText({ format, text }: Entry): string {
 
 function describeValue({ format, text }: Entry): string | undefined {
   if (format === 'null') return "A tombstone: compaction removes the key's earlier records."
-  if (format === 'schema') return 'JSON, which is encoded with the schema.'
   return format === 'text' && /^\s*[[{]/.test(text) && !findRoot(text)
     ? 'This is not valid JSON. It is sent as it is.'
     : undefined
@@ -130,13 +132,12 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
   const subjects = useQuery('records.subjects', hasSchemas ? { topic } : undefined, {
     isPreview: true,
   })
-  const [key, setKey] = useEntry(
-    restored?.key ?? entryOf(copy?.draft.key ?? null),
-    subjects.data?.key,
-  )
-  const [value, setValue] = useEntry(
-    restored?.value ?? (copy ? entryOf(copy.draft.value) : EMPTY),
-    subjects.data?.value,
+  const keyState = useEntry('key', restored?.key ?? entryOf(copy?.draft.key ?? null), subjects.data)
+  const firstValue = restored?.value ?? (copy ? entryOf(copy.draft.value) : EMPTY)
+  const valueState = useEntry('value', firstValue, subjects.data)
+  const [key, value] = [keyState.entry, valueState.entry]
+  const skipsSchema = [keyState, valueState].some(
+    (it) => it.hasSchema && it.entry.format === 'text',
   )
   const [headers, setHeaders] = useState<readonly HeaderEntry[]>(
     restored?.headers ??
@@ -150,6 +151,7 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
     { topic, key: key.format === 'schema' && !isJson(key.text) ? null : payloadOf(key) },
     { pollMs: 0, keepsPrevious: true },
   )
+  const keyError = route.problem?.field === 'key' ? route.problem.message : undefined
   const partition = /^\d/.test(choice) ? Number(choice) : (choice as KeyHash)
   const shownPartition = typeof partition === 'number' ? partition : route.data?.[partition]
   const draft = {
@@ -167,20 +169,17 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
     <FormDialog
       title={`Produce a record to ${topic}`}
       size="wide"
-      action="Produce"
+      action={skipsSchema ? 'Produce without the schema' : 'Produce'}
       command={formatProduce(topic, draft, shownPartition ?? undefined)}
       isReady={!hasSchemas || !subjects.isLoading}
       onSubmit={submit}
       onClose={onClose}
     >
       {restored && <p class="muted">This is your draft from before the session ended.</p>}
-      <KeyFields
-        entry={key}
-        error={route.problem?.field === 'key' ? route.problem.message : undefined}
-        hasSchemas={hasSchemas}
-        onChange={setKey}
-      />
-      <ValueFields value={value} hasSchemas={hasSchemas} onChange={setValue} />
+      <KeyFields {...keyState} error={keyError} hasSchemas={hasSchemas} />
+      <SchemaHelp {...keyState} topic={topic} />
+      <ValueFields value={value} hasSchemas={hasSchemas} onChange={valueState.onChange} />
+      <SchemaHelp {...valueState} topic={topic} />
       <SchemaNotice subjects={subjects} draft={draft} />
       <HeaderFields headers={headers} onChange={setHeaders} />
       <PartitionSelect
@@ -238,7 +237,7 @@ function ValueFields({
     <div class="produce-row">
       <TextArea
         label="Value"
-        rows={7}
+        rows={Math.max(7, value.text.split('\n', VALUE_ROWS_MAX).length)}
         value={shownText(value)}
         placeholder={value.format === 'null' ? 'Null' : 'Empty'}
         hint={describeValue(value)}
@@ -357,8 +356,10 @@ function formatProduce(
   partition: number | undefined,
 ): string | undefined {
   if (key?.schemaId !== undefined || value?.schemaId !== undefined) return undefined
-  const toJson = (payload: Payload | null) =>
-    payload && (payload.encoding === 'base64' ? { base64: payload.text } : payload.text)
+  const toJson = (payload: Payload | null) => {
+    if (payload?.encoding === 'schema') return payload.text.replaceAll(/\n\s*/g, '')
+    return payload && (payload.encoding === 'base64' ? { base64: payload.text } : payload.text)
+  }
   const line = JSON.stringify({
     key: toJson(key) ?? undefined,
     value: toJson(value),
@@ -371,7 +372,7 @@ function formatProduce(
   const parts = { key: key?.encoding === 'schema', value: value?.encoding === 'schema' }
   return joinPipeline(
     `printf '%s\\n' ${quoteWord(line)}`,
-    samsaCommand('produceJson', topic, partition, parts),
+    samsaCommand('produceJson', topic, partition, parts, key?.message, value?.message),
   )
 }
 

@@ -1,18 +1,17 @@
 /** Keeps the Produce form across a login that interrupts it. Only in memory, because a record may be confidential. */
 import { effect } from '@preact/signals'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { Payload } from '../../../api/records/types.ts'
+import type { Payload, SchemaChoice } from '../../../api/records/types.ts'
 import { access, hasSessionEnded } from '../../frame/api.ts'
 
 export type Format = Payload['encoding'] | 'null'
 
 /** A field keeps its text while its format is null. */
-export interface Entry {
+export interface Entry extends SchemaChoice {
   readonly format: Format
   readonly text: string
   /** Set while the user has chosen no format, so that the topic's schema applies if it has one. */
   readonly isDefault?: boolean
-  readonly schemaId?: number | undefined
 }
 
 export interface HeaderEntry {

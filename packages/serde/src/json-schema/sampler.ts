@@ -2,18 +2,18 @@
  * Proposes values for a schema, from which examples are chosen. A proposal follows the common keywords but may still be
  * invalid, so callers validate it.
  */
-import { type Json, narrowInteger, setMember } from '@samsa/serde'
+import { type Json, narrowInteger, setMember } from '../json.ts'
+import type { Decimal } from './decimal.ts'
 import {
   type Constraints,
-  type Decimal,
   listTypes,
   selectKind,
   type Target,
   toValueKey,
-  type Validator,
   type ValueType,
-} from '@samsa/serde/json-schema-parser'
-import { SCHEMA_DEPTH_MAX } from '../parsed-schema.ts'
+} from './schema-node.ts'
+import type { Validator } from './validator.ts'
+import { SCHEMA_DEPTH_MAX } from '../schema-limits.ts'
 import { samplePattern } from './sample-pattern.ts'
 
 /** The most characters, items or properties in one string, array or object of an example. */

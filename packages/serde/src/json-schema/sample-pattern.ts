@@ -1,5 +1,5 @@
-import { PATTERN_LENGTH_MAX, type SchemaPattern, tryRegExp } from '@samsa/serde/json-schema-parser'
-import type { StepBudget } from '../parsed-schema.ts'
+import { PATTERN_LENGTH_MAX, type SchemaPattern, tryRegExp } from './schema-pattern.ts'
+import type { StepBudget } from '../schema-limits.ts'
 
 const SAMPLE_LENGTH_MAX = 1000
 
