@@ -405,7 +405,7 @@ test("each ACL opens only its part of the registry and Connect, and a record can
 // This test destroys the fixture, so it comes last.
 test("a super user's every write succeeds with the same inputs, so only authorization has stopped the others", async () => {
   const rankOf = (name: string): number =>
-    ['topics.empty', 'groups.delete', 'topics.delete'].indexOf(name)
+    ['topics.empty', 'groups.deleteOffsets', 'groups.delete', 'topics.delete'].indexOf(name)
   const writes = Object.entries(operations)
     .filter(([, { kind }]) => kind === 'write')
     .sort(([one], [other]) => rankOf(one) - rankOf(other))

@@ -64,7 +64,7 @@ test('with one of three brokers down, every page appears, and the figures of an 
 
   await poll(async () => (await api.call('topics.list', {})).rows).toMatchObject([
     { name: 'safe', recordsMax: '6', offlinePartitions: 0, underReplicatedPartitions: 3 },
-    { name: 'single', recordsMax: null, offlinePartitions: 1 },
+    { name: 'single', recordsMax: null, sizeBytes: null, offlinePartitions: 1 },
   ])
   await poll(async () => (await api.call('cluster.status', {})).status).toMatchObject({
     voters: 3,
@@ -79,6 +79,7 @@ test('with one of three brokers down, every page appears, and the figures of an 
   expect(partitions.map(({ endOffset }) => endOffset)).toEqual([null, '2', '2'])
   expect(await api.call('groups.get', { groupId: 'readers' })).toMatchObject({
     lag: '5',
+    isLagMsPartial: true,
     isLagPartial: true,
   })
   expect((await api.call('groups.list', { sort: 'lag' })).total).toBe(1)

@@ -103,7 +103,6 @@ test('a group that has only a transaction marker left has no lag, and one with r
     ])
   await tab.page.goto(service.url)
   await tab.page.getByText('Group billing is 2 h behind and has no members.').waitFor()
-  await tab.check('overview-attention')
 })
 
 test('a reset commits exactly its preview, spares repartition topics, and rejects a stale preview', async () => {
@@ -140,7 +139,18 @@ test('a reset commits exactly its preview, spares repartition topics, and reject
   await page.getByText('Reset 2 offsets of app').waitFor()
   expect(await readOffsets('app')).toEqual([3, 3])
 
-  await page.getByRole('button', { name: 'Delete', exact: true }).click()
+  await page.getByRole('button', { name: 'Actions' }).click()
+  await page.getByRole('button', { name: "Delete a topic's offsets" }).click()
+  await page.getByLabel('Topic', { exact: true }).selectOption('words')
+  await page.getByLabel('Type “words” to confirm').fill('words')
+  await tab.check('group-delete-offsets')
+  await page.getByRole('button', { name: 'Delete the offsets' }).click()
+  await expect
+    .poll(async () => (await tab.readTable('Partitions')).map(([name]) => name))
+    .toEqual(['app-counts-repartition-0'])
+
+  await page.getByRole('button', { name: 'Actions' }).click()
+  await page.getByRole('button', { name: 'Delete group' }).click()
   await page.getByLabel('Type “app” to confirm').fill('app')
   await page.getByRole('button', { name: 'Delete the group' }).click()
   await page.getByText('Deleted group app').waitFor()
@@ -276,7 +286,8 @@ test('dead letters are sent back one at a time or all together, and each only on
     ],
   ])
   await tab.check('share-group')
-  await page.getByRole('button', { name: 'Delete' }).click()
+  await page.getByRole('button', { name: 'Actions' }).click()
+  await page.getByRole('button', { name: 'Delete group' }).click()
   await page.getByText(/runs every retained job again.*up to 6 jobs/).waitFor()
 })
 

@@ -18,8 +18,8 @@ test('the list of topics keeps its search and order in the URL, and reports a br
     (await tab.readTable('Topics')).map((cells) => [cells[0], cells[5]])
 
   await expect.poll(readCounts).toEqual([
-    ['customersCompacted', '≤ 1'],
-    ['orders', '≤ 3'],
+    ['customersCompacted', '1'],
+    ['orders', '3'],
     ['payments', '0'],
   ])
   await tab.check('topics')
@@ -28,8 +28,8 @@ test('the list of topics keeps its search and order in the URL, and reports a br
   await page.keyboard.press('/')
   await page.keyboard.type('ERS')
   const sorted = [
-    ['orders', '≤ 3'],
-    ['customersCompacted', '≤ 1'],
+    ['orders', '3'],
+    ['customersCompacted', '1'],
   ]
   await expect.poll(readCounts).toEqual(sorted)
   await page.reload()

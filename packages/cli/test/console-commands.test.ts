@@ -46,7 +46,7 @@ function listSamples(topic: string, name: string): Samples {
       [{ topic, includesHidden: false, partition: 0, fromOffset: '5' }, raw],
     ],
     consumeInGroup: [[topic]],
-    deleteGroup: [[name]],
+    deleteGroup: [[name], [name, topic]],
     resetGroup: [
       [{ ...group, to: 'earliest' }],
       [{ ...group, to: 'latest', topic }],

@@ -38,7 +38,11 @@ test('status warns of a share partition only after it has been at its lock limit
     oldest: { offset: 7, state: 'acquired', deliveryCount: 2, memberId: 'one', ageMs },
   })
   expect(listWarnings([at(0, 1000, true), at(1, 600_000, false)])).toEqual([])
-  expect(listWarnings([at(0, 40_000, true), at(1, 90_000, true)]).join('\n')).toMatch(
+  expect(
+    listWarnings([at(0, 40_000, true), at(1, 90_000, true)])
+      .map(({ text }) => text)
+      .join('\n'),
+  ).toMatch(
     /^share group workers .* jobs-1 and 1 more partition.*: offset 7 is held by member one .* 1m30s\. Run[^\n]*$/,
   )
 })

@@ -13,6 +13,7 @@ const topic = (name: string, leaderId = 1, inSyncReplicas = [1, 2]) => ({
   partitions: [0, 1].map((partition) => ({
     partition,
     leaderId,
+    offlineReplicas: [],
     replicas: [1, 2],
     inSyncReplicas,
   })),

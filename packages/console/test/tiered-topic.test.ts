@@ -5,10 +5,11 @@ import { getTopic } from '../src/api/topics/read-topic.ts'
 
 const ok = <Value>(value: Value) => ({ ok: true, value })
 
-function describe(name: string) {
+function describe(name: string, leaders = [1, 1]) {
   const partitions = [0, 1].map((partition) => ({
     partition,
-    leaderId: 1,
+    leaderId: leaders[partition],
+    offlineReplicas: [],
     replicas: [1, 2],
     inSyncReplicas: [1, 2],
   }))
@@ -46,4 +47,11 @@ test("a tiered topic has its leaders' remote sizes beside the size on disk", asy
 
 test('the metadata of tiered storage is a system topic', async () => {
   expect(await describe('__remote_log_metadata')).toMatchObject({ isSystem: true })
+})
+
+test('a topic with an offline partition has no sizes, because they would be partial', async () => {
+  expect(await describe('t', [1, -1])).toMatchObject({
+    sizeBytes: null,
+    tier: { remoteBytes: null, backlogBytes: null },
+  })
 })

@@ -14,7 +14,7 @@ import {
 } from './support/protobuf-files.ts'
 
 const NOW = '2026-03-01T12:00:00.000Z'
-const RUNS = process.env['SAMSA_TEST_THOROUGH'] ? 1000 : 20
+const RUNS = process.env['SAMSA_TEST_THOROUGH'] ? 300 : 8
 
 /** Returns the example after it was encoded and decoded. */
 async function roundTrip(

@@ -1,11 +1,11 @@
 import { escapeUnprintable, formatCount, type TopicPartition } from '@samsa/base'
-import type { Admin, Outcome } from '@samsa/client'
+import type { Admin } from '@samsa/client'
 import {
   findShareGroups,
   formatMissingGroup,
-  type GroupRef,
   listOffsetPartitions,
   predictShareDeletion,
+  runOffsetDeletion,
 } from '@samsa/client/checks'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { Failures, formatFailure } from '../admin/failures.ts'
@@ -179,23 +179,13 @@ async function deleteOffsets(
     const retainedRecords = isShare ? await warn(groupId, partitions) : null
     await confirm?.(`Delete ${deletedText(toDelete)}?`)
     const outcomes =
-      confirm === undefined ? [] : await sendDeletion(admin, { groupId, isShare }, partitions)
+      confirm === undefined ? [] : await runOffsetDeletion(admin, { groupId, isShare }, partitions)
     const rejected = outcomes.find((it) => !it.ok)
     if (rejected?.ok === false) {
       failures.add(formatFailure(`cannot delete ${deletedText(toDelete)}`, rejected.failure))
     } else deleted.push({ ...toDelete, retainedRecords })
   }
   return deleted
-}
-
-async function sendDeletion(
-  admin: Admin,
-  { groupId, isShare }: GroupRef,
-  partitions: readonly TopicPartition[],
-): Promise<readonly Outcome<void>[]> {
-  if (!isShare) return admin.deleteGroupOffsets(groupId, partitions)
-  const topics = [...new Set(partitions.map(({ topic }) => topic))]
-  return [...(await admin.deleteShareGroupOffsets(groupId, topics)).values()]
 }
 
 /** OffsetDelete cannot only validate, so a dry run looks at the members' assignments. */

@@ -165,7 +165,7 @@ async function fetchStatus(admin: Admin): Promise<Status> {
     clients: report.loads.clients,
     hangingTransactions: report.hangingTransactions.map((it) => keepDocumented(hangingShape, it)),
     problems,
-    warnings: await fetchWarnings(admin, report),
+    warnings: (await fetchWarnings(admin, report)).map(({ text }) => text),
   }
 }
 

@@ -45,3 +45,14 @@ export async function runOffsetReset(
     return success({ topic, partition, before: before < 0 ? null : before, offset: after })
   })
 }
+
+/** A share group loses its offsets in all partitions of the given partitions' topics. */
+export async function runOffsetDeletion(
+  admin: Admin,
+  { groupId, isShare }: GroupRef,
+  partitions: readonly TopicPartition[],
+): Promise<readonly Outcome<void>[]> {
+  if (!isShare) return admin.deleteGroupOffsets(groupId, partitions)
+  const topics = [...new Set(partitions.map(({ topic }) => topic))]
+  return [...(await admin.deleteShareGroupOffsets(groupId, topics)).values()]
+}

@@ -55,40 +55,72 @@ const failureTexts: Readonly<Record<HealthCheck, string>> = {
   quorum: 'no controller responds (a majority of the KRaft voters must be running)',
 }
 
+/** A problem or a warning, with what it concerns. */
+export interface Finding {
+  readonly kind: HealthCheck | 'brokers' | 'topics'
+  /** The node, topic or group, if there is only one. */
+  readonly name: string | number | undefined
+  readonly text: string
+}
+
+function about(kind: Finding['kind'], name: Finding['name'], text: string): Finding {
+  return { kind, name, text }
+}
+
+function aboutPartitions(partitions: readonly NamedPartition[], text: string): Finding {
+  const [topic, ...others] = new Set(partitions.map(({ name }) => name.replace(/-\d+$/, '')))
+  return about('topics', others.length === 0 ? topic : undefined, text)
+}
+
 /** Returns one sentence for each problem that `samsa status` reports; none if the cluster is healthy. */
 export function listProblems(report: HealthReport, nowMs: number): readonly string[] {
+  return findProblems(report, nowMs).map(({ text }) => text)
+}
+
+export function findProblems(report: HealthReport, nowMs: number): readonly Finding[] {
   const { cluster, failedChecks, groupFailures, logDirs, quorum } = report
   const alive = new Set(cluster.brokers.map(({ nodeId }) => nodeId))
+  const reported = [...metadataLossProblems(quorum?.leaderId, quorum), ...brokerProblems(logDirs)]
   return [
     ...truncationProblems(report.truncations),
-    ...report.offlineBrokers.map((nodeId) => `broker ${nodeId} is offline`),
-    ...(quorum?.degradedBrokers ?? []).map(
-      ({ brokerId, cause }) => `broker ${brokerId} is degraded: ${degradedTexts[cause]}`,
+    ...report.offlineBrokers.map((id) => about('brokers', id, `broker ${id} is offline`)),
+    ...(quorum?.degradedBrokers ?? []).map(({ brokerId, cause }) =>
+      about('brokers', brokerId, `broker ${brokerId} is degraded: ${degradedTexts[cause]}`),
     ),
     ...report.voters
       .filter(({ isAway }) => isAway)
-      .map(({ nodeId }) => `voter ${nodeId} of the KRaft quorum is offline`),
+      .map(({ nodeId }) =>
+        about('quorum', nodeId, `voter ${nodeId} of the KRaft quorum is offline`),
+      ),
     ...offlineProblems(report.withoutLeader, alive),
     ...underReplicatedProblems(report.underReplicated),
     // A combined node reports a loss of metadata both as the KRaft leader and as a broker.
-    ...new Set([...metadataLossProblems(quorum?.leaderId, quorum), ...brokerProblems(logDirs)]),
+    ...new Map(reported.map((it) => [it.text, it])).values(),
     // A broker's advice on lost records comes first, because an abort would prevent restoring them.
-    ...hangingProblems(report.hangingTransactions, nowMs),
-    ...report.directories.flatMap(directoryProblems),
-    ...deadLetterProblems(report.sharePartitions),
-    ...[...report.lostShareStates].map(([id, partitions]) => formatLostShareState(id, partitions)),
-    ...[...groupFailures].map(
-      ([id, error]) => `cannot fetch the offsets of group ${id}: ${shortReason(error)}`,
+    ...hangingProblems(report.hangingTransactions, nowMs).map((text) =>
+      about('transactions', undefined, text),
     ),
-    ...[...failedChecks].map(([check, error]) => `${failureTexts[check]}: ${shortReason(error)}`),
+    ...report.directories.flatMap((it) =>
+      directoryProblems(it).map((text) => about('brokers', it.nodeId, text)),
+    ),
+    ...deadLetterProblems(report.sharePartitions),
+    ...[...report.lostShareStates].map(([id, partitions]) =>
+      about('groups', id, formatLostShareState(id, partitions)),
+    ),
+    ...[...groupFailures].map(([id, error]) =>
+      about('groups', id, `cannot fetch the offsets of group ${id}: ${shortReason(error)}`),
+    ),
+    ...[...failedChecks].map(([check, error]) =>
+      about(check, undefined, `${failureTexts[check]}: ${shortReason(error)}`),
+    ),
   ]
 }
 
-/** Returns one sentence for each warning of `samsa status`: a problem that clients cause, and not one of the cluster. */
+/** Returns the warnings of `samsa status`: problems that clients cause, and not those of the cluster. */
 export async function fetchWarnings(
   admin: Admin,
   report: HealthReport,
-): Promise<readonly string[]> {
+): Promise<readonly Finding[]> {
   // Without a controller, further requests would wait behind the DescribeQuorum request.
   const shareGroups =
     report.quorum === undefined ? [] : report.groups.filter(({ type }) => type === 'share')
@@ -97,57 +129,69 @@ export async function fetchWarnings(
     shareGroups.map(({ groupId }) => groupId),
   ).catch(noWarningsOnFailure)
   const shortages = report.loads.shortages.map(({ nodeId, account }) =>
-    escapeUnprintable(
-      `broker ${nodeId} is short of memory for ${account}, and its log names the cause. ` +
-        'See "samsa docs sizing#a-node-is-short-of-memory"',
+    about(
+      'brokers',
+      nodeId,
+      escapeUnprintable(
+        `broker ${nodeId} is short of memory for ${account}, and its log names the cause. ` +
+          'See "samsa docs sizing#a-node-is-short-of-memory"',
+      ),
     ),
   )
   return [
     ...shortages,
-    ...unused,
-    ...warnOfUnreadyGroups(report.groups),
+    ...unused.map((text) => about('groups', undefined, text)),
+    ...report.groups.flatMap((group) =>
+      warnOfUnreadyGroups([group]).map((text) => about('groups', group.groupId, text)),
+    ),
     ...listWarnings(report.sharePartitions),
   ]
 }
 
-/** Returns one sentence for each share group that is stuck. Its members are the cause, so the cluster stays healthy. */
-export function listWarnings(sharePartitions: readonly ActiveSharePartition[]): readonly string[] {
+/** Returns one warning for each share group that is stuck. Its members are the cause, so the cluster stays healthy. */
+export function listWarnings(sharePartitions: readonly ActiveSharePartition[]): readonly Finding[] {
   const stuck = sharePartitions
     .filter((it) => isStuck(it) && it.deadLetterFailure === null)
     .sort((one, other) => other.oldest.ageMs - one.oldest.ageMs)
   return [...Map.groupBy(stuck, ({ groupId }) => groupId)].map(([groupId, [first, ...others]]) => {
     const more = others.length === 0 ? '' : ` and ${formatCount(others.length, 'more partition')}`
-    return escapeUnprintable(
+    const text = escapeUnprintable(
       `share group ${groupId} is at its limit of record locks in ${partitionNameOf(first!)}${more}, and gets no new records there: ` +
         `${describeOldestRecord(first!)} and has been the oldest for ${formatDuration(first!.oldest.ageMs)}. ` +
         `Run "samsa group describe ${groupId}"`,
     )
+    return about('groups', groupId, text)
   })
 }
 
 /** Reports one problem per share group whose dead letters cannot be written. */
-function deadLetterProblems(sharePartitions: readonly ActiveSharePartition[]): readonly string[] {
+function deadLetterProblems(sharePartitions: readonly ActiveSharePartition[]): readonly Finding[] {
   const failing = sharePartitions.filter(({ deadLetterFailure }) => deadLetterFailure !== null)
   return [...Map.groupBy(failing, ({ groupId }) => groupId)].map(([groupId, ofGroup]) => {
     const named = ofGroup.map((it) => ({
       name: `${partitionNameOf(it)} at offset ${it.oldest.offset}`,
     }))
     const reason = ofGroup[0]!.deadLetterFailure!.replace(/\.$/, '')
-    return escapeUnprintable(
+    const text = escapeUnprintable(
       `share group ${groupId} cannot write dead letters, which holds back ${formatPartitions(named, 'partition')}: ${reason}`,
     )
+    return about('groups', groupId, text)
   })
 }
 
 /** Lists the problems that the brokers report in their DescribeLogDirs responses. */
-function brokerProblems(logDirs: HealthReport['logDirs']): readonly string[] {
+function brokerProblems(logDirs: HealthReport['logDirs']): readonly Finding[] {
   return [...logDirs].flatMap(([nodeId, outcome]) => {
     if (!outcome.ok)
-      return `broker ${nodeId}: DescribeLogDirs failed: ${shortReason(outcome.failure)}`
+      return about(
+        'brokers',
+        nodeId,
+        `broker ${nodeId}: DescribeLogDirs failed: ${shortReason(outcome.failure)}`,
+      )
     const reported = outcome.value.flatMap((directory) => directory.problems ?? [])
     return [
       ...metadataLossProblems(nodeId, outcome.value[0]),
-      ...reported.map((problem) => `broker ${nodeId}: ${problem}`),
+      ...reported.map((problem) => about('brokers', nodeId, `broker ${nodeId}: ${problem}`)),
     ]
   })
 }
@@ -155,8 +199,10 @@ function brokerProblems(logDirs: HealthReport['logDirs']): readonly string[] {
 function metadataLossProblems(
   nodeId: number | undefined,
   reported: { readonly metadataLoss?: string } | undefined,
-): readonly string[] {
-  return reported?.metadataLoss === undefined ? [] : [`node ${nodeId}: ${reported.metadataLoss}`]
+): readonly Finding[] {
+  return reported?.metadataLoss === undefined
+    ? []
+    : [about('quorum', nodeId, `node ${nodeId}: ${reported.metadataLoss}`)]
 }
 
 /** Shortens an error for the status screen, which already lists offline nodes: omits addresses and retry details. */
@@ -166,12 +212,14 @@ function shortReason({ code, message }: BrokerError): string {
 }
 
 /** Groups partitions by their missing replicas, so that one offline broker is reported as one problem. */
-function underReplicatedProblems(underReplicated: readonly NamedPartition[]): readonly string[] {
+function underReplicatedProblems(underReplicated: readonly NamedPartition[]): readonly Finding[] {
   const led = underReplicated.filter(({ leaderId }) => leaderId >= 0)
   const byMissingReplicas = Map.groupBy(led, (partition) => missingReplicas(partition).join(', '))
-  return [...byMissingReplicas].map(
-    ([nodeIds, partitions]) =>
+  return [...byMissingReplicas].map(([nodeIds, partitions]) =>
+    aboutPartitions(
+      partitions,
       `${formatPartitions(partitions, 'under-replicated partition')}: the ISR is missing broker ${nodeIds}`,
+    ),
   )
 }
 
@@ -179,10 +227,13 @@ function underReplicatedProblems(underReplicated: readonly NamedPartition[]): re
 function offlineProblems(
   withoutLeader: readonly NamedPartition[],
   alive: ReadonlySet<number>,
-): readonly string[] {
+): readonly Finding[] {
   return [...Map.groupBy(withoutLeader, (partition) => offlineCause(partition, alive))].map(
     ([cause, partitions]) =>
-      `${formatPartitions(partitions, 'offline partition')} cannot be read or written: ${cause}`,
+      aboutPartitions(
+        partitions,
+        `${formatPartitions(partitions, 'offline partition')} cannot be read or written: ${cause}`,
+      ),
   )
 }
 
@@ -206,7 +257,7 @@ export function offlineCause(
 }
 
 /** Reports one problem per broker that truncated a log, with the details of its latest truncation. */
-function truncationProblems(truncations: readonly Truncation[]): readonly string[] {
+function truncationProblems(truncations: readonly Truncation[]): readonly Finding[] {
   return [...Map.groupBy(truncations, ({ nodeId }) => nodeId)].map(([nodeId, ofBroker]) => {
     const latest = ofBroker.reduce((one, other) => (other.timeMs > one.timeMs ? other : one))
     const { partition, firstOffset, endOffset, timeMs, path } = latest
@@ -218,9 +269,11 @@ function truncationProblems(truncations: readonly Truncation[]): readonly string
       path === ''
         ? 'The broker could not save a copy of the removed records; restarting it clears this problem'
         : `To read the removed records, run "samsa dump --records ${path}" on that broker; deleting the file clears this problem`
-    return (
+    return about(
+      'brokers',
+      nodeId,
       `broker ${nodeId} truncated offsets ${firstOffset} to ${endOffset - 1} of ${partition} at ` +
-      `${isoTime(timeMs)}, which may have been acknowledged${others}. ${advice}`
+        `${isoTime(timeMs)}, which may have been acknowledged${others}. ${advice}`,
     )
   })
 }

@@ -22,14 +22,22 @@ import { createExample, findSubjects } from './records/produce-schemas.ts'
 import { readRecords } from './records/read-records.ts'
 import {
   getConnection,
+  getHistory,
   getQuorum,
   getStatus,
   getTraffic,
   listBrokers,
   listClients,
 } from './cluster/cluster.ts'
+import { findFailedRecords } from './cluster/failed-records.ts'
 import { alterConfig, getConfigs } from './configs/configs.ts'
-import { deleteGroup, previewDeletion, previewReset, resetOffsets } from './groups/change-group.ts'
+import {
+  deleteGroup,
+  deleteOffsets,
+  previewDeletion,
+  previewReset,
+  resetOffsets,
+} from './groups/change-group.ts'
 import { listDeadLetters, readLetterValues } from './groups/list-dead-letters.ts'
 import { previewRedrive, redriveDeadLetters } from './groups/redrive.ts'
 import { getGroup } from './groups/get-group.ts'
@@ -66,6 +74,7 @@ export const operations: Operations<Omit<Contract, keyof SessionContract>> = {
   'groups.reset': resetOffsets,
   'groups.previewDelete': previewDeletion,
   'groups.delete': deleteGroup,
+  'groups.deleteOffsets': deleteOffsets,
   'deadLetters.list': listDeadLetters,
   'deadLetters.values': readLetterValues,
   'deadLetters.preview': previewRedrive,
@@ -80,6 +89,8 @@ export const operations: Operations<Omit<Contract, keyof SessionContract>> = {
   'jobs.discard': changeJobs('discard'),
   'cluster.status': getStatus,
   'cluster.traffic': getTraffic,
+  'cluster.history': getHistory,
+  'cluster.failedRecords': findFailedRecords,
   'cluster.brokers': listBrokers,
   'cluster.clients': listClients,
   'cluster.quorum': getQuorum,

@@ -100,7 +100,8 @@ export const shownCommands = {
   consumeInGroup: (topic: string): Invocation =>
     invoke('consume', [topic], { '--group': 'my-group' }),
 
-  deleteGroup: (groupId: string): Invocation => invoke('group delete', [groupId]),
+  deleteGroup: (groupId: string, topic?: string): Invocation =>
+    invoke('group delete', [groupId], { '--topic': topic }),
   /** Takes a time in ISO 8601. */
   resetGroup: ({ groupId, topic, partition, to, value }: ResetQuery): Invocation =>
     invoke('group reset', [groupId], {

@@ -23,6 +23,7 @@ const router = await import('../../src/ui/frame/router.ts')
 const { call, hasSessionEnded, session, setSession } = await import('../../src/ui/frame/api.ts')
 const { write } = await import('../../src/ui/frame/query.ts')
 const { trackRates } = await import('../../src/ui/components/rates.ts')
+const { trackGroup } = await import('../../src/ui/screens/groups/group-rates.ts')
 const { RecordFeed, ROWS_MAX } = await import('../../src/ui/screens/records/record-feed.ts')
 
 beforeEach(() => {
@@ -86,6 +87,34 @@ describe('a chart of rates', () => {
     expect(poll('exact', 10_000, 2n ** 60n)).toEqual([])
     expect(poll('exact', 10_500, 2n ** 60n + 1n)).toEqual([])
     expect(poll('exact', 12_000, 2n ** 60n + 3n)).toEqual([[12_000, 1.5]])
+  })
+
+  test('has no rate while its counter is unknown', () => {
+    poll('offline', 10_000, 1n)
+    expect(poll('offline', 11_000, 2n)).toHaveLength(1)
+    expect(trackRates('topics', 12_000, [['offline', null]])('offline')).toEqual([])
+  })
+
+  test('takes no offset reset for consumption, even if the group restarts between two polls', () => {
+    let sampledAtMs = 10_000
+    const consumed = (offsetSum: string, ...ids: string[]) => {
+      sampledAtMs += 1000
+      const members = ids.map((memberId) => ({ memberId }))
+      const group = {
+        groupId: 'g',
+        topics: [],
+        partitions: [],
+        endOffsetSum: '9000',
+        lag: '1',
+        members,
+        offsetSum,
+        sampledAtMs,
+      }
+      return trackGroup(group as never).consumed.map(([, rate]) => rate)
+    }
+    expect([consumed('0'), consumed('1000')]).toEqual([[], []])
+    expect([consumed('1000', 'a'), consumed('1005', 'a')]).toEqual([[], [5]])
+    expect([consumed('8000', 'b'), consumed('8007', 'b')]).toEqual([[], [7]])
   })
 
   test('begins again after the topic is recreated, after a long gap, and after a logout', () => {

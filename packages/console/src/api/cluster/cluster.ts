@@ -1,6 +1,6 @@
 import { addressText } from '@samsa/base'
 import { Admin, ClientError, type QuorumReplica } from '@samsa/client'
-import { fetchWarnings, listProblems } from '@samsa/client/checks'
+import { fetchWarnings, findProblems } from '@samsa/client/checks'
 import {
   describeVoters,
   fetchHealthReport,
@@ -15,12 +15,16 @@ import type { Empty } from '../frame/types.ts'
 import { CACHE_MS, type UserClients } from '../frame/user-clients.ts'
 import { normalizeGroupType } from '../groups/read-groups.ts'
 import { isInternal, listAllTopics } from '../topics/list-topics.ts'
-import { listOnline, sumEndOffsets } from '../topics/read-topic.ts'
+import { listOnline, readWriteHistory, sumEndOffsets } from '../topics/read-topic.ts'
 import type { BrokerRow, ClusterContract, ClusterStatus, QuorumRow } from './types.ts'
 
 /** As in `samsa status`: an unhealthy node may never respond, and that is itself the status. */
 const STATUS_MS_MAX = 5000
-const LAGGING_GROUPS_MAX = 20
+const RUNNING_GROUPS_MAX = 50
+const STOPPED_GROUPS_MAX = 20
+const HISTORY_MS = 15 * 60_000
+/** A history takes up to 3,000 lookups by timestamp, so a user's tabs share it. */
+const HISTORY_CACHE_MS = 10_000
 const BOOTSTRAP_BROKERS_MAX = 3
 
 const noInput = object<Empty>({})
@@ -51,10 +55,17 @@ export const getStatus: Operation<ClusterContract['cluster.status']> = {
 async function readStatus(admin: Admin, nowMs: number): Promise<ClusterStatus> {
   const report = await fetchHealthReport(admin, nowMs)
   const topics = report.topics.filter((topic) => !isInternal(topic))
+  const [problems, warnings] = [findProblems(report, nowMs), await fetchWarnings(admin, report)]
+  // The lag of an abandoned group only grows, so such groups would crowd out the running ones.
+  const { running = [], stopped = [] } = Object.groupBy(
+    report.groups.filter(({ lag }) => lag > 0),
+    ({ state }) => (state === 'Empty' ? 'stopped' : 'running'),
+  )
   return {
     clusterId: report.cluster.clusterId,
-    problems: listProblems(report, nowMs),
-    warnings: await fetchWarnings(admin, report),
+    problems: problems.map(({ text }) => text),
+    warnings: warnings.map(({ text }) => text),
+    subjects: Object.fromEntries([...problems, ...warnings].map(({ text, ...it }) => [text, it])),
     controllerId: report.controllerId,
     voters: report.voters.length,
     onlineVoters: report.voters.filter(({ isAway }) => !isAway).length,
@@ -62,15 +73,15 @@ async function readStatus(admin: Admin, nowMs: number): Promise<ClusterStatus> {
     topics: topics.length,
     partitions: topics.reduce((sum, { partitions }) => sum + partitions.length, 0),
     groups: report.groups.length,
-    laggingGroups: report.groups
-      .filter(({ lag }) => lag > 0)
-      .slice(0, LAGGING_GROUPS_MAX)
-      .map(({ groupId, type, state }) => ({
-        groupId,
-        type: normalizeGroupType(type),
-        state,
-        protocolType: '',
-      })),
+    laggingGroups: [
+      ...running.slice(0, RUNNING_GROUPS_MAX),
+      ...stopped.slice(0, STOPPED_GROUPS_MAX),
+    ].map(({ groupId, type, state }) => ({
+      groupId,
+      type: normalizeGroupType(type),
+      state,
+      protocolType: '',
+    })),
   }
 }
 
@@ -86,6 +97,16 @@ export const getTraffic: Operation<ClusterContract['cluster.traffic']> = {
     const endOffsetSum = online.length < partitions ? null : await sumEndOffsets(context, online)
     return { endOffsetSum, partitions, sampledAtMs }
   },
+}
+
+export const getHistory: Operation<ClusterContract['cluster.history']> = {
+  kind: 'read',
+  input: noInput,
+  run: (_, context) =>
+    context.kafka.cached('write history', HISTORY_CACHE_MS, async () => {
+      const topics = (await listAllTopics(context.kafka)).filter((topic) => !isInternal(topic))
+      return readWriteHistory(context, topics, HISTORY_MS)
+    }),
 }
 
 export const listBrokers: Operation<ClusterContract['cluster.brokers']> = {

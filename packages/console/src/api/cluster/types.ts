@@ -1,10 +1,15 @@
 import type { Empty, Int64Text, Read } from '../frame/types.ts'
 import type { GroupRow } from '../groups/types.ts'
+import type { QueueName } from '../queues/types.ts'
+import type { WriteHistory } from '../topics/types.ts'
 
 export interface ClusterContract {
   /** `status` is null if the user may not describe the cluster. */
   'cluster.status': Read<Empty, { readonly status: ClusterStatus | null }>
   'cluster.traffic': Read<Empty, ClusterTraffic>
+  /** The last 15 minutes, without internal topics. */
+  'cluster.history': Read<Empty, WriteHistory>
+  'cluster.failedRecords': Read<Empty, FailedRecords>
   'cluster.brokers': Read<Empty, { readonly rows: readonly BrokerRow[] }>
   'cluster.clients': Read<Empty, { readonly rows: readonly ClientRow[] }>
   'cluster.quorum': Read<Empty, Quorum>
@@ -16,6 +21,8 @@ export interface ClusterStatus {
   readonly clusterId: string
   readonly problems: readonly string[]
   readonly warnings: readonly string[]
+  /** What each problem and warning concerns, by its text. */
+  readonly subjects: Readonly<Record<string, ProblemSubject>>
   /** Null if no controller responds. */
   readonly controllerId: number | null
   /** 0 in a cluster with ZooKeeper. */
@@ -26,8 +33,30 @@ export interface ClusterStatus {
   readonly topics: number
   readonly partitions: number
   readonly groups: number
-  /** The groups whose offsets are furthest from the end, which markers alone can cause. */
+  /** The groups with and without members whose offsets are furthest from the end, which markers alone can cause. */
   readonly laggingGroups: readonly GroupRow[]
+}
+
+export interface ProblemSubject {
+  readonly kind: 'brokers' | 'topics' | 'groups' | 'quorum' | 'transactions'
+  /** Undefined if several are concerned. */
+  readonly name: string | number | undefined
+}
+
+/** Each list begins with the highest count. */
+export interface FailedRecords {
+  readonly queues: readonly (QueueName & { readonly count: number })[]
+  /** The dead letters of share groups, without those that are known to be redriven. */
+  readonly groups: readonly {
+    readonly groupId: string
+    readonly topic: string | null
+    readonly count: number
+    readonly isPartial: boolean
+  }[]
+  /** The last 24 hours' offsets in other topics that are named like dead-letter topics. */
+  readonly topics: readonly { readonly topic: string; readonly count: number }[]
+  /** Whether a share group or a queue was not checked. */
+  readonly isPartial: boolean
 }
 
 export interface ClusterTraffic {

@@ -6,6 +6,7 @@ import {
   type OffsetMove,
   predictShareDeletion,
   protectRepartitionTopics,
+  runOffsetDeletion,
   runOffsetReset,
 } from '@samsa/client/checks'
 import type { Operation, OperationContext } from '../frame/operation.ts'
@@ -14,7 +15,15 @@ import { int64, integer, list, nullable, object, oneOf, optional } from '../fram
 import { parseOffset, PARTITIONS_MAX } from '../topics/change-topic.ts'
 import { findTopic, topicName } from '../topics/read-topic.ts'
 import { findGroup, groupIdShape, selectAdmin } from './read-groups.ts'
-import type { GroupContract, GroupName, ResetInput, ResetMove, ResetQuery } from './types.ts'
+import type {
+  DeletionQuery,
+  GroupContract,
+  GroupName,
+  GroupTopic,
+  ResetInput,
+  ResetMove,
+  ResetQuery,
+} from './types.ts'
 
 export const previewReset: Operation<GroupContract['groups.previewReset']> = {
   kind: 'read',
@@ -101,11 +110,13 @@ export const resetOffsets: Operation<GroupContract['groups.reset']> = {
 
 export const previewDeletion: Operation<GroupContract['groups.previewDelete']> = {
   kind: 'read',
-  input: object<GroupName>({ groupId: groupIdShape }),
-  async run({ groupId }, context) {
+  input: object<DeletionQuery>({ groupId: groupIdShape, topic: optional(topicName) }),
+  async run({ groupId, topic }, context) {
     const { admin, group } = await openGroup(context, groupId)
     if (!group.isShare) return { warning: null }
-    const partitions = valueOf(await listOffsetPartitions(admin, group))
+    const partitions = valueOf(await listOffsetPartitions(admin, group)).filter(
+      (it) => topic === undefined || it.topic === topic,
+    )
     return { warning: (await predictShareDeletion(admin, groupId, partitions)).warning ?? null }
   },
 }
@@ -116,6 +127,21 @@ export const deleteGroup: Operation<GroupContract['groups.delete']> = {
   async run({ groupId }, context) {
     const { type } = await findGroup(context, groupId)
     valueOf((await selectAdmin(context, type).deleteGroups([groupId])).get(groupId)!)
+    return {}
+  },
+}
+
+export const deleteOffsets: Operation<GroupContract['groups.deleteOffsets']> = {
+  kind: 'write',
+  input: object<GroupTopic>({ groupId: groupIdShape, topic: topicName }),
+  async run({ groupId, topic }, context) {
+    const { admin, group } = await openGroup(context, groupId)
+    const partitions = valueOf(await listOffsetPartitions(admin, group)).filter(
+      (it) => it.topic === topic,
+    )
+    if (partitions.length === 0)
+      throw new ProblemError('notFound', `Group ${groupId} has no offsets for topic ${topic}.`)
+    for (const outcome of await runOffsetDeletion(admin, group, partitions)) valueOf(outcome)
     return {}
   },
 }

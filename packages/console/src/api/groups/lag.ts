@@ -232,7 +232,8 @@ export function sumLag(
   const lagMs = ages.reduce((most, each) => Math.max(most, each), 0)
   // A partition that has never had a record has no offset either, and adds nothing.
   const counted = partitions.filter((it) => it.lag !== null || it.endOffset !== '0').length
-  const isLagMsPartial = ages.length < lags.length
+  const isLagMsPartial =
+    ages.length < lags.length || partitions.some((it) => it.lag === null && it.endOffset === null)
   return {
     groupId,
     memberCount: members?.length ?? null,

@@ -7,8 +7,9 @@ export interface GroupContract {
   'groups.get': Read<GroupName, GroupDetails>
   'groups.previewReset': Read<ResetQuery, ResetPlan>
   'groups.reset': Write<ResetInput, Empty>
-  'groups.previewDelete': Read<GroupName, { readonly warning: string | null }>
+  'groups.previewDelete': Read<DeletionQuery, { readonly warning: string | null }>
   'groups.delete': Write<GroupName, Empty>
+  'groups.deleteOffsets': Write<GroupTopic, Empty>
   'deadLetters.list': Read<GroupName, DeadLetterList>
   'deadLetters.values': Read<ValuesInput, { readonly rows: readonly LetterValue[] }>
   'deadLetters.preview': Read<RedriveQuery, RedrivePlan>
@@ -17,6 +18,15 @@ export interface GroupContract {
 
 export interface GroupName {
   readonly groupId: string
+}
+
+export interface GroupTopic extends GroupName {
+  readonly topic: string
+}
+
+export interface DeletionQuery extends GroupName {
+  /** Without a topic, the whole group is deleted. */
+  readonly topic?: string | undefined
 }
 
 export type GroupColumn = 'name' | 'type' | 'state' | 'lag'

@@ -60,7 +60,9 @@ function measureDisks(
   const replicas = directories.flatMap((directory) => directory.replicas)
   return {
     sizeBytes:
-      directories.length === 0 ? null : replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+      directories.length === 0 || directories.some(({ errorCode }) => errorCode !== 0)
+        ? null
+        : replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
     diskUsage: usages.length === 0 ? null : Math.max(...usages),
   }
 }

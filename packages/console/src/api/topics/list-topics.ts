@@ -5,7 +5,7 @@ import { orUnknown } from '../frame/or-unknown.ts'
 import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
 import { boolean, object, optional } from '../frame/shape.ts'
 import { CACHE_MS, type UserClients } from '../frame/user-clients.ts'
-import { listOnline, lookUpOffsets } from './read-topic.ts'
+import { hasOfflineReplica, listOnline, lookUpOffsets } from './read-topic.ts'
 import type { TopicContract, TopicList, TopicListInput, TopicRow } from './types.ts'
 
 interface OffsetSums {
@@ -37,8 +37,8 @@ async function run(input: TopicListInput, context: OperationContext): Promise<To
   const matches = createMatcher(input.search)
   const listed = input.includesInternal ? all : all.filter((topic) => !isInternal(topic))
   const found = listed.filter(({ name }) => matches(name))
-  const sizeOf = ({ name }: TopicDescription): number | null =>
-    sizes === undefined ? null : (sizes.get(name) ?? 0)
+  const sizeOf = (topic: TopicDescription): number | null =>
+    sizes === undefined || hasOfflineReplica(topic) ? null : (sizes.get(topic.name) ?? 0)
   const allOffsets = input.sort === 'records' ? await readOffsets(context, found) : undefined
   const sortValues = {
     name: ({ name }: TopicDescription) => name.toLowerCase(),
@@ -74,7 +74,9 @@ async function run(input: TopicListInput, context: OperationContext): Promise<To
     }
   })
   const sizeBytes =
-    sizes === undefined ? null : listed.reduce((sum, topic) => sum + sizeOf(topic)!, 0)
+    sizes === undefined || listed.some(hasOfflineReplica)
+      ? null
+      : listed.reduce((sum, topic) => sum + sizeOf(topic)!, 0)
   return {
     ...page,
     rows,

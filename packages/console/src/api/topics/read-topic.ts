@@ -6,7 +6,7 @@ import type { Operation, OperationContext } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
 import { ProblemError } from '../frame/problem.ts'
 import { integer, object, type Shape, text } from '../frame/shape.ts'
-import type { HistoryInput, PartitionRow, TopicContract, TopicName } from './types.ts'
+import type { HistoryInput, PartitionRow, TopicContract, TopicName, WriteHistory } from './types.ts'
 
 const HISTORY_STEPS_MAX = 30
 /** Each lookup by timestamp can make a broker read its disk. */
@@ -30,6 +30,13 @@ export function listOnline({ name, partitions }: TopicDescription): readonly Top
   return partitions
     .filter(({ leaderId }) => leaderId >= 0)
     .map(({ partition }) => ({ topic: name, partition }))
+}
+
+/** An offline replica reports no size, and the sum of the others would look like the topic's size. */
+export function hasOfflineReplica({ partitions }: TopicDescription): boolean {
+  return partitions.some(
+    ({ leaderId, offlineReplicas }) => leaderId < 0 || offlineReplicas.length > 0,
+  )
 }
 
 /** Returns the offsets that are known in time, by partition name. */
@@ -119,8 +126,13 @@ export const getTopic: Operation<TopicContract['topics.get']> = {
       partitions,
       recordsMax: sumAll(partitions.map(({ recordsMax }) => recordsMax)),
       endOffsetSum: sumAll(partitions.map(({ endOffset }) => endOffset)),
-      sizeBytes: sizes?.totalBytes ?? null,
-      ...(tiers.length > 0 && { tier: sumTierUse(tiers) }),
+      sizeBytes: hasOfflineReplica(described) ? null : (sizes?.totalBytes ?? null),
+      ...(tiers.length > 0 && {
+        tier:
+          tiers.length < partitions.length
+            ? { remoteBytes: null, backlogBytes: null }
+            : sumTierUse(tiers),
+      }),
       cleanupPolicy: (policy?.ok ? policy.value[0]?.value : null) ?? null,
       sampledAtMs,
     }
@@ -144,35 +156,42 @@ async function readReplicaSizes(admin: Admin, { name, partitions }: TopicDescrip
   return { byReplica, tiered, totalBytes: isComplete ? sum : null }
 }
 
-/** The log's own time index gives the past write rates, so the console stores no metrics. */
 export const getWriteHistory: Operation<TopicContract['topics.history']> = {
   kind: 'read',
   input: object<HistoryInput>({ topic: topicName, durationMs: integer(60_000, HISTORY_MS_MAX) }),
-  async run({ topic, durationMs }, context) {
-    const described = await findTopic(context.kafka.admin, topic)
-    const online = listOnline(described)
-    const steps = Math.min(HISTORY_STEPS_MAX, Math.floor(HISTORY_LOOKUPS_MAX / online.length))
-    if (online.length < described.partitions.length || steps < 2) return { rates: null }
-    const [nowMs, stepMs] = [context.service.doors.clock.wallMs(), Math.round(durationMs / steps)]
-    const times = Array.from({ length: steps + 1 }, (_, step) => nowMs - (steps - step) * stepMs)
-    const ends = await lookUpOffsets(context, online, 'latest')
-    const found = await Promise.all(times.map((at) => lookUpOffsets(context, online, at)))
-    if ([ends, ...found].some(({ size }) => size < online.length)) return { rates: null }
-    const remaining = found.map((offsets) =>
-      offsets
-        .entries()
-        .reduce(
-          (sum, [name, offset]) => sum + (offset < 0 ? 0 : Math.max(0, ends.get(name)! - offset)),
-          0,
-        ),
-    )
-    return {
-      rates: times
-        .slice(1)
-        .map(
-          (at, step) =>
-            [at, (1000 * Math.max(0, remaining[step]! - remaining[step + 1]!)) / stepMs] as const,
-        ),
-    }
-  },
+  run: async ({ topic, durationMs }, context) =>
+    readWriteHistory(context, [await findTopic(context.kafka.admin, topic)], durationMs),
+}
+
+/** The log's own time index gives the past write rates, so the console stores no metrics. */
+export async function readWriteHistory(
+  context: OperationContext,
+  topics: readonly TopicDescription[],
+  durationMs: number,
+): Promise<WriteHistory> {
+  const online = topics.flatMap(listOnline)
+  const steps = Math.min(HISTORY_STEPS_MAX, Math.floor(HISTORY_LOOKUPS_MAX / online.length))
+  if (online.length < topics.flatMap(({ partitions }) => partitions).length || steps < 2)
+    return { rates: null }
+  const [nowMs, stepMs] = [context.service.doors.clock.wallMs(), Math.round(durationMs / steps)]
+  const times = Array.from({ length: steps + 1 }, (_, step) => nowMs - (steps - step) * stepMs)
+  const ends = await lookUpOffsets(context, online, 'latest')
+  const found = await Promise.all(times.map((at) => lookUpOffsets(context, online, at)))
+  if ([ends, ...found].some(({ size }) => size < online.length)) return { rates: null }
+  const remaining = found.map((offsets) =>
+    offsets
+      .entries()
+      .reduce(
+        (sum, [name, offset]) => sum + (offset < 0 ? 0 : Math.max(0, ends.get(name)! - offset)),
+        0,
+      ),
+  )
+  return {
+    rates: times
+      .slice(1)
+      .map(
+        (at, step) =>
+          [at, (1000 * Math.max(0, remaining[step]! - remaining[step + 1]!)) / stepMs] as const,
+      ),
+  }
 }

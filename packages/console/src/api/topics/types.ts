@@ -29,7 +29,7 @@ export interface TopicRow {
   readonly recordsMax: Int64Text | null
   /** The sum of the end offsets, whose growth is the write rate. */
   readonly endOffsetSum: Int64Text | null
-  /** The size of all replicas on the brokers that are online. */
+  /** The size of all replicas; null while one is offline. */
   readonly sizeBytes: number | null
   readonly cleanupPolicy: string | null
   readonly retentionMs: Int64Text | null

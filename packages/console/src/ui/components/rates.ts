@@ -36,7 +36,9 @@ function track<Value>(
     if (value !== null && atMs - (last?.atMs ?? 0) >= INTERVAL_MS_MIN)
       allSeries.set(idOf(key), advance(last, value))
   }
-  return (key) => allSeries.get(idOf(key))?.points ?? []
+  // The last rate before an outage would look like the current one.
+  const unknown = new Set(values.flatMap(([key, value]) => (value === null ? key : [])))
+  return (key) => (unknown.has(key) ? [] : (allSeries.get(idOf(key))?.points ?? []))
 }
 
 /** Turns polled counters, such as sums of end offsets, into rates per second. `scope` names what the keys belong to. */

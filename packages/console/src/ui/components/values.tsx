@@ -28,6 +28,26 @@ export function Count({ value }: { value: Integer | null }) {
   )
 }
 
+/** A count from offsets, for a label that calls it an estimate. After compaction it can be too high by any factor. */
+export function RecordEstimate({
+  recordsMax,
+  cleanupPolicy,
+}: {
+  recordsMax: Integer | null
+  cleanupPolicy: string | null
+}) {
+  return (
+    <>
+      {cleanupPolicy?.includes('compact') && Number(recordsMax) > 1 && (
+        <span class="muted" title="Compaction may have removed most of them">
+          ≤{' '}
+        </span>
+      )}
+      <Count value={recordsMax} />
+    </>
+  )
+}
+
 /** An offset is a position that gets pasted into commands, so its digits are not grouped. */
 export function Offset({ value }: { value: Integer | null }) {
   return value === null ? <Unknown /> : <span class="number">{String(value)}</span>

@@ -11,6 +11,7 @@ import { pathTo } from '../../frame/router.ts'
 import { BrokersPage } from './brokers-page.tsx'
 
 export function sumUsedBytes({ directories }: BrokerRow): number | null {
+  if (directories?.some(({ isFailed }) => isFailed)) return null
   return directories?.reduce((sum, { usedBytes }) => sum + usedBytes, 0) ?? null
 }
 

@@ -23,7 +23,11 @@ const columns: readonly Column<DirectoryRow>[] = [
       </span>
     ),
   },
-  { label: 'Used', isNumeric: true, cell: ({ usedBytes }) => <Bytes value={usedBytes} /> },
+  {
+    label: 'Used',
+    isNumeric: true,
+    cell: ({ usedBytes, isFailed }) => <Bytes value={isFailed ? null : usedBytes} />,
+  },
   { label: 'Free', isNumeric: true, cell: ({ freeBytes }) => <Bytes value={freeBytes} /> },
   {
     label: 'Disk size',

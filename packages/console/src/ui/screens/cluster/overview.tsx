@@ -1,29 +1,48 @@
-import type { ClusterStatus } from '../../../api/cluster/types.ts'
+import type { ClusterStatus, ProblemSubject } from '../../../api/cluster/types.ts'
+import { Badge } from '../../components/badge.tsx'
 import { LineChart } from '../../components/charts.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
-import { formatDuration, formatInteger, formatPlural, formatRate } from '../../components/format.ts'
+import { Segmented } from '../../components/fields.tsx'
+import { formatInteger, formatPlural, formatRate } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { Card, Page, Stat, Stats } from '../../components/page.tsx'
 import { trackRates } from '../../components/rates.ts'
-import { EmptyState, Loaded, Notice } from '../../components/states.tsx'
+import { EmptyState, Loaded, Loading, Notice } from '../../components/states.tsx'
 import { Table } from '../../components/table.tsx'
-import { access } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
-import { pathTo } from '../../frame/router.ts'
+import { pathTo, queryParam, setQuery } from '../../frame/router.ts'
 import { groupColumns, type LagRow, useLagRows } from '../groups/group-list.tsx'
-import { HIGH_LAG_MS } from '../groups/group-values.tsx'
 import { CreateTopicButton } from '../topics/create-topic.tsx'
+import { Attention } from './attention.tsx'
 import { BrokerTable } from './broker-list.tsx'
 import './cluster.css'
 
 const SENTENCES_MAX = 12
 const GROUPS_MAX = 5
-const CONNECTORS_MAX = 3
-const CONNECT_POLL_MS = 15_000
+const HISTORY_POLL_MS = 30_000
 
-const lagColumns = groupColumns
-  .filter(({ label }) => ['Group', 'Lag', 'Time lag'].includes(label))
-  .map(({ label, cell, isNumeric = false }) => ({ label, cell, isNumeric }))
+const ranges = [
+  ['recent', '15 min'],
+  ['live', 'Live'],
+] as const
+
+const isStopped = ({ state }: LagRow): boolean => state === 'Empty'
+const lagMsOf = ({ figures }: LagRow): number => figures?.lagMs ?? 0
+
+const lagColumns = [
+  {
+    label: 'Group',
+    cell: (row: LagRow) => (
+      <span class="row">
+        {groupColumns[0]!.cell(row)}
+        {isStopped(row) && <Badge>No members</Badge>}
+      </span>
+    ),
+  },
+  ...groupColumns
+    .filter(({ label }) => ['Lag', 'Time lag'].includes(label))
+    .map(({ label, cell }) => ({ label, cell, isNumeric: true })),
+]
 
 export function Screen() {
   const query = useQuery('cluster.status', {})
@@ -65,14 +84,27 @@ function Restricted() {
   )
 }
 
+function SubjectLink({ kind, name }: ProblemSubject) {
+  if (kind === 'quorum') return <Link to="/brokers/quorum">Show the quorum</Link>
+  if (name === undefined) return <Link to={pathTo(kind)}>Show {kind}</Link>
+  const to = kind === 'topics' ? pathTo(kind, name, 'partitions') : pathTo(kind, name)
+  return (
+    <Link to={to}>
+      Show {kind.slice(0, -1)} {name}
+    </Link>
+  )
+}
+
 function Sentences({
   tone,
   noun,
   sentences,
+  subjects,
 }: {
   tone: 'danger' | 'warning'
   noun: string
   sentences: readonly string[]
+  subjects: ClusterStatus['subjects']
 }) {
   if (sentences.length === 0) return null
   return (
@@ -80,7 +112,9 @@ function Sentences({
       <strong>{formatPlural(sentences.length, noun)}</strong>
       <ul class="cluster-problems">
         {sentences.slice(0, SENTENCES_MAX).map((sentence) => (
-          <li key={sentence}>{sentence}</li>
+          <li key={sentence}>
+            {sentence.replace(/\.?$/, '.')} <SubjectLink {...subjects[sentence]!} />
+          </li>
         ))}
         {sentences.length > SENTENCES_MAX && <li>“samsa status -o json” lists the others</li>}
       </ul>
@@ -91,7 +125,12 @@ function Sentences({
 function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boolean }) {
   const { problems, warnings, brokers, topics, partitions, groups } = status
   const { rows } = useLagRows(status.laggingGroups)
-  const lagging = rows.filter(({ figures }) => figures?.lag !== '0').slice(0, GROUPS_MAX)
+  const lagging = rows.filter(({ figures }) => figures?.lag !== '0')
+  const running = lagging
+    .filter((it) => !isStopped(it))
+    .sort((one, other) => lagMsOf(other) - lagMsOf(one))
+  // A group that has stopped lately may have crashed, while one that stopped long ago is probably abandoned.
+  const stopped = lagging.filter(isStopped).sort((one, other) => lagMsOf(one) - lagMsOf(other))
   const online = brokers.filter(({ address }) => address !== null).length
   const [tone, health] = !isCurrent
     ? (['warning', 'Unknown'] as const)
@@ -100,8 +139,8 @@ function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boole
       : (['danger', formatPlural(problems.length, 'problem')] as const)
   return (
     <>
-      <Sentences tone="danger" noun="problem" sentences={problems} />
-      <Sentences tone="warning" noun="warning" sentences={warnings} />
+      <Sentences tone="danger" noun="problem" subjects={status.subjects} sentences={problems} />
+      <Sentences tone="warning" noun="warning" subjects={status.subjects} sentences={warnings} />
       <Stats>
         <Stat label="Cluster" tone={tone} note="Brokers and partitions">
           {health}
@@ -124,66 +163,19 @@ function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boole
           {formatInteger(groups)}
         </Stat>
       </Stats>
-      <Attention groups={lagging} />
+      <Attention running={running} stopped={stopped} />
       {topics === 0 ? (
         <NoTopics />
       ) : (
         <div class="columns">
+          <LaggingGroups rows={[...running, ...stopped].slice(0, GROUPS_MAX)} />
           <Writes />
-          <LaggingGroups rows={lagging} />
         </div>
       )}
       <Card title="Brokers">
         <BrokerTable rows={brokers} />
       </Card>
     </>
-  )
-}
-
-/** Failed connectors and groups that are far behind, which a healthy cluster can have too. */
-function Attention({ groups }: { groups: readonly LagRow[] }) {
-  const { data, problem } = useQuery(
-    'connectors.list',
-    access.value.services.includes('connect') ? { pageSize: CONNECTORS_MAX } : undefined,
-    { pollMs: CONNECT_POLL_MS },
-  )
-  const failed = data?.summary.failed ?? 0
-  const named = data?.rows.filter(({ health }) => health !== 'normal') ?? []
-  const isConnectDown = problem?.kind === 'unavailable'
-  const behind = groups
-    .filter(({ figures }) => (figures?.lagMs ?? 0) >= HIGH_LAG_MS)
-    .sort((one, other) => other.figures!.lagMs! - one.figures!.lagMs!)
-  if (failed === 0 && !isConnectDown && behind.length === 0) return null
-  return (
-    <Notice tone="warning">
-      <strong>Needs attention</strong>
-      <ul class="cluster-problems">
-        {isConnectDown ? (
-          <li>
-            <Link to="/connectors">Kafka Connect</Link> is not reachable.
-          </li>
-        ) : named.length >= failed ? (
-          named.map(({ name, health }) => (
-            <li key={name}>
-              Connector <Link to={pathTo('connectors', name)}>{name}</Link>{' '}
-              {health === 'failed' ? 'has failed' : 'is retrying after an error'}.
-            </li>
-          ))
-        ) : (
-          <li>
-            <Link to="/connectors">{formatPlural(failed, 'connector')}</Link>{' '}
-            {failed === 1 ? 'has' : 'have'} failures.
-          </li>
-        )}
-        {behind.map(({ groupId, figures }) => (
-          <li key={groupId}>
-            Group <Link to={pathTo('groups', groupId)}>{groupId}</Link> is{' '}
-            {formatDuration(figures!.lagMs!)} behind
-            {figures!.memberCount === 0 && ' and has no members'}.
-          </li>
-        ))}
-      </ul>
-    </Notice>
   )
 }
 
@@ -222,18 +214,45 @@ function NoTopics() {
   )
 }
 
+/** Opens with the history, because a live chart has no points at first. */
 function Writes() {
+  const wantsLive = queryParam('range') === 'live'
+  const history = useQuery('cluster.history', wantsLive ? undefined : {}, {
+    pollMs: HISTORY_POLL_MS,
+  })
+  const rates = history.problem ? null : history.data?.rates
   const { data } = useQuery('cluster.traffic', {}, { pollMs: 2000 })
   const key = String(data?.partitions)
   const points = trackRates('cluster', data?.sampledAtMs ?? 0, [[key, data?.endOffsetSum ?? null]])(
     key,
   )
   return (
-    <Card title="Writes" isPadded>
+    <Card
+      title="Writes"
+      isPadded
+      actions={
+        rates !== null && (
+          <Segmented
+            label="Time range"
+            value={wantsLive ? 'live' : 'recent'}
+            options={ranges}
+            onChange={(range) => setQuery({ range })}
+          />
+        )
+      }
+    >
       {data?.endOffsetSum === null ? (
         <p class="chart-empty">Unknown while a partition is unavailable.</p>
+      ) : !wantsLive && history.isLoading ? (
+        <Loading />
       ) : (
-        <LineChart label="Writes" format={formatRate} series={[{ label: 'All topics', points }]} />
+        <LineChart
+          label="Writes"
+          format={formatRate}
+          series={[
+            { label: rates ? 'All topics, by timestamp' : 'All topics', points: rates ?? points },
+          ]}
+        />
       )}
     </Card>
   )
@@ -241,9 +260,9 @@ function Writes() {
 
 function LaggingGroups({ rows }: { rows: readonly LagRow[] }) {
   return (
-    <Card title="Highest lag" actions={<Link to="/groups?sort=lag">All groups</Link>}>
+    <Card title="Groups with lag" actions={<Link to="/groups?sort=lag">All groups</Link>}>
       <Table
-        label="Highest lag"
+        label="Groups with lag"
         columns={lagColumns}
         rows={rows}
         keyOf={({ groupId }) => groupId}

@@ -1,11 +1,11 @@
 import type { GroupDetails, GroupPartition } from '../../../api/groups/types.ts'
 import { Badge } from '../../components/badge.tsx'
-import { LineChart, type Point } from '../../components/charts.tsx'
+import { LineChart, type Point, type Series } from '../../components/charts.tsx'
 import { formatDuration, formatPlural, formatRate } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { takeRows } from '../../components/local-page.ts'
 import { Card, Stat, Stats } from '../../components/page.tsx'
-import { trackRates, trackSamples } from '../../components/rates.ts'
+import { trackSamples } from '../../components/rates.ts'
 import { EmptyState, Notice } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
 import { Count, Offset, Unknown } from '../../components/values.tsx'
@@ -13,6 +13,7 @@ import { useQuery } from '../../frame/query.ts'
 import { pathTo, pathToRecord } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { GroupPage } from './group-page.tsx'
+import { trackGroup } from './group-rates.ts'
 import { LagRecords, LagTime } from './group-values.tsx'
 import { UnfinishedRecords } from './unfinished-records.tsx'
 
@@ -29,7 +30,6 @@ export function Screen({ params }: ScreenProps) {
 
 function describeTrend(lags: readonly Point[], committed: number | undefined): string | undefined {
   const [first, last] = [lags.at(-TREND_SAMPLES_MAX) ?? lags[0], lags.at(-1)]
-  if (last?.[1] === 0) return 'Caught up'
   if (first === undefined || last === undefined || last[0] - first[0] < TREND_MS_MIN)
     return undefined
   if (committed === 0) return `No commit in the last ${formatDuration(last[0] - first[0])}`
@@ -48,21 +48,15 @@ function average(points: readonly Point[]): number | undefined {
 }
 
 function Lag(group: GroupDetails) {
-  const { groupId, partitions, sampledAtMs, lag, offsetSum, endOffsetSum } = group
-  const lags = trackSamples('lag', sampledAtMs, [[groupId, lag === null ? null : Number(lag)]])(
-    groupId,
-  )
-  // The keys change with the set of partitions, so that the jump of a sum is not taken for a rate.
-  const keys = [`written ${partitions.length}`, `committed ${partitions.length}`] as const
-  const ratesOf = trackRates(`group ${groupId}`, sampledAtMs, [
-    [keys[0], endOffsetSum],
-    [keys[1], offsetSum],
-  ])
+  const { partitions, lag, isLagPartial, offsetSum, members } = group
+  const tracked = trackGroup(group)
   const series = [
-    { label: 'Consumed', points: ratesOf(keys[1]) },
-    { label: 'Written', points: ratesOf(keys[0]) },
+    { label: 'Consumed', points: tracked.consumed },
+    { label: 'Written', points: tracked.written },
   ]
   const [committed, written] = series.map(({ points }) => average(points))
+  const trend = lag === '0' && !isLagPartial ? 'Caught up' : describeTrend(tracked.trend, committed)
+  const obstacle = offsetSum === null ? 'Needs an offset in every partition' : undefined
   if (partitions.length === 0)
     return (
       <Card>
@@ -78,7 +72,7 @@ function Lag(group: GroupDetails) {
       <Causes partitions={partitions} />
       <Stragglers partitions={partitions} />
       <Stats>
-        <Stat label="Lag" note={describeTrend(lags, committed) ?? 'Records to process'}>
+        <Stat label="Lag" note={trend ?? 'Records to process'}>
           <LagRecords {...group} />
         </Stat>
         <Stat label="Time lag" note="Age of the oldest waiting record">
@@ -88,30 +82,53 @@ function Lag(group: GroupDetails) {
           label="Consume rate"
           note="Recent commits of this group"
           rate={committed}
-          sum={offsetSum}
+          obstacle={members.length === 0 ? 'The group has no members' : obstacle}
         />
         <Rate
           label="Write rate"
           note="Recent writes to its partitions"
           rate={written}
-          sum={endOffsetSum}
+          obstacle={obstacle}
         />
       </Stats>
       <Partitions {...group} />
       {group.unfinished && <UnfinishedRecords {...group.unfinished} />}
-      <div class="columns">
-        <Card title="Lag" isPadded>
-          <LineChart label="Lag" series={[{ label: 'Records', points: lags }]} />
-        </Card>
-        <Card title="Rates" isPadded>
-          {offsetSum === null ? (
-            <p class="chart-empty">Rates need an offset in every partition.</p>
-          ) : (
-            <LineChart label="Rates" format={formatRate} series={series} />
-          )}
-        </Card>
-      </div>
+      <Charts {...group} series={series} />
     </>
+  )
+}
+
+function Charts({
+  groupId,
+  sampledAtMs,
+  lag,
+  isLagPartial,
+  offsetSum,
+  series,
+}: GroupDetails & { series: readonly Series[] }) {
+  const lags = trackSamples('lag', sampledAtMs, [[groupId, lag === null ? null : Number(lag)]])(
+    groupId,
+  )
+  return (
+    <div class="columns">
+      <Card title="Lag" isPadded>
+        {lag === null ? (
+          <p class="chart-empty">The lag is unknown.</p>
+        ) : (
+          <LineChart
+            label="Lag"
+            series={[{ label: isLagPartial ? 'At least' : 'Records', points: lags }]}
+          />
+        )}
+      </Card>
+      <Card title="Rates" isPadded>
+        {offsetSum === null ? (
+          <p class="chart-empty">Rates need an offset in every partition.</p>
+        ) : (
+          <LineChart label="Rates" format={formatRate} series={series} />
+        )}
+      </Card>
+    </div>
   )
 }
 
@@ -119,14 +136,14 @@ interface RateProps {
   label: string
   note: string
   rate: number | undefined
-  /** The sum of offsets that is measured. */
-  sum: GroupDetails['offsetSum']
+  /** Why the rate cannot be measured. */
+  obstacle: string | undefined
 }
 
-function Rate({ label, note, rate, sum }: RateProps) {
+function Rate({ label, note, rate, obstacle }: RateProps) {
   return (
-    <Stat label={label} note={rate === undefined && sum !== null ? 'Measuring…' : note}>
-      {rate === undefined ? <Unknown reason="Not measured yet" /> : formatRate(rate)}
+    <Stat label={label} note={obstacle ?? (rate === undefined ? 'Measuring…' : note)}>
+      {rate === undefined ? <Unknown reason="Not measured" /> : formatRate(rate)}
     </Stat>
   )
 }

@@ -10,7 +10,7 @@ import { Card, Page, Stat, Stats } from '../../components/page.tsx'
 import { trackRates } from '../../components/rates.ts'
 import { EmptyState, Loaded } from '../../components/states.tsx'
 import { type Column, Pager, readPageQuery, Table, TableSearch } from '../../components/table.tsx'
-import { Bytes, Count, Duration, Unknown } from '../../components/values.tsx'
+import { Bytes, Count, Duration, RecordEstimate, Unknown } from '../../components/values.tsx'
 import { access } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
 import { pathTo, queryParam, setQuery } from '../../frame/router.ts'
@@ -48,16 +48,11 @@ const columns: readonly Column<Row, TopicColumn>[] = [
     cell: (row) => <Rate points={row.rates} />,
   },
   {
-    label: 'Records',
+    label: 'Records (est.)',
     sort: 'records',
     isNumeric: true,
     hint: 'An upper limit: end offsets minus start offsets',
-    cell: (row) => (
-      <>
-        {Number(row.recordsMax) > 0 && <span class="muted">≤ </span>}
-        <Count value={row.recordsMax} />
-      </>
-    ),
+    cell: (row) => <RecordEstimate {...row} />,
   },
   {
     label: 'Size',
@@ -148,8 +143,8 @@ function Topics({ list, isLoading }: { list: TopicList; isLoading: boolean }) {
         empty={<NoTopics list={list} />}
       />
       <Pager page={list}>
-        Record counts are upper limits: compaction and transactions use up offsets. A topic's page
-        counts exactly.
+        Record counts are estimated from offsets, so they are too high after compaction or
+        transactions. A topic's Partitions tab counts exactly.
       </Pager>
     </>
   )
@@ -218,7 +213,7 @@ function Rate({ points }: { points: readonly Point[] }) {
     <span class="trend">
       <Sparkline points={points} />
       {rate === undefined ? (
-        <Unknown reason="Measuring" />
+        <Unknown reason="Not measured" />
       ) : (
         <span class={rate === 0 ? 'number muted' : 'number'}>{formatCompact(rate)}/s</span>
       )}

@@ -2,8 +2,9 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { TopicDetails } from '../../../api/topics/types.ts'
 import { Badge } from '../../components/badge.tsx'
-import { Button, CopyButton } from '../../components/button.tsx'
+import { CopyButton } from '../../components/button.tsx'
 import { formatBytes, formatPlural } from '../../components/format.ts'
+import { MoreActions } from '../../components/more-actions.tsx'
 import { Page, Tabs } from '../../components/page.tsx'
 import { ErrorState } from '../../components/states.tsx'
 import { type Query, useQuery } from '../../frame/query.ts'
@@ -52,22 +53,19 @@ export function TopicPage({
             {data && <QueueLink topic={topic} />}
             {actions}
             {data && !data.isSystem && (
-              <>
-                <Button
-                  writes
-                  disabled={data.recordsMax === '0'}
-                  onClick={() => setDialog({ Dialog: EmptyTopicDialog, shown: data })}
-                >
-                  Empty topic
-                </Button>
-                <Button
-                  writes
-                  icon="trash"
-                  onClick={() => setDialog({ Dialog: DeleteTopicDialog, shown: data })}
-                >
-                  Delete
-                </Button>
-              </>
+              <MoreActions
+                actions={[
+                  {
+                    label: 'Empty topic',
+                    isDisabled: data.recordsMax === '0',
+                    run: () => setDialog({ Dialog: EmptyTopicDialog, shown: data }),
+                  },
+                  {
+                    label: 'Delete topic',
+                    run: () => setDialog({ Dialog: DeleteTopicDialog, shown: data }),
+                  },
+                ]}
+              />
             )}
           </>
         )

@@ -19,7 +19,7 @@ import { Card, Stat, Stats } from '../../components/page.tsx'
 import { trackRates, trackSamples } from '../../components/rates.ts'
 import { Loaded } from '../../components/states.tsx'
 import { type Column, Pager, Table } from '../../components/table.tsx'
-import { Bytes, Count, Offset, Unknown } from '../../components/values.tsx'
+import { Bytes, Count, Offset, RecordEstimate, Unknown } from '../../components/values.tsx'
 import { problemOf, stream } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
 import { pathTo, queryParam, setQuery } from '../../frame/router.ts'
@@ -54,6 +54,7 @@ export function Screen({ params }: ScreenProps) {
 function Figures({
   topic,
   recordsMax,
+  cleanupPolicy,
   sizeBytes,
   endOffsetSum,
   sampledAtMs,
@@ -71,10 +72,10 @@ function Figures({
   return (
     <>
       <Stats>
-        <RecordCount topic={topic} recordsMax={recordsMax} />
+        <RecordCount topic={topic} recordsMax={recordsMax} cleanupPolicy={cleanupPolicy} />
         <Stat label="Writes" note="Offsets per second, now">
           {live.length === 0 ? (
-            <Unknown reason="Measuring" />
+            <Unknown reason="Not measured" />
           ) : (
             `${formatCompact(live.at(-1)![1])}/s`
           )}
@@ -141,7 +142,10 @@ function SizeChart({
   )
 }
 
-function RecordCount({ topic, recordsMax }: Pick<TopicDetails, 'topic' | 'recordsMax'>) {
+function RecordCount({
+  topic,
+  ...estimate
+}: Pick<TopicDetails, 'topic' | 'recordsMax' | 'cleanupPolicy'>) {
   const [startedAtMs, setStartedAtMs] = useState<number>()
   const [progress, setProgress] = useState<CountEvent & { isDone?: true }>()
   const [failure, setFailure] = useState<string>()
@@ -195,9 +199,8 @@ function RecordCount({ topic, recordsMax }: Pick<TopicDetails, 'topic' | 'record
       </>
     )
   return (
-    <Stat label="Records" note={note}>
-      {Number(recordsMax) > 0 && '≤ '}
-      <Count value={recordsMax} />
+    <Stat label="Records (est.)" note={note}>
+      <RecordEstimate {...estimate} />
     </Stat>
   )
 }
@@ -220,7 +223,7 @@ function Replicas({ replicas, inSyncReplicas }: PartitionRow) {
 
 function Rate({ rate }: { rate: number | undefined }) {
   return rate === undefined ? (
-    <Unknown reason="Measuring" />
+    <Unknown reason="Not measured" />
   ) : (
     <span class={rate === 0 ? 'number muted' : 'number'}>{formatCompact(rate)}/s</span>
   )
@@ -259,7 +262,7 @@ function listColumns(
     },
     { label: 'End offset', isNumeric: true, cell: (row) => <Offset value={row.endOffset} /> },
     {
-      label: 'Records',
+      label: 'Records (est.)',
       isNumeric: true,
       isSecondary: true,
       hint: 'An upper limit: the end offset minus the start offset',
