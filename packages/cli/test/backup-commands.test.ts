@@ -42,10 +42,11 @@ test('backups are created, listed, pruned and verified', async () => {
     { contents: { topics: [{ name: 'orders', offsetCount: 1, sizeBytes: 69 }] } },
   ])
 
-  await expectFailure(`prune ${store} --keep 1`, 1, 'Warning: topic drafts')
-  const preview = await node.json(`backup prune ${store} --keep 1 --dry-run`)
+  expect(await node.json(`backup prune ${store} --keep 1 --yes`)).toMatchObject({ deletedIds: [] })
+  await expectFailure(`prune ${store} --backup ${id}`, 1, 'Warning: topic drafts')
+  const preview = await node.json(`backup prune ${store} --backup ${id} --dry-run`)
   expect(preview).toMatchObject({ deletedObjects: 1 })
-  expect(await node.json(`backup prune ${store} --keep 1 --yes`)).toEqual(preview)
+  expect(await node.json(`backup prune ${store} --backup ${id} --yes`)).toEqual(preview)
   expect(await node.json(`backup verify ${store} --all`)).toMatchObject({ objectCount: 1 })
   rmSync(globSync(`${store}/records/*/*/*`)[0]!)
   await expectFailure(`verify ${store}`, 1, 'orders-0, offsets 0 to 0: an object is missing')

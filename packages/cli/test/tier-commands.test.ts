@@ -173,7 +173,7 @@ test(
     expect((await plain.samsa(`${line} --exclude t`)).stderr).toContain('leaves no topic')
     const { stdout } = await plain.samsa(`${line} -o json`)
     expect(JSON.parse(stdout)).toMatchObject([{ topic: 't', isResumed: false }])
-    expect((await plain.samsa(line)).stderr).toContain('nothing is left to do')
+    expect((await plain.samsa(line)).stderr).toContain('that restore has finished')
   },
 )
 
