@@ -70,22 +70,27 @@ describe.for([
   },
 )
 
-describe('a request with too many elements is rejected with an error response in its own version', () => {
-  checkForLeaks()
+describe(
+  'a request with too many elements is rejected with an error response in its own version',
+  { tags: 'thorough' },
+  () => {
+    checkForLeaks()
 
-  test.for(served)('%s', async ([name, { versions, mayExpectNoResponse }]) => {
-    const expected = mayExpectNoResponse === true ? CLOSED : 'INVALID_REQUEST'
-    for (const version of selectVersions(versions)) {
-      const request = tooManyTags(name, version)
-      if (request === undefined) continue
-      const frame = await samsa.frame(request, samsa.addressFor(name))
-      const outcome = frame === undefined ? CLOSED : outcomeOf(decodeResponse(frame, name, version))
-      expect([version, outcome]).toEqual([version, expected])
-    }
-  })
-})
+    test.for(served)('%s', async ([name, { versions, mayExpectNoResponse }]) => {
+      const expected = mayExpectNoResponse === true ? CLOSED : 'INVALID_REQUEST'
+      for (const version of selectVersions(versions)) {
+        const request = tooManyTags(name, version)
+        if (request === undefined) continue
+        const frame = await samsa.frame(request, samsa.addressFor(name))
+        const outcome =
+          frame === undefined ? CLOSED : outcomeOf(decodeResponse(frame, name, version))
+        expect([version, outcome]).toEqual([version, expected])
+      }
+    })
+  },
+)
 
-describe('a truncated request closes the connection', () => {
+describe('a truncated request closes the connection', { tags: 'thorough' }, () => {
   checkForLeaks()
 
   test.for(served)('%s', async ([name, { versions }]) => {

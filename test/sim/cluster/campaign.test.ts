@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { selectCases } from '../../support/thorough.ts'
+import { isThorough, selectCases } from '../../support/thorough.ts'
 import { runSeed, type SeedRequest, replayCommand } from './campaign.ts'
 
 const orders: readonly SeedRequest[] = [
@@ -11,6 +11,7 @@ const orders: readonly SeedRequest[] = [
 
 test.for(orders.map((order): [number, number, SeedRequest] => [order.nodes, order.seed, order]))(
   'a cluster of %i keeps its guarantees to clients under node faults, and recovers: seed %i',
+  { tags: 'thorough' },
   async ([, , order]) => {
     const { failure } = await runSeed(order)
     expect(failure, replayCommand(order)).toBeUndefined()
@@ -61,12 +62,13 @@ test.for(
     'a classic group with members becomes a consumer group',
     'a consumer group with members becomes a classic group',
   ]
-  // A change in the size of any message changes the events of a seed, so further seeds run until one has them all.
+  // A change in the size of any message changes the events of a seed, so a thorough run searches for one with them all.
   let events: string[] = []
   for (let { seed } = options; seed < options.seed + 10; seed++) {
     const order = { ...options, seed, hasTransactions: true }
     const { failure, seen } = await runSeed(order)
     expect(failure, replayCommand(order)).toBeUndefined()
+    if (!isThorough) return
     events = seen.map(([what]) => what)
     if (expected.every((event) => events.includes(event))) break
   }
