@@ -168,7 +168,10 @@ function Status({ status, isCurrent }: { status: ClusterStatus; isCurrent: boole
         <NoTopics />
       ) : (
         <div class="columns">
-          <LaggingGroups rows={[...running, ...stopped].slice(0, GROUPS_MAX)} />
+          <LaggingGroups
+            rows={[...running, ...stopped].slice(0, GROUPS_MAX)}
+            isHealthy={tone === 'good'}
+          />
           <Writes />
         </div>
       )}
@@ -258,7 +261,7 @@ function Writes() {
   )
 }
 
-function LaggingGroups({ rows }: { rows: readonly LagRow[] }) {
+function LaggingGroups({ rows, isHealthy }: { rows: readonly LagRow[]; isHealthy: boolean }) {
   return (
     <Card title="Groups with lag" actions={<Link to="/groups?sort=lag">All groups</Link>}>
       <Table
@@ -266,7 +269,15 @@ function LaggingGroups({ rows }: { rows: readonly LagRow[] }) {
         columns={lagColumns}
         rows={rows}
         keyOf={({ groupId }) => groupId}
-        empty={<EmptyState icon="check" title="No group has lag" />}
+        empty={
+          isHealthy ? (
+            <EmptyState icon="check" title="No group has lag" />
+          ) : (
+            <EmptyState icon="groups" title="No lag was found">
+              <p>The cluster's problems may hide some.</p>
+            </EmptyState>
+          )
+        }
       />
     </Card>
   )
