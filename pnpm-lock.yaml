@@ -855,6 +855,9 @@ importers:
       '@samsa/security':
         specifier: workspace:*
         version: link:../security
+      '@samsa/serde':
+        specifier: workspace:*
+        version: link:../serde
       '@samsa/testkit':
         specifier: workspace:*
         version: link:../testkit

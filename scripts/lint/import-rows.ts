@@ -287,7 +287,10 @@ export const importRows: readonly ImportRow[] = [
   { files: /^packages\/samsa\/types\//, may: nothing },
   {
     files: /^packages\/samsa\/src\//,
-    may: only('base protocol security log raft client broker testkit cli', `node:.+ ${realDoors}`),
+    may: only(
+      'base protocol security log raft client broker testkit cli',
+      `node:.+ ${realDoors} @samsa/serde/text`,
+    ),
     mayTypes: /^@opentelemetry\/api$/,
   },
 ]

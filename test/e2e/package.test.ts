@@ -464,7 +464,9 @@ test('docs/fault-tests.md works as documented', { tags: 'thorough' }, async () =
   expect(readFileSync(join(example.cwd, 'test/billing.test.js'), 'utf8')).toBe(code!.text)
   const type = (): Promise<string> =>
     run(example, ['sh', '-c', `${command!.text}echo exit $?`]).then(({ stdout }) => stdout)
-  expect(await type()).toMatch(/^at-least-once held in 3 seeds: 9 of 9 faults hit.*\nexit 0\n$/)
+  expect(await type()).toMatch(
+    /^at-least-once held in 3 seeds: 9 of 9 faults hit.*\n\nNot tested\n[^]*\nexit 0\n$/,
+  )
 
   const source = join(example.cwd, 'src/billing.js')
   writeFileSync(

@@ -85,7 +85,7 @@ async function runPrograms(chosen: readonly string[], samsa: string): Promise<vo
     for (const version of versions) {
       const prepared = await programs[name]!.prepare(version, samsa)
       const commandArguments = 'start' in prepared ? undefined : prepared
-      const end = from + (version === 'faulty' ? FAULTY_SEEDS : seeds)
+      const end = from + (version === 'faulty' ? (programs[name]!.seedsMax ?? FAULTY_SEEDS) : seeds)
       for (let first = from; first < end; first += CHUNK_SEEDS) {
         const subject = { name, version, samsa, commandArguments }
         ranges.push([subject, first, Math.min(end, first + CHUNK_SEEDS)])

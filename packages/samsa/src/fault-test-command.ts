@@ -19,11 +19,27 @@ import { startHookedCluster } from './testing/hooked-cluster.ts'
 /** The test ended without a result about the guarantee. */
 const INCONCLUSIVE = 3
 
+/** One in this many records is filtered, and one is invalid, if the options give such values. */
+const MIX_PERIOD = 5
+
 const section = 'Records'
 
 const options = {
-  input: text({ value: 'TOPIC', about: 'the topic that the command consumes', isRequired: true }),
-  output: text({ value: 'TOPIC', about: 'the topic that it produces to', isRequired: true }),
+  input: text({ value: 'TOPIC', about: 'the topic that the command consumes' }),
+  output: text({ value: 'TOPIC', about: 'the topic that it produces to' }),
+  stored: text({
+    value: 'COMMAND',
+    about: 'instead of --output: a shell command that prints the ID of each stored row',
+  }),
+  submit: text({
+    value: 'COMMAND',
+    about: 'instead of --input: a shell command that takes records as JSON lines',
+  }),
+  'dead-letter': text({
+    value: 'TOPIC',
+    about: 'a record in this topic is not lost',
+    without: 'names with dlq, dlt or dead-letter',
+  }),
   guarantee: texts({
     value: 'NAME',
     about: 'at-least-once, exactly-once or order-by-key',
@@ -64,6 +80,29 @@ const options = {
     about: 'the values, with {id} for record-N and {n} for N',
     fallback: '{"id":"{id}"}',
   }),
+  'filtered-value': text({
+    section,
+    value: 'TEXT',
+    about: 'mix in this value, which the command drops',
+  }),
+  'invalid-value': text({
+    section,
+    value: 'TEXT',
+    about: 'mix in this value, which belongs in the dead-letter topic',
+  }),
+  registry: flag({ section, about: 'run a schema registry at SCHEMA_REGISTRY_URL' }),
+  'value-schema': text({
+    section,
+    value: 'FILE',
+    about: 'encode values with this schema; implies --registry',
+    completes: 'file',
+  }),
+  'value-message': text({
+    section,
+    value: 'NAME',
+    about: "the values' Protobuf message",
+    without: 'the first',
+  }),
   identify: text({
     section,
     value: 'PART',
@@ -101,8 +140,16 @@ The exit code is 0 if the guarantee held, 1 if it was broken, and 2 or 3 if the 
     const script = await import('./fault-test/index.ts')
     const stopping = new AbortController()
     const log = (line: string): void => terminal.printMessage(line)
+    const shell = { environment: terminal.environment, timeoutMs: given.timeout }
     const settings = asUsage(() =>
-      script.resolveSettings({ ...toTestOptions(given, script), log, signal: stopping.signal }),
+      script.resolveSettings({
+        ...toTestOptions(given, script),
+        stored: given.stored === undefined ? undefined : script.listWithShell(given.stored, shell),
+        submit:
+          given.submit === undefined ? undefined : script.submitWithShell(given.submit, shell),
+        log,
+        signal: stopping.signal,
+      }),
     )
     const launcher = script.createCommandLauncher({
       command: application,
@@ -135,13 +182,23 @@ function toTestOptions(
   script: typeof faultTests,
 ): Omit<api.FaultTestOptions, 'start'> {
   const { input, output, partitions, plan, seed } = given
+  if ((input === undefined) === (given.submit === undefined))
+    throw new UsageError('Set either --input or, for a producer alone, --submit.')
+  if ((output === undefined) === (given.stored === undefined))
+    throw new UsageError('Set either --output or, for a consumer that writes elsewhere, --stored.')
   const guarantee = given.guarantee.flatMap((list) => splitList(list)) as readonly api.Guarantee[]
   const count = given.seeds ?? (seed === undefined && plan === undefined ? 10 : 1)
   return {
     input,
     output,
     guarantee,
-    topics: { [input]: partitions, [output]: partitions },
+    topics: Object.fromEntries(
+      [input, output].flatMap((name) => (name === undefined ? [] : [[name, partitions]])),
+    ),
+    deadLetter: given['dead-letter'],
+    registry: given.registry,
+    valueSchema: given['value-schema'],
+    valueMessage: given['value-message'],
     ...toRecordOptions(given, guarantee.includes('order-by-key'), script),
     group: given.group,
     seeds: Array.from({ length: count }, (_, index) => (seed ?? 1) + index),
@@ -175,9 +232,21 @@ function toRecordOptions(
       const { id, key: usualKey } = createRecord(index, isOrdered)
       const key =
         given.key?.replaceAll('{n}', String(isOrdered ? orderedKeyOf(index) : index)) ?? usualKey
-      const value = given.value.replaceAll('{id}', id!).replaceAll('{n}', String(index))
+      const filtered = index % MIX_PERIOD === 2 ? given['filtered-value'] : undefined
+      const invalid = index % MIX_PERIOD === 4 ? given['invalid-value'] : undefined
+      const filled = (filtered ?? invalid ?? given.value)
+        .replaceAll('{id}', id!)
+        .replaceAll('{n}', String(index))
+      // Bytes are not encoded with the schema.
+      const value = invalid === undefined ? filled : Buffer.from(filled)
       const headers = header === undefined ? undefined : { [header]: id! }
-      return { id: identify === 'key' ? key : id, key, value, headers }
+      return {
+        id: identify === 'key' ? key : id,
+        key,
+        value,
+        headers,
+        isFiltered: filtered !== undefined,
+      }
     },
     identify: ({ key, value, headers }) =>
       identify === 'key' ? key : findId(header === undefined ? value : headers[header]),

@@ -17,6 +17,7 @@ const transactional: Profile = new Set([
   'consumer',
   'process',
 ])
+const inProcess: Profile = new Set([...consumer, 'Produce', 'function'])
 const worker: Profile = new Set(['ShareFetch', 'ShareAcknowledge', 'consumer'])
 
 function namesInTenSeeds(profile: Profile, skipped: readonly string[] = []): ReadonlySet<string> {
@@ -25,7 +26,9 @@ function namesInTenSeeds(profile: Profile, skipped: readonly string[] = []): Rea
 }
 
 test('ten seeds try every kind of fault that applies, and no other', () => {
-  const tried = [pipeline, transactional, worker].flatMap((it) => [...namesInTenSeeds(it)])
+  const tried = [pipeline, transactional, worker, inProcess].flatMap((it) => [
+    ...namesInTenSeeds(it),
+  ])
   expect(new Set([...tried, 'long-outage'])).toEqual(new Set(Object.keys(faultKinds)))
   expect([...namesInTenSeeds(worker, ['outage'])].toSorted()).toEqual([
     'application-restarts',
@@ -37,6 +40,17 @@ test('ten seeds try every kind of fault that applies, and no other', () => {
     'response-lost',
     'rolling-restart',
   ])
+})
+
+test.each([
+  ['application-killed:OffsetCommit', pipeline],
+  ['application-killed:EndTxn', transactional],
+  ['restart-before-commit:OffsetCommit', inProcess],
+])('three seeds fail a send, hold a send, and include %s', (ending, profile) => {
+  const faults = [1, 2, 3].flatMap((seed) => choosePlan(seed, profile, []))
+  expect(faults.map(({ name, on }) => `${name}:${on}`)).toEqual(
+    expect.arrayContaining(['send-fails:Produce', 'commit-overtakes:Produce', ending]),
+  )
 })
 
 test("a seed's plan can be saved as text, and does not depend on the order of the requests seen", () => {

@@ -1,4 +1,6 @@
-import { connect } from 'node:net'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
 import { Consumer, type ConsumerOptions, Producer, type ProducerOptions } from '@samsa/client'
@@ -99,8 +101,16 @@ async function fail(options: api.FaultTestOptions): Promise<api.FaultTestError> 
 test('duplicates are counted under at-least-once, and break exactly-once', async () => {
   const start = produce({ isIdempotent: false })
   const options = { output: 'invoices', plan: ['response-lost:Produce:1'], start }
-  const { seeds } = await faultTest({ ...options, guarantee: 'at-least-once', log: false })
+  const { report, seeds, untested } = await faultTest({
+    ...options,
+    guarantee: 'at-least-once',
+    log: false,
+  })
   expect(seeds[0]!.faults).toEqual([{ fault: 'response-lost:Produce:1', hasHit: true }])
+  expect(untested).toContain('No send was made to fail for good.')
+  expect(report).toMatch(
+    /Not tested[^]*Duplicates were allowed[^]*never hit: request-lost, request-d/,
+  )
   expect(seeds[0]!.duplicates).toBeGreaterThan(0)
   const { code, message, result } = await fail({ ...options, guarantee: 'exactly-once' })
   expect([code, result.outcome, result.plan]).toEqual([
@@ -153,6 +163,10 @@ test.each([
   [{ output: 'orders' }, 'input and output must differ'],
   [{ skip: ['outtage'] }, 'Did you mean outage?'],
   [{ seeds: 0 }, 'seeds must be an integer'],
+  [{ command: ['node'] }, 'set either start or command'],
+  [{ start: undefined, command: 'node main.js' }, 'command must look like'],
+  [{ stored: () => [] }, 'set either output or stored'],
+  [{ submit() {} }, 'set either input or submit'],
   [{ start: undefined }, 'start must be a function'],
 ])('the options %o are rejected at once', async (wrong, message) => {
   const options = { ...pipeline, start: copy(), ...wrong } as api.FaultTestOptions
@@ -279,6 +293,39 @@ test('a consumer without a group loses records in a restart', thorough, async ()
   })
   expect(result.outcome).toBe('lost')
   expect(message).toContain('Give it a group')
+})
+
+test.for([
+  ['orders.DLT', 'not-run', 'went to a dead-letter topic'],
+  ['audit', 'committed-early', 'The record was sent to audit.'],
+] as const)('sending every record to %s is no pass', thorough, async ([to, outcome, text]) => {
+  const { message, result } = await fail({ ...pipeline, topics: { [to]: 1 }, start: copy({ to }) })
+  expect(result.outcome).toBe(outcome)
+  expect(message).toContain(text)
+})
+
+test('rows of an earlier test are reported, because they would hide a loss', thorough, async () => {
+  const { message } = await fail({
+    ...pipeline,
+    output: undefined,
+    topics: { invoices: 1 },
+    stored: () => ['record-0'],
+    start: copy(),
+  })
+  expect(message).toContain('record-0 was stored before the test wrote it.')
+})
+
+test('a command ends when its test is killed', thorough, async () => {
+  await using server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const command = [process.execPath, '-e', `net.connect(${port}, '127.0.0.1')`]
+  const entry = JSON.stringify(new URL('../src/testing.ts', import.meta.url))
+  const script = `import(${entry}).then((it) => it.faultTest(${JSON.stringify({ ...pipeline, command })}))`
+  const runner = spawn(process.execPath, ['-e', script], { stdio: 'ignore' })
+  const [socket] = (await once(server, 'connection')) as [Socket]
+  runner.kill('SIGKILL')
+  expect(await once(socket.resume(), 'close')).toEqual([false])
 })
 
 test('a plan whose faults never hit is no pass', thorough, async () => {

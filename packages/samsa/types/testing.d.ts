@@ -358,6 +358,8 @@ export interface WorkloadRecord {
   readonly key: string
   readonly value: string | Uint8Array | null
   readonly headers?: Readonly<Record<string, string | Uint8Array>> | undefined
+  /** The application drops this record on purpose, so the test expects no result for it. */
+  readonly isFiltered?: boolean | undefined
 }
 
 /** The argument of a fault test's `start` function. */
@@ -368,9 +370,11 @@ export interface ApplicationContext {
   readonly instance: number
   /** Differs for each cluster. Keep stored offsets and state directories apart by it. */
   readonly run: string
+  /** The schema registry's URL, with the option `registry` or `valueSchema`. */
+  readonly registryUrl?: string | undefined
   /** Call this where a process would exit after a fatal error. The test stops the instance, and starts it again. */
   readonly exit: (error?: unknown) => void
-  /** Reports that the work for a record is done. Only for an application without an `output`. */
+  /** Reports that the work for a record is done. Only for an application without `output` and `stored`. */
   readonly processed: (id: string | Uint8Array) => void
 }
 
@@ -395,6 +399,25 @@ export interface FaultTestOptions {
   start(
     context: ApplicationContext,
   ): Application | (() => unknown) | Promise<Application | (() => unknown)>
+  /** Replaces `output`: lists the record ID of each row that the application has stored, oldest first. */
+  readonly stored?:
+    | ((context: { readonly run: string }) => readonly string[] | Promise<readonly string[]>)
+    | undefined
+  /** Replaces `input`: gives records to the application, for example in an outbox table. All must reach the `output`. */
+  readonly submit?:
+    | ((
+        records: readonly (WorkloadRecord & { readonly id: string })[],
+        context: { readonly run: string },
+      ) => unknown)
+    | undefined
+  /** A record in this topic is not lost. Defaults to topics with `dlq`, `dlt` or `dead-letter` in their names. */
+  readonly deadLetter?: string | undefined
+  /** Runs a schema registry. `identify` then gets keys and values that have a schema as JSON. */
+  readonly registry?: boolean | undefined
+  /** An .avsc, .proto or .json file with which the input's JSON values are encoded; bytes are not. Implies `registry`. */
+  readonly valueSchema?: string | undefined
+  /** The Protobuf message in `valueSchema`. Defaults to the first. */
+  readonly valueMessage?: string | undefined
   /** Topics to create, as for `startKafka`. The input and the output have 3 partitions unless they are listed. */
   readonly topics?: KafkaOptions['topics']
   /**
@@ -429,6 +452,15 @@ export interface FaultTestOptions {
   readonly port?: number | undefined
   /** Ends the test early, and frees the cluster. `faultTest` then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined
+}
+
+/** The options for an application that runs as a process, which the test can also kill. */
+export interface CommandFaultTestOptions extends Omit<FaultTestOptions, 'start'> {
+  /**
+   * The program and its arguments. Its environment has `KAFKA_BOOTSTRAP_SERVERS`, `SAMSA_RUN`, `SAMSA_INSTANCE` and,
+   * with a registry, `SCHEMA_REGISTRY_URL`.
+   */
+  readonly command: readonly string[]
 }
 
 /**
@@ -476,6 +508,8 @@ export interface FaultTestResult {
   readonly seeds: readonly SeedResult[]
   /** The smallest plan that was seen to fail, for the `plan` option. */
   readonly plan?: readonly string[] | undefined
+  /** One sentence for each check that was off, and for each situation that never arose. */
+  readonly untested: readonly string[]
   /** A summary or, after a failure, the record, a timeline, the likely cause and how to repeat the run. */
   readonly report: string
 }
@@ -500,4 +534,6 @@ export interface FaultTestError extends Error {
  * })
  * ```
  */
-export declare function faultTest(options: FaultTestOptions): Promise<FaultTestResult>
+export declare function faultTest(
+  options: FaultTestOptions | CommandFaultTestOptions,
+): Promise<FaultTestResult>

@@ -1,6 +1,8 @@
 /** Applications in Python, Go and Java. They run as processes, through `samsa fault-test`. */
 import { createHash } from 'node:crypto'
-import { readFile, writeFile } from 'node:fs/promises'
+import { rmSync } from 'node:fs'
+import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { cache } from '../../peers/cache.ts'
 import { fastStartOptions, installKafka, javaExecutable } from '../../peers/kafka.ts'
@@ -55,6 +57,17 @@ async function buildJava(): Promise<readonly string[]> {
   return [javaExecutable, ...options, '-cp', [libraries, built].join(delimiter), 'Billing']
 }
 
+/** Returns the command of shop.py, with a directory for its databases. */
+async function prepareShop(): Promise<readonly string[]> {
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-fault-shop-'))
+  process.once('exit', () => rmSync(directory, { recursive: true, force: true }))
+  return [join(await installPeer('python'), 'bin/python'), join(here, 'shop.py'), directory]
+}
+
+function toShell(command: readonly string[]): string {
+  return command.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ')
+}
+
 export const commandPrograms: Readonly<Record<string, Program>> = {
   'librdkafka-store': {
     bug: 'Offsets are stored automatically, while a thread does the work.',
@@ -63,6 +76,37 @@ export const commandPrograms: Readonly<Record<string, Program>> = {
     async prepare(version) {
       const python = join(await installPeer('python'), 'bin/python')
       return pipeline('at-least-once', [python, join(here, 'billing.py'), version])
+    },
+  },
+  'librdkafka-unawaited': {
+    bug: 'Automatic commits, 5 s apart, do not wait for delivery reports.',
+    outcomes: ['committed-early'],
+    seedsMax: 3,
+    cause: /delivery report/,
+    prepare: async (version) =>
+      pipeline('at-least-once', [...(await prepareShop()), 'forward', version]),
+  },
+  'librdkafka-sqlite': {
+    bug: 'A crash between the insert and the commit repeats the insert.',
+    outcomes: ['repeated'],
+    seedsMax: 3,
+    cause: /Make the work idempotent/,
+    async prepare(version) {
+      const shop = await prepareShop()
+      const ends = ['--input', 'orders', '--stored', toShell([...shop, 'stored'])]
+      return [...ends, '--guarantee', 'exactly-once', '--', ...shop, 'store', version]
+    },
+  },
+  'librdkafka-outbox': {
+    bug: 'Rows leave the outbox after flush, which also returns if a send has failed.',
+    outcomes: ['lost', 'no-progress'],
+    seedsMax: 3,
+    cause: /as sent only after/,
+    async prepare(version) {
+      const shop = await prepareShop()
+      const ends = ['--submit', toShell([...shop, 'submit']), '--output', 'invoices']
+      const timeout = version === 'faulty' ? ['--timeout', '5s'] : []
+      return [...ends, ...timeout, '--guarantee', 'at-least-once', '--', ...shop, 'relay', version]
     },
   },
   'franz-go-parallel': {

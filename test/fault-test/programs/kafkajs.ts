@@ -15,12 +15,12 @@ import type { Program, Start } from './program.ts'
 
 const pipeline = { input: 'orders', output: 'invoices' } as const
 
-function createProducer(brokers: string[], config: ProducerConfig = {}): Producer {
+export function createProducer(brokers: string[], config: ProducerConfig = {}): Producer {
   const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING })
   return kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner, ...config })
 }
 
-async function subscribe(
+export async function subscribe(
   brokers: string[],
   config: Partial<ConsumerConfig> = {},
 ): Promise<Consumer> {
@@ -32,7 +32,7 @@ async function subscribe(
 }
 
 /** Stands for a call to another system, whose duration differs from record to record. */
-function work({ offset }: KafkaMessage): Promise<void> {
+export function work({ offset }: KafkaMessage): Promise<void> {
   return sleep(Number(offset) % 2 === 0 ? 8 : 1)
 }
 

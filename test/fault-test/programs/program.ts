@@ -1,6 +1,6 @@
 import type { faultTest } from 'samsa/testing'
 
-export type FaultTestOptions = Parameters<typeof faultTest>[0]
+export type FaultTestOptions = Extract<Parameters<typeof faultTest>[0], { start: unknown }>
 export type Start = FaultTestOptions['start']
 export type Outcome = Awaited<ReturnType<typeof faultTest>>['outcome']
 export type Version = 'faulty' | 'corrected'
@@ -11,6 +11,8 @@ export interface Program {
   readonly bug: string
   /** The outcomes with which a fault test may catch the bug. */
   readonly outcomes: readonly Outcome[]
+  /** The bug must be caught within this many seeds, instead of ten. */
+  readonly seedsMax?: number
   /** Words of the likely cause in the report. */
   readonly cause: RegExp
   /**

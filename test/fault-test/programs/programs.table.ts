@@ -1,4 +1,5 @@
 import { commandPrograms } from './commands.ts'
+import { servicePrograms } from './kafkajs-services.ts'
 import { kafkajsPrograms } from './kafkajs.ts'
 import { platformaticPrograms } from './platformatic.ts'
 import type { Program } from './program.ts'
@@ -6,6 +7,7 @@ import { queuePrograms } from './queue.ts'
 
 export const programs: Readonly<Record<string, Program>> = {
   ...kafkajsPrograms,
+  ...servicePrograms,
   ...platformaticPrograms,
   ...queuePrograms,
   ...commandPrograms,

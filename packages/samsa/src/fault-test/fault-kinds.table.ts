@@ -9,7 +9,14 @@ export type Trigger =
   | 'ShareAcknowledge'
 
 /** What an application must do, beyond sending the trigger, for a fault to apply to it. */
-export type Trait = 'acks=all' | 'idempotence' | 'transactions' | 'member' | 'consumer' | 'process'
+export type Trait =
+  | 'acks=all'
+  | 'idempotence'
+  | 'transactions'
+  | 'member'
+  | 'consumer'
+  | 'process'
+  | 'function'
 
 export interface FaultKind {
   /** What happens, for the timeline. */
@@ -20,6 +27,8 @@ export interface FaultKind {
   readonly isDisruptive?: true
   /** The fault takes too long for a seed, and occurs only in a given plan. */
   readonly isSlow?: true
+  /** The fault finds the commonest bugs, so the first seeds choose it, at the last of its triggers that applies. */
+  readonly isFirst?: true
 }
 
 /** Saved plans use these names, so a name keeps its meaning in later versions. */
@@ -31,6 +40,9 @@ export type FaultName =
   | 'isr-shrinks'
   | 'partition-fails'
   | 'throttled'
+  | 'send-fails'
+  | 'commit-overtakes'
+  | 'restart-before-commit'
   | 'producer-state-expires'
   | 'coordinator-loads'
   | 'session-expires'
@@ -150,5 +162,25 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     on: ['Produce', 'OffsetCommit', 'EndTxn', 'ShareAcknowledge'],
     needs: 'process',
     isDisruptive: true,
+    isFirst: true,
+  },
+  'restart-before-commit': {
+    about: 'the application is stopped while its commits fail, and started again',
+    on: ['OffsetCommit'],
+    needs: 'function',
+    isDisruptive: true,
+    isFirst: true,
+  },
+  'send-fails': {
+    about: 'the broker rejects a batch with TOPIC_AUTHORIZATION_FAILED, which clients do not retry',
+    on: ['Produce'],
+    isDisruptive: true,
+    isFirst: true,
+  },
+  'commit-overtakes': {
+    about: "the request is held until the consumer's next commit is due",
+    on: ['Produce'],
+    needs: 'consumer',
+    isFirst: true,
   },
 }

@@ -4,16 +4,20 @@ import { NodeClock } from '@samsa/base/node'
 import type * as api from '../../types/testing.d.ts'
 import { checkFunction } from '../options.ts'
 import { holdingProcess } from '../testing/process-hold.ts'
-import { createFunctionLauncher } from './application/function-launcher.ts'
+import { createCommandLauncher } from './application/command-launcher.ts'
+import { createFunctionLauncher, formatPlanOption } from './application/function-launcher.ts'
 import type { Launcher } from './application/launcher.ts'
 import { formatFault } from './plan.ts'
-import { formatFailure, formatSeed, formatSuccess } from './report/format-report.ts'
+import { formatFailure, formatSeed, formatSuccess, formatUntested } from './report/format-report.ts'
+import { type Coverage, listChecksOff, listMissedSituations } from './report/untested.ts'
 import { type Failure, runSeed, type StartCluster } from './run-seed.ts'
+import { Schemas } from './schemas.ts'
 import type { SeedOptions } from './seed-parts.ts'
 import { type FaultTestSettings, resolveSettings } from './settings.ts'
 import { shrink, type Shrunk } from './shrink.ts'
 
-export { createCommandLauncher } from './application/command-launcher.ts'
+export { createCommandLauncher }
+export { listWithShell, submitWithShell } from './application/shell-commands.ts'
 export { createRecord, findId, orderedKeyOf, resolveSettings } from './settings.ts'
 
 /** The time for runs of smaller plans. */
@@ -39,14 +43,34 @@ export interface CheckedResult {
 }
 
 export async function runFaultTest(
-  options: api.FaultTestOptions,
+  options: api.FaultTestOptions | api.CommandFaultTestOptions,
   start: StartCluster,
 ): Promise<api.FaultTestResult> {
   const settings = resolveSettings(options)
-  checkFunction('faultTest', 'start', (options as { readonly start: unknown }).start)
-  const { result, isBroken } = await runSeeds(settings, createFunctionLauncher(options), start)
+  const { result, isBroken } = await runSeeds(settings, createLauncher(options), start)
   if (result.outcome === 'passed') return result
   throw new FaultTestError(isBroken ? 'TESTING_GUARANTEE_BROKEN' : 'TESTING_INCONCLUSIVE', result)
+}
+
+function createLauncher(
+  options: Partial<api.FaultTestOptions & api.CommandFaultTestOptions>,
+): Launcher {
+  const { command, input, output, start, stored, submit } = options
+  if (command === undefined) {
+    checkFunction('faultTest', 'start', start)
+    return createFunctionLauncher(options as api.FaultTestOptions)
+  }
+  if (start !== undefined) throw new TypeError('faultTest: set either start or command.')
+  if (!Array.isArray(command) || !command[0] || command.some((word) => typeof word !== 'string'))
+    throw new TypeError("faultTest: command must look like ['node', 'main.js'].")
+  if ((input ?? submit) === undefined || (output ?? stored) === undefined)
+    throw new TypeError('faultTest: a command needs input or submit, and output or stored.')
+  return createCommandLauncher({
+    command,
+    environment: process.env,
+    onLine() {},
+    formatRepeat: formatPlanOption,
+  })
 }
 
 /** Runs seeds until one does not pass. */
@@ -55,23 +79,55 @@ export function runSeeds(
   launcher: Launcher,
   start: StartCluster,
 ): Promise<CheckedResult> {
-  return holdingProcess(runAll(settings, launcher, start))
+  return holdingProcess(
+    (settings.hasRegistry ? runWithRegistry : runAll)(settings, launcher, start),
+  )
+}
+
+/** The registry has a node of its own, so that no fault hits it, and cached schema IDs stay valid in all seeds. */
+async function runWithRegistry(
+  settings: FaultTestSettings,
+  launcher: Launcher,
+  start: StartCluster,
+): Promise<CheckedResult> {
+  const { timeoutMs } = settings.kafka
+  const { kafka } = await start(
+    { storage: 'memory', with: ['registry'], timeoutMs },
+    () => undefined,
+  )
+  try {
+    return await runAll(
+      settings,
+      launcher,
+      start,
+      await Schemas.open(kafka.urlOf('registry'), settings),
+    )
+  } finally {
+    await kafka.stop()
+  }
 }
 
 async function runAll(
   settings: FaultTestSettings,
   launcher: Launcher,
   start: StartCluster,
+  schemas?: Schemas,
 ): Promise<CheckedResult> {
   const { log, plan, signal } = settings
   const clock = new NodeClock({ holdsProcess: false })
   const seeds: api.SeedResult[] = []
+  const covered: Coverage[] = []
+  const listUntested = (): readonly string[] => [
+    ...listChecksOff(settings, covered),
+    ...listMissedSituations(settings, covered, launcher.startsProcesses),
+  ]
   let index = 0
   const nextIndex = (): number => index++
   for (const seed of settings.seeds) {
-    const options = { settings, launcher, clock, seed, plan, nextIndex, log, signal }
-    const { result, failure, isLeftRunning } = await runSeed(start, options)
+    const options = { settings, launcher, clock, schemas, seed, plan, nextIndex, log, signal }
+    const { result, failure, coverage, isLeftRunning } = await runSeed(start, options)
     seeds.push(result)
+    covered.push(coverage)
     log(formatSeed(result))
     if (failure === undefined) continue
     // A seed whose faults all miss counts for nothing, but the others may still test the application.
@@ -84,12 +140,19 @@ async function runAll(
       settings.shrinks && canRerun
         ? await shrinkInTime(failure, start, options)
         : { failure, runs: 0, failures: 0 }
-    const report = formatFailure(result, shrunk, launcher)
+    // A failure ends the test before most situations arise, so listing them would only bury the finding.
+    const report =
+      formatFailure(result, shrunk, launcher) +
+      formatUntested(isBroken ? listChecksOff(settings, covered) : [])
     const smallest = shrunk.failure.plan.map(formatFault)
-    return { isBroken, result: { outcome: failure.outcome, seeds, plan: smallest, report } }
+    return {
+      isBroken,
+      result: { outcome: failure.outcome, seeds, plan: smallest, untested: listUntested(), report },
+    }
   }
-  const report = formatSuccess(settings, seeds)
-  return { isBroken: false, result: { outcome: 'passed', seeds, report } }
+  const untested = listUntested()
+  const report = formatSuccess(settings, seeds) + formatUntested(untested)
+  return { isBroken: false, result: { outcome: 'passed', seeds, untested, report } }
 }
 
 function shrinkInTime(

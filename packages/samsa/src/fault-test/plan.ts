@@ -28,7 +28,7 @@ const kinds = Object.entries(faultKinds) as [FaultName, FaultKind][]
 
 /**
  * Chooses a seed's faults. Consecutive seeds take consecutive faults from a shuffled list, so ten seeds from seed 1
- * try every kind of fault that applies.
+ * try every kind of fault that applies. The list starts with the faults that have `isFirst`.
  */
 export function choosePlan(
   seed: number,
@@ -36,31 +36,50 @@ export function choosePlan(
   skipped: readonly string[],
 ): readonly PlannedFault[] {
   const random = new SeededRandom(seed)
-  const applicable = kinds.filter(
-    ([name, { isSlow, needs, on }]) =>
-      !isSlow &&
-      !skipped.includes(name) &&
-      (needs === undefined || profile.has(needs)) &&
-      on.some((trigger) => profile.has(trigger)),
+  const applicable = listApplicable(profile).filter(
+    (name) => !faultKinds[name].isSlow && !skipped.includes(name),
   )
-  const withTriggers = ([name, { on }]: [FaultName, FaultKind]): Omit<PlannedFault, 'nth'>[] =>
-    on.filter((trigger) => profile.has(trigger)).map((trigger) => ({ name, on: trigger }))
-  const small = applicable.filter(([, kind]) => !kind.isDisruptive).flatMap(withTriggers)
-  const disruptive = applicable.filter(([, kind]) => kind.isDisruptive).map(withTriggers)
+  const triggersOf = (name: FaultName): readonly Trigger[] =>
+    faultKinds[name].on.filter((trigger) => profile.has(trigger))
+  const small = applicable
+    .filter((name) => !faultKinds[name].isDisruptive)
+    .flatMap((name) => triggersOf(name).map((on) => ({ name, on })))
+  const disruptive = applicable
+    .filter((name) => faultKinds[name].isDisruptive)
+    .map((name) => ({ name }))
   const chosen = [
     ...take(small, seed, SMALL_FAULTS_PER_SEED),
-    ...take(disruptive, seed, 1).map((variants) => variants[random.integer(variants.length)]!),
+    ...take(disruptive, seed, 1).map(({ name }) => {
+      const triggers = triggersOf(name)
+      const isFirst = faultKinds[name].isFirst && seed <= disruptive.length
+      return { name, on: triggers.at(isFirst ? -1 : random.integer(triggers.length))! }
+    }),
   ]
   return shuffle(chosen, random).map((it) => ({ ...it, nth: 1 + random.integer(NTH_MAX) }))
 }
 
+export function listApplicable(profile: Profile): readonly FaultName[] {
+  return kinds
+    .filter(([, { needs }]) => needs === undefined || profile.has(needs))
+    .filter(([, { on }]) => on.some((trigger) => profile.has(trigger)))
+    .map(([name]) => name)
+}
+
 /** Takes a seed's share of an endless sequence that repeats the items, in another order each time. */
-function take<Item>(items: readonly Item[], seed: number, count: number): readonly Item[] {
+function take<Item extends { readonly name: FaultName }>(
+  items: readonly Item[],
+  seed: number,
+  count: number,
+): readonly Item[] {
   if (items.length === 0) return []
   return Array.from({ length: count }, (_, index) => {
     const position = (seed - 1) * count + index
     const round = Math.floor(position / items.length)
-    return shuffle(items, new SeededRandom(round))[position % items.length]!
+    const rankOf = ({ name }: Item): number => (round === 0 && faultKinds[name].isFirst ? 0 : 1)
+    const order = shuffle(items, new SeededRandom(round)).toSorted(
+      (one, other) => rankOf(one) - rankOf(other),
+    )
+    return order[position % items.length]!
   })
 }
 

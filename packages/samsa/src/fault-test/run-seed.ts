@@ -3,6 +3,7 @@ import type { startHookedCluster } from '../testing/hooked-cluster.ts'
 import { describeThrown, type Finding, FindingError } from './finding.ts'
 import { formatFault, type PlannedFault } from './plan.ts'
 import { explain } from './report/causes.ts'
+import { type Coverage, measureCoverage } from './report/untested.ts'
 import { type SeedOptions, SeedParts } from './seed-parts.ts'
 import { Steps } from './steps.ts'
 import type { TimelineEvent } from './timeline.ts'
@@ -22,6 +23,7 @@ export interface Failure extends Finding {
 export interface FinishedSeed {
   readonly result: api.SeedResult
   readonly failure: Failure | undefined
+  readonly coverage: Coverage
   /** An application in this process may still be running, and would disturb further runs. */
   readonly isLeftRunning: boolean
 }
@@ -65,6 +67,7 @@ export async function runSeed(start: StartCluster, options: SeedOptions): Promis
       cause: explain(finding, hits, targets),
       lastRequests: targets.observer.lastRequests,
     },
+    coverage: measureCoverage(targets, steps.profile, hits),
     isLeftRunning: !hasStopped,
   }
 }
@@ -74,7 +77,7 @@ async function runSteps(parts: SeedParts, steps: Steps): Promise<boolean> {
   const { injector, targets, timeline, traffic } = parts
   const { control, instances, settings } = targets
   const fail = (error: unknown): void => parts.fail(error)
-  if (settings.output !== undefined) traffic.readOutput(settings.output).catch(fail)
+  if (settings.output !== undefined) traffic.read(settings.output)
   await Promise.race([steps.run(), parts.failed]).catch(fail)
   timeline.close()
   injector.disarm()

@@ -6,12 +6,15 @@ import type { HookedCluster, HookedRequest, Reply } from '../testing/hooked-clus
 import { Instances } from './application/instances.ts'
 import type { Launcher } from './application/launcher.ts'
 import { ClusterControl } from './cluster-control.ts'
+import { DeadLetters } from './dead-letters.ts'
 import { describeThrown, type Finding, FindingError, notRun } from './finding.ts'
 import type { FaultTargets } from './inject/fault-context.ts'
 import { Injector } from './inject/injector.ts'
 import { decodeRequest, matchTopic } from './observe/client-request.ts'
 import { Observer } from './observe/observer.ts'
+import { StoredRows } from './observe/stored-rows.ts'
 import type { PlannedFault } from './plan.ts'
+import type { Schemas } from './schemas.ts'
 import type { FaultTestSettings } from './settings.ts'
 import { Timeline } from './timeline.ts'
 import { Traffic } from './traffic.ts'
@@ -21,6 +24,7 @@ export interface SeedOptions {
   readonly settings: FaultTestSettings
   readonly launcher: Launcher
   readonly clock: Clock
+  readonly schemas: Schemas | undefined
   readonly seed: number
   /** Replaces the seed's own plan. */
   readonly plan: readonly PlannedFault[] | undefined
@@ -36,6 +40,7 @@ export class SeedParts {
   readonly targets: FaultTargets
   readonly injector: Injector
   readonly traffic: Traffic
+  readonly #deadLetters: DeadLetters
   readonly #failure = Promise.withResolvers<never>()
   #finding: Finding | undefined
   #processedCount = 0
@@ -56,7 +61,7 @@ export class SeedParts {
   }
 
   private constructor(
-    { settings, launcher, clock }: SeedOptions,
+    { settings, launcher, clock, schemas }: SeedOptions,
     parts: Pick<FaultTargets, 'control' | 'topics' | 'workload'>,
   ) {
     const { control } = parts
@@ -76,14 +81,22 @@ export class SeedParts {
       clock,
       timeline,
       fail,
-      context: { brokers, run: clusterId, processed: (id) => this.#onProcessed(id) },
+      context: {
+        brokers,
+        run: clusterId,
+        registryUrl: schemas?.url,
+        processed: (id) => this.#onProcessed(id),
+      },
       waitForFault: () => this.injector.settle(),
       cleanUp: () => this.#cleanUpAfterInstance(),
     })
     this.timeline = timeline
-    this.targets = { ...parts, settings, clock, observer, instances }
+    const rows =
+      settings.stored && new StoredRows({ ...parts, settings, clock, timeline, run: clusterId })
+    this.targets = { ...parts, rows, schemas, settings, clock, observer, instances }
     this.injector = new Injector(this.targets, timeline)
     this.traffic = new Traffic(this.targets, timeline, fail)
+    this.#deadLetters = new DeadLetters(this.targets, timeline, this.traffic)
     this.#failure.promise.catch(() => {})
   }
 
@@ -121,8 +134,16 @@ export class SeedParts {
 
   /** If the output has records but none is recognized, the test's options are wrong, not the application. */
   explainUnidentified(): Finding | undefined {
-    const { instances, observer, settings, workload } = this.targets
+    const { instances, observer, rows, settings, workload } = this.targets
     const [example] = workload.records
+    if (rows?.unidentified !== undefined && example !== undefined) {
+      const text = `The stored rows match no record of the test. List one ID for each row, such as ${example.id}.`
+      return {
+        outcome: 'not-run',
+        text,
+        details: `One row is ${JSON.stringify(rows.unidentified.slice(0, 200))}.`,
+      }
+    }
     if (observer.unidentified === undefined || example === undefined) return undefined
     const { key, value } = observer.unidentified
     const option = instances.areProcesses ? '--identify' : 'the identify option'
@@ -136,8 +157,17 @@ export class SeedParts {
   }
 
   async #handleClient(hooked: HookedRequest, handle: () => Promise<Reply>): Promise<Reply> {
-    const { control, observer, topics } = this.targets
+    const { control, observer, schemas, topics } = this.targets
     const request = decodeRequest(hooked, topics, control.cluster.tools)
+    if (schemas !== undefined) {
+      request.batches = await Promise.all(
+        request.batches.map(async (batch) => ({
+          ...batch,
+          records: await Promise.all(batch.records.map((it) => schemas.decode(it))),
+        })),
+      )
+    }
+    if (request.apiName === 'Produce') await this.#deadLetters.onProduce(request)
     const { batches } = request
     observer.onRequest(request)
     const reply = await this.injector.apply(request, () => observer.handle(request, handle))
@@ -160,8 +190,8 @@ export class SeedParts {
     const { settings, workload } = this.targets
     const text = ArrayBuffer.isView(id) ? Buffer.from(id).toString() : id
     const record = workload.find(text)
-    if (settings.output !== undefined)
-      this.fail(notRun('With an output, the application must not call processed.'))
+    if ((settings.output ?? settings.stored) !== undefined)
+      this.fail(notRun('With output or stored, the application must not call processed.'))
     else if (record === undefined)
       this.fail(notRun(`processed got ${JSON.stringify(text)}, which is not the ID of a record.`))
     else {

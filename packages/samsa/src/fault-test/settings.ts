@@ -19,6 +19,13 @@ const optionNames = [
   'output',
   'guarantee',
   'start',
+  'command',
+  'stored',
+  'submit',
+  'deadLetter',
+  'registry',
+  'valueSchema',
+  'valueMessage',
   'topics',
   'record',
   'identify',
@@ -37,7 +44,13 @@ const optionNames = [
 
 export type SharedOptions = Omit<api.FaultTestOptions, 'start'>
 
-export interface FaultTestSettings {
+export interface FaultTestSettings extends Pick<
+  SharedOptions,
+  'stored' | 'submit' | 'deadLetter' | 'valueSchema' | 'valueMessage'
+> {
+  readonly hasRegistry: boolean
+  /** The test calls the application's `send`, which confirms or rejects each record. */
+  readonly callsSend: boolean
   readonly input: string | undefined
   readonly output: string | undefined
   readonly guarantees: readonly api.Guarantee[]
@@ -58,7 +71,9 @@ export interface FaultTestSettings {
 /** Validates the options and applies their defaults. Throws a `TypeError` for invalid ones. */
 export function resolveSettings(options: SharedOptions): FaultTestSettings {
   checkOptions(options)
+  checkCombinations(options)
   const { input, output, group, instances = 1, log, skip = [], signal } = options
+  const { stored, submit, deadLetter, valueSchema, valueMessage } = options
   const wanted = [options.guarantee].flat()
   const isOrdered = wanted.includes('order-by-key')
   const plan = options.plan?.map((text) => parseFault(text))
@@ -66,6 +81,13 @@ export function resolveSettings(options: SharedOptions): FaultTestSettings {
   return {
     input,
     output,
+    stored,
+    submit,
+    deadLetter,
+    valueSchema,
+    valueMessage,
+    hasRegistry: options.registry === true || valueSchema !== undefined,
+    callsSend: input === undefined && submit === undefined,
     guarantees: wanted,
     kafka: buildKafkaOptions(options),
     record: options.record ?? ((index) => createRecord(index, isOrdered)),
@@ -85,7 +107,14 @@ export function resolveSettings(options: SharedOptions): FaultTestSettings {
 function checkOptions(options: SharedOptions): void {
   rejectUnknownOptions(CALLED, options, optionNames)
   const { input, output, guarantee, instances, log, seeds } = options
-  for (const name of ['input', 'output', 'group'] as const) {
+  for (const name of [
+    'input',
+    'output',
+    'group',
+    'deadLetter',
+    'valueSchema',
+    'valueMessage',
+  ] as const) {
     if (options[name] !== undefined) checkText(CALLED, name, options[name])
   }
   if (input === output) {
@@ -98,7 +127,7 @@ function checkOptions(options: SharedOptions): void {
       `${CALLED}: guarantee must be one or several of ${guarantees.join(', ')}, not ${JSON.stringify(guarantee)}.`,
     )
   }
-  for (const name of ['record', 'identify'] as const) {
+  for (const name of ['record', 'identify', 'stored', 'submit'] as const) {
     if (options[name] !== undefined) checkFunction(CALLED, name, options[name])
   }
   if (log !== undefined && log !== false) checkFunction(CALLED, 'log', log)
@@ -113,9 +142,30 @@ function checkOptions(options: SharedOptions): void {
   } else if (seeds !== undefined) checkInteger(CALLED, 'seeds', seeds, 1, SEEDS_MAX)
 }
 
+function checkCombinations(options: SharedOptions): void {
+  const { input, output, stored, submit, deadLetter, registry, valueSchema, valueMessage } = options
+  const rules = [
+    [stored && output, 'set either output or stored'],
+    [submit && input, 'set either input or submit'],
+    [
+      deadLetter && [input, output].includes(deadLetter),
+      'the dead-letter topic must differ from input and output',
+    ],
+    [
+      valueSchema && !input,
+      'a value schema encodes the input. Without an input, use the registry option',
+    ],
+    [valueMessage && !valueSchema, 'a value message needs a value schema'],
+    [typeof (registry ?? false) !== 'boolean', 'registry must be true or false'],
+  ] as const
+  for (const [isBroken, text] of rules) if (isBroken) throw new TypeError(`${CALLED}: ${text}.`)
+}
+
 function buildKafkaOptions(options: SharedOptions): api.KafkaOptions {
   const { input, output, topics = {}, configs, port } = options
-  const own = [input, output].flatMap((name) => (name === undefined ? [] : [[name, PARTITIONS]]))
+  const own = [input, output, options.deadLetter].flatMap((name) =>
+    name === undefined ? [] : [[name, PARTITIONS]],
+  )
   const isValid = typeof topics === 'object' && !Array.isArray(topics)
   return {
     brokers: 3,

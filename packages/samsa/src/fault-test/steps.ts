@@ -14,7 +14,7 @@ import { choosePlan, formatFault, type PlannedFault, type Profile } from './plan
 import type { SeedOptions, SeedParts } from './seed-parts.ts'
 import { BURST_RECORDS } from './traffic.ts'
 import { Waiter } from './waiter.ts'
-import type { TrackedRecord } from './tracked-record.ts'
+import { isHandled } from './tracked-record.ts'
 
 /** The bursts of a plan without faults. */
 const QUIET_BURSTS = 8
@@ -22,6 +22,7 @@ const LOSS_CHECK_MS = 200
 
 export class Steps {
   plan: readonly PlannedFault[] = []
+  profile: Profile = new Set()
   readonly #parts: SeedParts
   readonly #targets: FaultTargets
   readonly #options: SeedOptions
@@ -41,7 +42,7 @@ export class Steps {
     await this.#start()
     await this.#warmUp()
     observer.members.recordUsualSizes()
-    const profile = this.#profile()
+    const profile = (this.profile = this.#profile())
     this.plan = plan ?? choosePlan(seed, profile, settings.skip)
     log(`seed ${seed}: ${this.plan.map(formatFault).join(', ') || 'no faults'}`)
     this.#waiter.isWriting = true
@@ -72,7 +73,7 @@ export class Steps {
   }
 
   async #warmUp(): Promise<void> {
-    const { observer, settings, workload } = this.#targets
+    const { observer, rows, settings, workload } = this.#targets
     const { input, output } = settings
     const waitFor = (
       what: string,
@@ -91,17 +92,35 @@ export class Steps {
       const unread = `The application has connected, but does not read ${input}, or not all its partitions.`
       await waitFor(`it to read ${input}`, () => this.#readsInput(input), unread)
     }
+    // A relay may create its outbox as it starts, or may connect only for its first record.
+    if (settings.submit !== undefined)
+      await this.#waiter.untilClientActs(() => observer.clients.size > 0)
+    await rows?.recordOldRows()
+    rows?.poll().catch((error: unknown) => this.#parts.fail(error))
     this.#parts.traffic.writeBurst()
     const isDone = async (stalledMs: number): Promise<boolean> => {
       await this.#checkForLoss(stalledMs)
-      if (workload.records.slice(-BURST_RECORDS).every(hasResult)) return true
+      if (workload.records.slice(-BURST_RECORDS).every(isHandled)) return this.#hasFirstResult()
       // A send may fail even without a fault, for example on a busy machine.
       this.#waiter.isWriting = workload.records.some(({ hasFailed }) => hasFailed)
-      return this.#waiter.isWriting && workload.records.filter(hasResult).length >= BURST_RECORDS
+      return this.#waiter.isWriting && workload.records.filter(isHandled).length >= BURST_RECORDS
     }
-    const how = output === undefined ? 'call processed for' : `write to ${output} for`
+    const report = rows === undefined ? 'call processed for' : 'store'
+    const how = output === undefined ? report : `write to ${output} for`
     const idle = `Even without faults, the application did not ${how} each of the first records.`
     await waitFor('the first records', isDone, idle)
+  }
+
+  /** Filtered records and dead letters show nothing of the application's work, so they are followed by more records. */
+  #hasFirstResult(): boolean {
+    const { records } = this.#targets.workload
+    if (records.some(({ results }) => results.length > 0)) return true
+    if (records.length >= QUIET_BURSTS * BURST_RECORDS)
+      throw notRun(
+        `Each of the first ${records.length} records was filtered or went to a dead-letter topic. Give the application valid ones with the record option (--value).`,
+      )
+    this.#parts.traffic.writeBurst()
+    return false
   }
 
   async #readsInput(input: string): Promise<boolean> {
@@ -121,7 +140,7 @@ export class Steps {
     const profile = new Set(observer.profile)
     if (settings.input === undefined) profile.delete('OffsetCommit')
     else profile.add('consumer')
-    if (instances.areProcesses) profile.add('process')
+    profile.add(instances.areProcesses ? 'process' : 'function')
     if (profile.has('TxnOffsetCommit')) profile.delete('OffsetCommit')
     // The first commit or acknowledgement may be seconds away, so the kind of group decides.
     if (profile.has('ShareFetch')) profile.add('ShareAcknowledge')
@@ -162,7 +181,7 @@ export class Steps {
       const pending = workload.listPending()
       if (workload.records.length < count || pending.some(({ index }) => index < count))
         return false
-      if (settings.input !== undefined || bursts === 0) return true
+      if (!settings.callsSend || bursts === 0) return true
       // Sends may fail during a fault, but a whole later burst must succeed.
       const later = workload.records.slice(count - BURST_RECORDS)
       const byBurst = Map.groupBy(later, ({ index }) => Math.floor(index / BURST_RECORDS))
@@ -182,37 +201,41 @@ export class Steps {
     const record = workload.listPending()[0] ?? workload.records.at(-1)!
     if (observer.skippedByReset.has(record))
       return { outcome: 'lost', record, text: `The consumer skipped ${workload.describe(record)}.` }
-    const state = settings.input === undefined ? 'is not confirmed' : 'is still waiting'
+    // A relay has no commits. Only records that arrive long after this one show that it has moved on.
+    const muchLater = workload.records.slice(record.index + QUIET_BURSTS * BURST_RECORDS)
+    if (settings.submit !== undefined && muchLater.some(isHandled)) {
+      const text = `${record.id} was submitted, but is not in ${settings.output} after ${settings.timeoutMs} ms, although later records are.`
+      return { outcome: 'lost', record, text }
+    }
+    const state = settings.callsSend ? 'is not confirmed' : 'is still waiting'
     const text = `The application made no progress for ${settings.timeoutMs} ms after ${after}. ${workload.describe(record)} ${state}.`
     return { outcome: 'no-progress', text, record }
   }
 
   /** Reads the output to its end, and checks that it has every record that the application has finished. */
   async #checkOutput(): Promise<void> {
-    const { control, instances, observer, settings, workload } = this.#targets
+    const { control, instances, observer, rows, settings, workload } = this.#targets
     const { input, output } = settings
     const finished = observer.commits.hasStages
       ? []
       : workload.records.filter(({ isFinished }) => isFinished)
     // After the stop, the rest of the output may still have duplicates.
-    const isComplete = (): boolean => !instances.isClosed && finished.every(hasResult)
-    if (output !== undefined && !isComplete()) {
-      const ends = await control.fetchLogEnds(output)
+    const isComplete = (): boolean => !instances.isClosed && finished.every(isHandled)
+    if (!isComplete()) await rows?.refresh()
+    for (const topic of this.#parts.traffic.readTopics) {
+      if (isComplete()) break
+      const ends = await control.fetchLogEnds(topic)
       await this.#waiter.until(
-        `the end of ${output}`,
+        `the end of ${topic}`,
         () => this.#parts.traffic.hasRead(ends) || isComplete(),
-        () => ({ outcome: 'no-progress', text: `A transaction in ${output} stays open.` }),
+        () => ({ outcome: 'no-progress', text: `A transaction in ${topic} stays open.` }),
       )
     }
     this.#waiter.checkGuarantee()
-    const record = finished.find((it) => !hasResult(it))
+    const record = finished.find((it) => !isHandled(it))
     if (record === undefined) return
     const done = input === undefined ? 'confirmed' : 'committed'
-    const text = `${workload.describe(record)} was ${done}, but is not in ${output}.`
+    const text = `${workload.describe(record)} was ${done}, but is not ${output === undefined ? 'stored' : `in ${output}`}.`
     throw new FindingError(this.#parts.explainUnidentified() ?? { outcome: 'lost', record, text })
   }
-}
-
-function hasResult({ results }: TrackedRecord): boolean {
-  return results.length > 0
 }

@@ -3,7 +3,7 @@ import { partitionForKey } from '@samsa/protocol'
 import type * as api from '../../types/testing.d.ts'
 import { type Finding, notRun } from './finding.ts'
 import type { FaultTestSettings } from './settings.ts'
-import type { RecordResult, TrackedRecord } from './tracked-record.ts'
+import { isHandled, type RecordResult, type TrackedRecord } from './tracked-record.ts'
 
 /** The records of one seed, and the guarantees that they must satisfy. */
 export class Workload {
@@ -34,13 +34,19 @@ export class Workload {
     const created = this.#settings.record(this.#nextIndex())
     if (typeof created?.key !== 'string' || created.value === undefined)
       throw notRun('record must return an object with a string as key, and a value.')
-    const { key, id = key } = created
+    const { key, id = key, isFiltered = false } = created
     if (this.#byId.has(id))
       throw notRun(`Two records have the ID ${id}. Give each record its own key, or an id.`)
     const count = this.#partitions.length
     const partition = count === 0 ? -1 : partitionForKey(Buffer.from(key), count)
     const offset = this.#partitions[partition]?.length ?? -1
-    const flags = { isSubmitted: false, isFinished: false, hasFailed: false }
+    const flags = {
+      isFiltered,
+      isDeadLettered: false,
+      isSubmitted: isFiltered,
+      isFinished: false,
+      hasFailed: false,
+    }
     const record: TrackedRecord = { id, index, key, partition, offset, results: [], ...flags }
     this.records.push(record)
     this.#byId.set(id, record)
@@ -62,20 +68,17 @@ export class Workload {
     record.results.push(result)
   }
 
-  /** How many of the first records have a result or, without an input, are confirmed. */
+  /** How many of the first records are handled or, with `send`, are confirmed. */
   countDone(first: number): number {
-    const hasInput = this.#settings.input !== undefined
-    return this.records
-      .slice(0, first)
-      .filter((it) => (hasInput ? it.results.length > 0 : it.isFinished)).length
+    const { callsSend } = this.#settings
+    return this.records.slice(0, first).filter((it) => (callsSend ? it.isFinished : isHandled(it)))
+      .length
   }
 
   /** The records for which the test is still waiting. */
   listPending(): readonly TrackedRecord[] {
     return this.records.filter((record) =>
-      this.#settings.input === undefined
-        ? !record.isFinished && !record.hasFailed
-        : record.results.length === 0,
+      this.#settings.callsSend ? !record.isFinished && !record.hasFailed : !isHandled(record),
     )
   }
 
@@ -95,19 +98,20 @@ export class Workload {
   #findRepeated(): Finding | undefined {
     const record = this.records.find(({ results }) => results.length > 1)
     if (record === undefined) return undefined
-    const { output } = this.#settings
+    const { output, stored } = this.#settings
     const times = record.results.length === 2 ? 'twice' : `${record.results.length} times`
-    const where = output === undefined ? 'was processed' : `is in ${output}`
+    const where =
+      output === undefined ? `was ${stored ? 'stored' : 'processed'}` : `is in ${output}`
     return { outcome: 'repeated', record, text: `${this.describe(record)} ${where} ${times}.` }
   }
 
   #findReordered(): Finding | undefined {
-    const { input, output } = this.#settings
+    const { callsSend, output } = this.#settings
     const previous = new Map<string, TrackedRecord>()
     for (const record of this.records) {
       const [first] = record.results
       // A send that has not been confirmed may be written late, and has no position in the order.
-      if (first === undefined || (input === undefined && !record.isFinished)) continue
+      if (first === undefined || (callsSend && !record.isFinished)) continue
       const earlier = previous.get(record.key)
       previous.set(record.key, record)
       const before = earlier?.results[0]

@@ -27,6 +27,7 @@ export function createCommandLauncher(options: CommandOptions): Launcher {
         env: {
           ...options.environment,
           KAFKA_BOOTSTRAP_SERVERS: context.brokers.join(','),
+          ...(context.registryUrl && { SCHEMA_REGISTRY_URL: context.registryUrl }),
           SAMSA_RUN: context.run,
           SAMSA_INSTANCE: String(context.instance),
         },
@@ -44,16 +45,33 @@ export function createCommandLauncher(options: CommandOptions): Launcher {
   }
 }
 
+/**
+ * Kills a process group if this process dies, even by SIGKILL, which closes the pipe that a shell is reading. Returns
+ * the function that ends the watch. On Windows, children end with their parent anyway.
+ */
+function killWhenOrphaned(groupId: number): () => void {
+  if (process.platform === 'win32') return () => {}
+  const shell = spawn('/bin/sh', ['-c', `read line || kill -s KILL -- -${groupId}`], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  })
+  // The test also runs in an image without a shell.
+  shell.on('error', () => {})
+  return () => void shell.kill('SIGKILL')
+}
+
 class ProcessInstance implements Instance {
   readonly #child: ChildProcess
   readonly #lines: string[] = []
   /** Resolves when the process has exited, and its descendants have closed the pipes that they inherited. */
   readonly #closed: Promise<unknown>
   readonly #killAtExit = (): void => this.#signal('SIGKILL')
+  readonly #endWatch: () => void
   #isEnding = false
 
   constructor(child: ChildProcess, { onExit }: LaunchContext, onLine: (line: string) => void) {
     this.#child = child
+    this.#endWatch = killWhenOrphaned(child.pid!)
     this.#closed = once(child, 'close')
     process.on('exit', this.#killAtExit)
     for (const input of [child.stdout!, child.stderr!]) {
@@ -83,6 +101,7 @@ class ProcessInstance implements Instance {
   async kill(): Promise<void> {
     this.#isEnding = true
     this.#signal('SIGKILL')
+    this.#endWatch()
     // A descendant that has left the process group may keep the pipes open.
     await this.#waitForClose(1000)
     this.#child.stdout!.destroy()

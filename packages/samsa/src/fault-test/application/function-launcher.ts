@@ -2,12 +2,15 @@ import type * as api from '../../../types/testing.d.ts'
 import { describeThrown, notRun } from '../finding.ts'
 import type { Launcher } from './launcher.ts'
 
+export function formatPlanOption(plan: readonly string[]): string {
+  return `Add the option plan: [${plan.map((fault) => `'${fault}'`).join(', ')}] to faultTest.`
+}
+
 /** Runs the application in this process, through the `start` option of `faultTest`. */
 export function createFunctionLauncher(options: api.FaultTestOptions): Launcher {
   return {
     startsProcesses: false,
-    formatRepeat: (plan) =>
-      `Add the option plan: [${plan.map((fault) => `'${fault}'`).join(', ')}] to faultTest.`,
+    formatRepeat: formatPlanOption,
     async start({ onExit, ...context }) {
       const exit = (error?: unknown): void => {
         const details = error === undefined ? undefined : describeThrown(error)

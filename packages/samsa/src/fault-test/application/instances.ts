@@ -44,6 +44,10 @@ export class Instances {
     return this.#options.launcher.startsProcesses
   }
 
+  get runningCount(): number {
+    return this.#running.size
+  }
+
   get isClosed(): boolean {
     return this.#isClosed
   }
@@ -54,10 +58,10 @@ export class Instances {
   }
 
   async start(): Promise<void> {
-    const { instances, input } = this.#options.settings
+    const { instances, callsSend } = this.#options.settings
     await Promise.all(Array.from({ length: instances }, (_, index) => this.#start(index)))
-    if (input === undefined && this.#running.get(0)?.send === undefined)
-      throw notRun('Without an input, start must return { send, stop }.')
+    if (callsSend && this.#running.get(0)?.send === undefined)
+      throw notRun('Without input or submit, start must return { send, stop }.')
   }
 
   /** Sends all records of a key through the same instance, because instances have no common order. */
@@ -77,6 +81,23 @@ export class Instances {
     await this.#end(0, how)
     await this.#options.cleanUp()
     await this.#start(0)
+  }
+
+  /** Restarts all running instances, because a request does not show which of them has sent it. */
+  async restartAll(how: 'stop' | 'kill', whileDown?: () => unknown): Promise<void> {
+    const indexes = [...this.#running.keys()]
+    const ends = await Promise.allSettled(indexes.map((index) => this.#end(index, how)))
+    for (const end of ends) {
+      // A stop function may pass on the error that the fault has caused.
+      if (
+        end.status === 'rejected' &&
+        (end.reason as Partial<FindingError>).finding?.outcome !== 'application-failed'
+      )
+        throw end.reason
+    }
+    await whileDown?.()
+    if (!this.#isClosed) await this.#options.cleanUp()
+    await Promise.all(indexes.map((index) => this.#start(index)))
   }
 
   /** Ends all instances. An application in this process cannot be killed, and is stopped instead. */

@@ -2,6 +2,7 @@
 import { sleep } from '@samsa/base'
 import { allOf, valueOf } from '@samsa/client'
 import type { ProduceRequest } from '@samsa/protocol'
+import { isHandled } from '../tracked-record.ts'
 import type { FaultContext, FaultEffect } from './fault-context.ts'
 
 /** How long a leader acknowledges records with acks=1 that its followers will never get. */
@@ -16,7 +17,7 @@ function beforeRequest(cause: (context: FaultContext) => Promise<void>): FaultEf
 }
 
 /** Lets the request through, and starts the fault while it is in flight. */
-function duringRequest(cause: (context: FaultContext) => Promise<void>): FaultEffect {
+export function duringRequest(cause: (context: FaultContext) => Promise<void>): FaultEffect {
   return (context) => {
     const reply = context.handle()
     void context.include(cause(context))
@@ -41,7 +42,7 @@ export const passLogStart: FaultEffect = beforeRequest(async (context) => {
   await expireMember(context)
   const deletions = [...observer.fetchedPartitions].map((partition) => {
     const records = workload.slice(partition, 0, Infinity)
-    const kept = records.find(({ results }) => results.length === 0)
+    const kept = records.find((record) => !isHandled(record))
     return { topic: settings.input!, partition, beforeOffset: kept?.offset ?? records.length }
   })
   for (const outcome of await control.admin.deleteRecords(deletions)) valueOf(outcome)
@@ -96,13 +97,4 @@ export function stopAllBrokers(downMs: number): FaultEffect {
     await kafka.start()
     await restoreLeaders(context)
   })
-}
-
-export const restartApplication: FaultEffect = duringRequest(({ instances }) =>
-  instances.restart('stop'),
-)
-
-export const killApplication: FaultEffect = async ({ include, instances }) => {
-  await include(instances.restart('kill'))
-  return 'close'
 }

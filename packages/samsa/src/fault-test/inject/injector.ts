@@ -4,8 +4,9 @@ import { faultKinds, type FaultName } from '../fault-kinds.table.ts'
 import type { ClientRequest } from '../observe/client-request.ts'
 import { formatFault, type PlannedFault } from '../plan.ts'
 import type { Timeline } from '../timeline.ts'
+import * as application from './application-faults.ts'
 import * as cluster from './cluster-faults.ts'
-import type { FaultContext, FaultEffect, FaultTargets } from './fault-context.ts'
+import type { FaultContext, FaultEffect, FaultTargets, LaterEffect } from './fault-context.ts'
 import * as single from './request-faults.ts'
 
 const effects: Readonly<Record<FaultName, FaultEffect>> = {
@@ -29,8 +30,11 @@ const effects: Readonly<Record<FaultName, FaultEffect>> = {
   'rolling-restart': cluster.restartBrokers,
   outage: cluster.stopAllBrokers(0),
   'long-outage': cluster.stopAllBrokers(15_000),
-  'application-restarts': cluster.restartApplication,
-  'application-killed': cluster.killApplication,
+  'application-restarts': application.restartApplication,
+  'application-killed': application.killApplication,
+  'restart-before-commit': application.restartBeforeCommit,
+  'send-fails': application.failSend,
+  'commit-overtakes': application.holdUntilCommit,
 }
 
 /** A client that sends a request only every few seconds would make a seed slow, so then its next one is the `nth`. */
@@ -55,6 +59,7 @@ export class Injector {
   /** The work that the faults have started, such as restarts. */
   readonly #work: Promise<void>[] = []
   #armed: ArmedFault | undefined
+  #later: LaterEffect | undefined
 
   constructor(targets: FaultTargets, timeline: Timeline) {
     this.#targets = targets
@@ -74,13 +79,19 @@ export class Injector {
     return Promise.all(this.#work)
   }
 
-  /** Decides the reply to a request of the application. */
-  apply(request: ClientRequest, handle: () => Promise<Reply>): Promise<Reply> {
+  /** Decides the reply to a request of the application, after checking any commit in it. */
+  async apply(request: ClientRequest, handle: () => Promise<Reply>): Promise<Reply> {
+    const { observer, rows } = this.#targets
     const armed = this.#armed
     const context = this.#createContext(request, handle)
-    if (armed === undefined || !this.#isDue(armed, request))
-      return single.rejectForgottenProducers(context)
-    const { planned } = armed
+    const planned = armed !== undefined && this.#isDue(armed, request) ? armed.planned : undefined
+    // Unfinished work could end during a listing, so a kill comes first and checks the commit itself.
+    if (rows === undefined || planned?.name !== 'application-killed') {
+      if (rows !== undefined && observer.commits.coversUnsubmitted(request)) await rows.refresh()
+      observer.commits.check(request)
+    }
+    if (planned === undefined || this.#armed !== armed)
+      return this.#later?.(context) ?? single.rejectForgottenProducers(context)
     this.#armed = undefined
     this.hits.push(planned)
     this.#targets.instances.allowExits()
@@ -103,7 +114,11 @@ export class Injector {
   }
 
   /** A saved plan may name a fault that does not apply, and an application may have producers of several kinds. */
-  #applies({ name }: PlannedFault, { batches, body }: ClientRequest): boolean {
+  #applies({ name }: PlannedFault, request: ClientRequest): boolean {
+    const { batches, body } = request
+    // A record that is in the output already cannot be lost.
+    if (name === 'send-fails' || name === 'commit-overtakes')
+      return this.#targets.observer.findUnsubmitted(request) !== undefined
     const { needs } = faultKinds[name]
     if (needs === undefined) return true
     switch (needs) {
@@ -117,6 +132,7 @@ export class Injector {
         return this.#targets.observer.members.all.length > 0
       case 'process':
         return this.#targets.instances.areProcesses
+      case 'function':
       case 'consumer':
         return true
     }
@@ -133,6 +149,10 @@ export class Injector {
         promise.catch(() => {})
         this.#work.push(promise)
         return promise
+      },
+      interceptLater: (effect) => {
+        this.#later = effect
+        return () => void (this.#later = undefined)
       },
       holdReplication: (nodeId) => {
         const { promise, resolve } = Promise.withResolvers<void>()

@@ -86,7 +86,7 @@ export function rejectForgottenProducers(context: FaultContext): Promise<Reply> 
 }
 
 /** Fails the partitions of some batches without appending them. The broker handles the rest of the request. */
-async function rejectBatches(
+export async function rejectBatches(
   { handle, request, topics }: FaultContext,
   rejected: readonly OutputBatch[],
   errorOf: (partition: number) => { readonly errorCode: number; readonly logStartOffset?: number },
@@ -118,9 +118,11 @@ async function rejectBatches(
   return { ...reply, responses: [own, ...responses.filter((topic) => !topics.isOutput(topic))] }
 }
 
+export const reportCoordinatorLoading: FaultEffect = (context) =>
+  rejectCommit(context, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+
 /** OffsetCommit and TxnOffsetCommit have responses of the same shape. */
-export const reportCoordinatorLoading: FaultEffect = ({ request }) => {
-  const errorCode = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+export function rejectCommit({ request }: FaultContext, errorCode: number): Promise<Reply> {
   const topics = (request.body as OffsetCommitRequest).topics.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((partition) => ({ ...partition, errorCode })),

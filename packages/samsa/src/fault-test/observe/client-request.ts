@@ -11,6 +11,7 @@ import type * as api from '../../../types/testing.d.ts'
 import type { HookedRequest, Reply } from '../../testing/hooked-cluster.ts'
 import { toKafkaRecord } from '../../testing/records.ts'
 import type { Trigger } from '../fault-kinds.table.ts'
+import type { TrackedRecord } from '../tracked-record.ts'
 
 /** A topic in a request or a response, which newer versions name only by its ID. */
 export interface TopicReference {
@@ -35,6 +36,14 @@ export interface ClientRequest extends HookedRequest {
   readonly trigger: Trigger | undefined
   /** The batches for the output. A fault that rejects a partition removes its batch. */
   batches: readonly OutputBatch[]
+  /** The same for dead-letter topics. */
+  deadLetters: readonly DeadLetterBatch[]
+}
+
+export interface DeadLetterBatch {
+  readonly batch: OutputBatch
+  readonly isTopic: (topic: TopicReference) => boolean
+  readonly records: readonly TrackedRecord[]
 }
 
 export interface Topics {
@@ -57,8 +66,10 @@ export function decodeRequest(
   tools: BatchTools,
 ): ClientRequest {
   const batches =
-    request.apiName === 'Produce' ? readBatches(request.body as ProduceRequest, topics, tools) : []
-  return { ...request, batches, trigger: findTrigger(request, batches, topics) }
+    request.apiName === 'Produce'
+      ? readBatches(request.body as ProduceRequest, topics.isOutput, tools)
+      : []
+  return { ...request, batches, deadLetters: [], trigger: findTrigger(request, batches, topics) }
 }
 
 function findTrigger(
@@ -92,9 +103,13 @@ function findTrigger(
   }
 }
 
-function readBatches(request: ProduceRequest, topics: Topics, tools: BatchTools): OutputBatch[] {
+export function readBatches(
+  request: ProduceRequest,
+  isSelected: Topics['isOutput'],
+  tools: BatchTools,
+): OutputBatch[] {
   const batches: OutputBatch[] = []
-  const partitions = request.topicData.filter(topics.isOutput).flatMap((it) => it.partitionData)
+  const partitions = request.topicData.filter(isSelected).flatMap((it) => it.partitionData)
   for (const { index: partition, records: data } of partitions) {
     const walker = new BatchWalker(Buffer.concat(data?.pieces ?? []))
     try {

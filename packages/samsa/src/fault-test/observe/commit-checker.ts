@@ -73,6 +73,14 @@ export class CommitChecker {
     return [...this.#transactions.values()].some(({ outputs }) => outputs.has(record))
   }
 
+  coversUnsubmitted(request: ClientRequest): boolean {
+    const commits =
+      request.trigger === 'EndTxn'
+        ? this.#transactionOf(request.body).commits
+        : this.#listCommits(request)
+    return commits.some(({ records }) => records.some(({ isSubmitted }) => !isSubmitted))
+  }
+
   /** Checks a request as it arrives, because a commit is wrong even if a fault keeps it from the broker. */
   check(request: ClientRequest): void {
     const { apiName, body } = request

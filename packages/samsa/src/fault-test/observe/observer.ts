@@ -13,6 +13,7 @@ import type * as api from '../../../types/testing.d.ts'
 import type { Reply } from '../../testing/hooked-cluster.ts'
 import type { Trait, Trigger } from '../fault-kinds.table.ts'
 import { describeThrown, notRun } from '../finding.ts'
+import { findId } from '../settings.ts'
 import { RECORD } from '../timeline.ts'
 import type { TrackedRecord } from '../tracked-record.ts'
 import { type ClientRequest, listErrors, type OutputBatch } from './client-request.ts'
@@ -21,6 +22,9 @@ import { GroupMembers, type Member } from './group-members.ts'
 
 const LATEST_TIMESTAMP = -1n
 const LAST_REQUESTS = 6
+
+/** The ApiVersions request of kafkajs is too old to have a software name. */
+export const KAFKAJS: RegExp = /^(kafkajs|ApiVersions v2)$/
 
 /** What the brokers saw of one record's output, from which a report derives the likely cause. */
 export interface SendHistory {
@@ -53,6 +57,8 @@ export class Observer {
   readonly sends: Map<TrackedRecord, SendHistory> = new Map()
   /** The `transaction.timeout.ms` of each transactional ID. */
   readonly transactionTimeouts: Map<string, number> = new Map()
+  /** The records that the application has sent to each topic that is neither the output nor for dead letters. */
+  readonly otherTopics: Map<string, Set<TrackedRecord>> = new Map()
   readonly lastRequests: string[] = []
   /** The lowest `acks` of the output's producers. */
   acks: 'all' | 1 | 0 = 'all'
@@ -76,6 +82,30 @@ export class Observer {
   /** An output record that matches no record of the workload, as long as none has matched. */
   get unidentified(): api.KafkaRecord | undefined {
     return this.#hasIdentified ? undefined : this.#unidentified
+  }
+
+  /** Whether the client may commit on a timer. Transactions, share consumers and kafkajs commit with each batch. */
+  get commitsOnTimer(): boolean {
+    if (this.profile.has('TxnOffsetCommit') || this.profile.has('ShareFetch')) return false
+    return ![...this.clients].some((name) => KAFKAJS.test(name))
+  }
+
+  findUnsubmitted({ batches }: ClientRequest): TrackedRecord | undefined {
+    return batches.flatMap((batch) => this.recordsOf(batch)).find(({ isSubmitted }) => !isSubmitted)
+  }
+
+  /** Finds the source of a record outside the output, which may look like the input, wrap it, or look like the output. */
+  identifyCopy(copy: api.KafkaRecord): TrackedRecord | undefined {
+    const { settings, workload } = this.#options
+    const texts = [copy.key, copy.value, ...Object.values(copy.headers)]
+    const found = texts
+      .map((text) => workload.find(text) ?? workload.find(findId(text)))
+      .find(Boolean)
+    try {
+      return found ?? workload.find(settings.identify(copy))
+    } catch {
+      return undefined
+    }
   }
 
   /** The consumer is about to look up its positions, and may reset them. */
@@ -106,7 +136,7 @@ export class Observer {
   reusesSequence(batch: OutputBatch): boolean {
     if (batch.producer === undefined) return false
     const key = `${batch.producer} ${batch.partition} ${batch.baseSequence}`
-    const [first] = this.#recordsOf(batch)
+    const [first] = this.recordsOf(batch)
     if (!this.#sequences.has(key)) this.#sequences.set(key, first)
     return this.#sequences.get(key) !== first
   }
@@ -134,15 +164,16 @@ export class Observer {
         (body as InitProducerIdRequest).transactionTimeoutMs,
       )
     for (const member of this.members.onRequest(request)) this.#options.expire(member)
-    this.commits.check(request)
   }
 
   /** Passes a request to the broker, and records what it changes. */
   async handle(request: ClientRequest, handle: () => Promise<Reply>): Promise<Reply> {
     for (const batch of request.batches) {
       const producer = batch.isTransactional ? batch.producer : undefined
-      this.commits.addOutputs(this.#recordsOf(batch), producer)
+      this.commits.addOutputs(this.recordsOf(batch), producer)
     }
+    for (const { batch, records } of request.deadLetters)
+      this.commits.addOutputs(records, batch.isTransactional ? batch.producer : undefined)
     const onSuccess = this.commits.handle(request)
     const reply = await handle()
     if (typeof reply !== 'object') return reply
@@ -174,7 +205,7 @@ export class Observer {
     for (const batch of batches) {
       const { isTransactional, partition, producer } = batch
       if (producer !== undefined) this.profile.add(isTransactional ? 'transactions' : 'idempotence')
-      const records = this.#recordsOf(batch)
+      const records = this.recordsOf(batch)
       const reusesSequence = this.reusesSequence(batch)
       for (const record of records) {
         const attempts = (this.sends.get(record)?.attempts ?? 0) + 1
@@ -198,7 +229,7 @@ export class Observer {
     const error = response === undefined ? 'no response' : errorName(response.errorCode)
     if (error === 'NONE')
       this.outputEnds.set(batch.partition, response!.baseOffset + batch.records.length)
-    const records = this.#recordsOf(batch)
+    const records = this.recordsOf(batch)
     for (const record of records)
       this.sends.get(record)!.error = error === 'NONE' ? undefined : error
     const text = error === 'NONE' ? 'is acknowledged' : `gets ${error}`
@@ -235,7 +266,7 @@ export class Observer {
     }
   }
 
-  #recordsOf({ records }: OutputBatch): readonly TrackedRecord[] {
+  recordsOf({ records }: OutputBatch): readonly TrackedRecord[] {
     return records.flatMap((record) => this.identify(record) ?? [])
   }
 }

@@ -3,7 +3,7 @@ import type { Finding } from '../finding.ts'
 import type { FaultTargets } from '../inject/fault-context.ts'
 import type { Observer, SendHistory } from '../observe/observer.ts'
 import type { PlannedFault } from '../plan.ts'
-import type { TrackedRecord } from '../tracked-record.ts'
+import { isHandled, type TrackedRecord } from '../tracked-record.ts'
 import { clientSettings, generalSettings } from './client-settings.table.ts'
 
 /** A correct client finds a new leader within a few retries. */
@@ -15,6 +15,7 @@ interface Evidence {
   readonly client: typeof generalSettings
   readonly hasInput: boolean
   readonly hasOutput: boolean
+  readonly isRelay: boolean
 }
 
 export function explain(
@@ -39,18 +40,21 @@ export function explain(
     observer,
     client: findClient(observer),
     hasInput: settings.input !== undefined,
+    isRelay: settings.submit !== undefined,
     hasOutput: settings.output !== undefined,
   }
-  if (observer.skippedByReset.has(record) && record.results.length === 0) {
+  if (observer.skippedByReset.has(record) && !isHandled(record)) {
     const group = observer.groups.size === 0 ? 'Give it a group, and commit its offsets. ' : ''
     return `The consumer had no valid offset, so it skipped to the end of the log. ${group}${evidence.client.resetToEarliest}`
   }
-  if (outcome === 'committed-early') {
-    const cause = explainEarlyCommit(evidence)
-    if (workload.records.some(({ isSubmitted }) => isSubmitted)) return cause
+  if (outcome === 'committed-early' || outcome === 'lost') {
+    const [topic] = [...observer.otherTopics].find(([, records]) => records.has(record)) ?? []
+    const cause = outcome === 'lost' ? explainLoss(evidence) : explainEarlyCommit(evidence)
+    if (topic !== undefined)
+      return `The record was sent to ${topic}. If that is a dead-letter topic, name it with deadLetter (--dead-letter). ${cause}`
+    if (outcome === 'lost' || workload.records.some(({ isSubmitted }) => isSubmitted)) return cause
     return `${cause} If the application skips the test's records on purpose, give it valid ones with ${recordOptions}.`
   }
-  if (outcome === 'lost') return explainLoss(evidence)
   if (outcome === 'repeated') return explainDuplicate(evidence)
   return outcome === 'reordered' ? explainReordering(evidence) : explainStall(evidence, hit)
 }
@@ -71,18 +75,24 @@ function explainEarlyCommit({ client, observer, record }: Evidence): string {
   return `The offset is committed before the work is done: by automatic commits, by work that is not awaited, or by parallel work that commits its highest offset. ${client.commitAfterWork}`
 }
 
-function explainLoss({ client, observer, record }: Evidence): string {
+function explainLoss({ client, hasOutput, isRelay, observer, record }: Evidence): string {
+  if (!hasOutput)
+    return 'The record was removed or overwritten after it was stored, or its dead letter was not written.'
   const send = observer.sends.get(record)
   if (send?.reusesSequence === true)
     return 'The client gave two different batches the same sequence number, so the broker dropped the second as a duplicate. That is a bug in the client, which even its newest release may have. Await each send before the next.'
   if (send !== undefined && observer.acks !== 'all' && (observer.acks === 0 || !send.error))
     return `With acks=${observer.acks}, a send succeeds before the record is replicated. ${client.acksAll}`
   const why = send === undefined ? 'never reached a broker' : `failed (${send.error ?? 'aborted'})`
+  if (isRelay)
+    return `The record's send ${why}, and was not repeated. Mark a record as sent only after its send has succeeded.`
   return `The record's send ${why}, and the application did not notice. Wait for the result of each send, and retry or stop after an error.`
 }
 
-function explainDuplicate({ client, hasInput, hasOutput, observer }: Evidence): string {
+function explainDuplicate({ client, hasInput, hasOutput, isRelay, observer }: Evidence): string {
   const { profile } = observer
+  if (isRelay)
+    return 'A relay repeats a record if it fails between the send and marking the record as sent. Test it for at-least-once, and let consumers skip IDs that they know.'
   if (!hasOutput)
     return 'Kafka delivers a record again if its commit or acknowledgement fails. Make the work idempotent: store the ID or the offset together with the result, and skip what is stored.'
   if (hasInput && profile.has('transactions') && !profile.has('TxnOffsetCommit'))
@@ -105,7 +115,10 @@ function explainReordering({ client, observer, record }: Evidence): string {
   return 'Records of one key are handled or sent concurrently, or get different output keys. Finish each record of a key before the next, and keep the key in the output.'
 }
 
-function explainStall({ observer, record }: Evidence, hit: readonly PlannedFault[]): string {
+function explainStall(
+  { isRelay, observer, record }: Evidence,
+  hit: readonly PlannedFault[],
+): string {
   if (observer.lastRequests.some((request) => request.includes('UNKNOWN_PRODUCER_ID')))
     return 'The producer does not start a new epoch after UNKNOWN_PRODUCER_ID. Kafka 2.5 and later never return that error, but some compatible brokers do. If yours do not, add producer-state-expires to the skip option (--skip). Otherwise create a new producer after that error.'
   const isMisrouted = ({ attempts, error }: SendHistory): boolean =>
@@ -116,5 +129,7 @@ function explainStall({ observer, record }: Evidence, hit: readonly PlannedFault
     return 'The record was committed, so it may have been lost between the stages of the application.'
   if (hit.at(-1)?.name === 'producer-fenced' || hit.at(-1)?.name === 'transaction-times-out')
     return "A fenced producer cannot continue. End the process, or call start's exit function, so that a new instance continues from the committed offsets."
+  if (isRelay)
+    return 'The relay has stopped, or has dropped the record. Mark a record as sent only after its send has succeeded. If the relay only needs longer, raise the timeout of this test.'
   return 'The client has given up after an error, or is waiting for a timeout. Restart a consumer that has crashed, and allow more retries. If the client only needs longer, raise the timeout of this test.'
 }

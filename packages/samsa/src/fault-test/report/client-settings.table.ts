@@ -1,4 +1,6 @@
-/** How each client library spells the settings that a report recommends. */
+import { KAFKAJS } from '../observe/observer.ts'
+
+/** How each client library spells the settings that a report recommends. Add only advice that you ran on that client. */
 export interface ClientSettings {
   /** Matches the software name in ApiVersions, or the default client ID. */
   readonly names: RegExp
@@ -38,7 +40,14 @@ export const clientSettings: readonly ClientSettings[] = [
   },
   javaSettings,
   {
-    names: /rdkafka|^confluent-kafka/,
+    ...generalSettings,
+    // The promise API of this client throws if enable.auto.offset.store is set.
+    names: /^confluent-kafka-javascript/,
+    commitAfterWork:
+      'With eachMessage, await the work and each send inside it, and let errors escape.',
+  },
+  {
+    names: /^confluent-kafka-python/,
     commitAfterWork:
       'Set enable.auto.offset.store=false, and store each offset, in order, once the work is done and its delivery report has come.',
     resetToEarliest: 'Set auto.offset.reset=earliest.',
@@ -92,10 +101,9 @@ export const clientSettings: readonly ClientSettings[] = [
     commitInTransaction: 'Call send_offsets_to_transaction, with enable_auto_commit=False.',
   },
   {
-    // The ApiVersions request of kafkajs is too old to have a software name.
-    names: /^(kafkajs|ApiVersions v2)$/,
+    names: KAFKAJS,
     commitAfterWork:
-      'In kafkajs, await the work and each send inside eachMessage or eachBatch, and let errors escape.',
+      'In kafkajs, await the work and each send inside eachMessage or eachBatch, and let errors escape. In NestJS, await lastValueFrom(client.emit(…)).',
     resetToEarliest: 'In kafkajs, subscribe with fromBeginning: true.',
     acksAll: 'In kafkajs, send with acks: -1.',
     idempotence: 'In kafkajs, create the producer with idempotent: true, and await each send.',

@@ -63,6 +63,12 @@ export function formatSuccess(
   return `${guarantees.join(' and ')} held in ${formatCount(seeds.filter(({ outcome }) => outcome === 'passed').length, 'seed')}: ${hits} of ${planned} hit, ${records}, ${duplicates}.${warning}`
 }
 
+/** A section to append to a report. */
+export function formatUntested(sentences: readonly string[]): string {
+  const items = sentences.map((sentence) => `\n  - ${wrap(sentence).join('\n    ')}`)
+  return items.length === 0 ? '' : `\n\nNot tested${items.join('')}`
+}
+
 export function formatFailure(
   { seed, faults }: api.SeedResult,
   { failure, runs, failures }: Shrunk,

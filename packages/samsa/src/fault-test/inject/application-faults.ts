@@ -1,0 +1,114 @@
+/** Faults that end the application, or whose length depends on how it reacts. */
+import { sleep } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
+import type { DeadLetterBatch } from '../observe/client-request.ts'
+import { isHandled } from '../tracked-record.ts'
+import { duringRequest } from './cluster-faults.ts'
+import type { FaultContext, FaultEffect } from './fault-context.ts'
+import { rejectBatches, rejectCommit } from './request-faults.ts'
+
+const DENIED = { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }
+const POLL_MS = 10
+/** How long the application's own retries of a rejected record fail too. */
+const REJECTION_MS = 1000
+const BATCH_COMMIT_MS = 500
+/** By default, automatic commits are 5 s apart. */
+const AUTOMATIC_COMMIT_MS = 6000
+
+async function waitAtMost(
+  { clock, instances }: FaultContext,
+  ms: number,
+  isDone?: () => boolean,
+): Promise<void> {
+  const endMs = clock.monotonicMs() + ms
+  while (!instances.isClosed && !isDone?.() && clock.monotonicMs() < endMs)
+    await sleep(clock, POLL_MS)
+}
+
+/** A commit that covers the held records ends the seed. A correct application sends none, so the wait has a limit. */
+export const holdUntilCommit: FaultEffect = async (context) => {
+  const { commitsOnTimer } = context.observer
+  await context.include(waitAtMost(context, commitsOnTimer ? AUTOMATIC_COMMIT_MS : BATCH_COMMIT_MS))
+  return context.handle()
+}
+
+/**
+ * Rejects the sends of one record, and its first dead letter, whose error is just as easy to ignore.
+ *
+ * Stopping is a correct response to an error that cannot be retried. Unless the application has dealt with the record,
+ * the test therefore restarts it, as an operator would after repairing the ACL.
+ */
+export const failSend: FaultEffect = (context) => {
+  const { include, instances, interceptLater, observer, request, settings, workload } = context
+  const record = observer.findUnsubmitted(request)!
+  let [rejectsOutput, rejectsDeadLetter] = [true, true]
+  const reject = (later: FaultContext): ReturnType<FaultEffect> | undefined => {
+    const batches = later.request.batches.filter((it) => observer.recordsOf(it).includes(record))
+    if (rejectsOutput && batches.length > 0) return rejectBatches(later, batches, () => DENIED)
+    const letter = later.request.deadLetters.find(({ records }) => records.includes(record))
+    if (!rejectsDeadLetter || letter === undefined) return undefined
+    rejectsDeadLetter = false
+    return rejectDeadLetter(later, letter)
+  }
+  // Repeated failures would use up a record's deliveries in a share group.
+  const endRejection = observer.profile.has('ShareFetch') ? undefined : interceptLater(reject)
+  const [count, members] = [workload.records.length, observer.members.all.length]
+  const hasGoneOn = (): boolean =>
+    settings.callsSend
+      ? workload.records.slice(count).some(({ isFinished }) => isFinished)
+      : isHandled(record)
+  const hasStopped = (): boolean =>
+    instances.runningCount === 0 || observer.members.all.length < members
+  const recover = async (): Promise<void> => {
+    await waitAtMost(context, REJECTION_MS, () => hasGoneOn() || hasStopped())
+    rejectsOutput = false
+    // A restart could leave calls of send unsettled, so a producer that is only slow gets more time.
+    if (settings.callsSend)
+      await waitAtMost(context, AUTOMATIC_COMMIT_MS, () => hasGoneOn() || hasStopped())
+    if (!hasGoneOn()) await instances.restartAll('stop', endRejection)
+    endRejection?.()
+  }
+  void include(recover())
+  return reject(context)!
+}
+
+function rejectDeadLetter(context: FaultContext, letter: DeadLetterBatch): ReturnType<FaultEffect> {
+  const { request, topics } = context
+  request.deadLetters = request.deadLetters.filter((it) => it !== letter)
+  // With a copy of the request, its batches for the real output stay as they are.
+  const asOutput = { request: { ...request }, topics: { ...topics, isOutput: letter.isTopic } }
+  return rejectBatches({ ...context, ...asOutput }, [letter.batch], () => DENIED)
+}
+
+export const restartApplication: FaultEffect = duringRequest(({ instances }) =>
+  instances.restart('stop'),
+)
+
+/** A killed application writes nothing more, so its database shows exactly what the commit could rely on. */
+export const killApplication: FaultEffect = async ({
+  include,
+  instances,
+  observer,
+  request,
+  rows,
+}) => {
+  await include(
+    rows === undefined
+      ? instances.restart('kill')
+      : instances.restartAll('kill', () =>
+          rows.refresh().then(() => observer.commits.check(request)),
+        ),
+  )
+  return 'close'
+}
+
+/** A function cannot be killed. This leaves what a kill before the commit leaves: finished work, and old offsets. */
+export const restartBeforeCommit: FaultEffect = (context) => {
+  const reject = (later: FaultContext): ReturnType<FaultEffect> | undefined =>
+    later.request.trigger === 'OffsetCommit'
+      ? rejectCommit(later, ErrorCode.UNKNOWN_MEMBER_ID)
+      : undefined
+  const endRejection = context.interceptLater(reject)
+  void context.include(context.instances.restartAll('stop', endRejection))
+  return reject(context)!
+}
