@@ -40,11 +40,14 @@ const startRelay =
     await producer.connect()
     const stopping = new AbortController()
     const relay = async (): Promise<void> => {
-      for (; !stopping.signal.aborted; await sleep(20)) {
-        const messages = deletesFirst ? outbox.splice(0) : [...outbox]
-        if (messages.length === 0) continue
-        const sent = await producer.send({ topic: 'invoices', messages }).catch(() => undefined)
-        if (sent !== undefined && !deletesFirst) outbox.splice(0, messages.length)
+      while (!stopping.signal.aborted) {
+        // kafkajs can lose a part of a send to several partitions, so each row is sent alone.
+        const row = deletesFirst ? outbox.shift() : outbox[0]
+        const sent =
+          row &&
+          (await producer.send({ topic: 'invoices', messages: [row] }).catch(() => undefined))
+        if (sent === undefined) await sleep(20)
+        else if (!deletesFirst) outbox.shift()
       }
     }
     const running = relay()

@@ -87,7 +87,11 @@ export class Observer {
   /** Whether the client may commit on a timer. Transactions, share consumers and kafkajs commit with each batch. */
   get commitsOnTimer(): boolean {
     if (this.profile.has('TxnOffsetCommit') || this.profile.has('ShareFetch')) return false
-    return ![...this.clients].some((name) => KAFKAJS.test(name))
+    return !this.isKafkajs
+  }
+
+  get isKafkajs(): boolean {
+    return [...this.clients].some((name) => KAFKAJS.test(name))
   }
 
   findUnsubmitted({ batches }: ClientRequest): TrackedRecord | undefined {

@@ -50,6 +50,8 @@ export function explain(
   if (outcome === 'committed-early' || outcome === 'lost') {
     const [topic] = [...observer.otherTopics].find(([, records]) => records.has(record)) ?? []
     const cause = outcome === 'lost' ? explainLoss(evidence) : explainEarlyCommit(evidence)
+    if (observer.isKafkajs && observer.sends.get(record)?.error === 'NOT_LEADER_OR_FOLLOWER')
+      return `${cause} If a leader moves during a send to several partitions, kafkajs may report success without retrying all of them. Send to one partition at a time.`
     if (topic !== undefined)
       return `The record was sent to ${topic}. If that is a dead-letter topic, name it with deadLetter (--dead-letter). ${cause}`
     if (outcome === 'lost' || workload.records.some(({ isSubmitted }) => isSubmitted)) return cause

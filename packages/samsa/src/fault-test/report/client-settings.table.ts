@@ -88,8 +88,7 @@ export const clientSettings: readonly ClientSettings[] = [
     resetToEarliest: "Pass mode: 'committed' and fallbackMode: 'earliest' to consume.",
     acksAll: 'Set acks: ProduceAcks.ALL.',
     idempotence: 'Set idempotent: true.',
-    commitInTransaction:
-      "Call the transaction's addConsumer and addOffset, with autocommit: false.",
+    commitInTransaction: generalSettings.commitInTransaction,
   },
   {
     names: /^kafka-python|^aiokafka/,
