@@ -32,7 +32,7 @@ const fieldValues = {
   groupId: ['secret-group', 'secret-share'],
   subject: ['secret-topic-value'],
   connector: ['secret-connector'],
-  schema: ['"string"'],
+  schema: ['"string"', '{"type":"record","name":"com.shop.Pay","fields":[]}'],
   schemaId: [1],
   search: ['secret'],
   key: ['retention.ms'],
@@ -47,6 +47,11 @@ const fieldValues = {
   before: ['1'],
   fingerprint: [] as string[],
   topicId: [] as string[],
+  config: [{ name: 'new', 'connector.class': 'FileStreamSink', topics: 'own', file: '/dev/null' }],
+  principal: ['User:new'],
+  host: ['*'],
+  userName: ['secret-user'],
+  quotas: [{ producer_byte_rate: '1000' }],
   changes: [{ 'tasks.max': '2' }],
 }
 
@@ -386,6 +391,13 @@ test("each ACL opens only its part of the registry and Connect, and a record can
   await poll(readRecord).toContain('secret_field')
   expect(await countMatches()).toBe(1)
   expect((await api.send('schemas.list', {})).text).toContain('secret-topic-value')
+
+  const register = (subject: string) => api.send('schemas.register', { subject, schema: '"int"' })
+  expect((await register('own-key')).status).toBe(403)
+  await grant('reader', ['topic', 'own', 'write'])
+  expect((await register('own-key')).status).toBe(200)
+  await sendJson('PUT', `${kafka.urlOf('registry')}/config/own`, { alias: 'secret-topic-key' })
+  expect((await register('own')).status).toBe(403)
 
   const connector = { connector: 'secret-connector' }
   await grant(

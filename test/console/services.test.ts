@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Acl, Admin, Producer } from '@samsa/client'
-import type { Browser } from 'playwright-core'
+import type { Browser, Page } from 'playwright-core'
 import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { launchBrowser, Tab } from './support/browser.ts'
@@ -18,6 +18,11 @@ let url: string
 
 const clientOptions = () => clientOptionsOf(kafka.brokers, 'admin', 'password')
 const poll = <Value>(read: () => Value) => expect.poll(read, { timeout: 30_000, interval: 250 })
+
+async function submit(page: Page, name: string): Promise<void> {
+  await page.getByRole('dialog').getByRole('button', { name, exact: true }).click()
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
+}
 
 beforeAll(async () => {
   kafka = resources.use(
@@ -89,7 +94,7 @@ test(
     expect(page.url()).toContain('version=2&compare=1')
     await tab.check('schema-changes')
 
-    await page.getByRole('button', { name: 'Check a change' }).click()
+    await page.getByRole('button', { name: 'New version' }).click()
     const [editor, check] = [
       page.getByLabel('New schema'),
       page.getByRole('button', { name: 'Check compatibility' }),
@@ -111,6 +116,21 @@ test(
       .getByText(/invalid/i)
       .waitFor()
     expect(await sendJson('GET', `${registry}/subjects/orders-value/versions`)).toEqual([1, 2])
+
+    await page.goto(`${url}/schemas`)
+    await page.getByRole('button', { name: 'Register schema' }).click()
+    await page.getByLabel('Subject', { exact: true }).fill('refunds-value')
+    await page.getByLabel('Format').selectOption('Protobuf')
+    await editor.fill('syntax = "proto3"; message Refund { int64 id = 1; }')
+    await check.click()
+    await page.getByText('The subject is new').waitFor()
+    await tab.check('schema-register')
+    await submit(page, 'Register')
+    await page.getByRole('button', { name: 'New version' }).click()
+    await editor.fill('syntax = "proto3"; message Refund { int64 id = 1; string why = 2; }')
+    await check.click()
+    await submit(page, 'Register')
+    expect(await sendJson('GET', `${registry}/subjects/refunds-value/versions`)).toEqual([1, 2])
   },
   TEST_MS,
 )
@@ -168,6 +188,7 @@ test(
     await press('Review 1 change')
     await press('Save and restart')
     await page.getByRole('alert').getByText('tasks.max').waitFor()
+    await page.getByText('samsa connector alter orders-export tasks.max=many').waitFor()
     await tab.check('connector-review')
     await press('Cancel')
     await page.getByLabel('tasks.max', { exact: true }).fill('2')
@@ -240,9 +261,9 @@ test(
     await using tab = await Tab.open(browser, `${url}/acls`)
     const { page } = tab
     await poll(() => tab.readTable('ACLs')).toEqual([
-      ['User:billing', 'Groups starting with billing-', 'Allow Read'],
-      ['User:billing', 'Topic orders', 'Allow DescribeConfigs, Read'],
-      ['User:intern from 10.0.0.7', 'All topics', 'Deny Write'],
+      ['User:billing', 'Groups starting with billing-', 'Allow Read', ''],
+      ['User:billing', 'Topic orders', 'Allow DescribeConfigs, Read', ''],
+      ['User:intern from 10.0.0.7', 'All topics', 'Deny Write', ''],
     ])
     await tab.check('acls')
     await page.getByLabel('Search ACLs').fill('billing-eu')
@@ -253,15 +274,113 @@ test(
       'SCRAM-SHA-512',
       '3 ACLs',
       'Show quotas',
+      '',
     ])
     await tab.check('users')
     await page.getByRole('link', { name: 'Quotas', exact: true }).click()
     await poll(() => tab.readTable('Quotas')).toEqual([
-      ['User billingClient ID etl', '–', '5.0 MiB/s'],
-      ['User default', '1.0 MiB/s', '–'],
+      ['User billingClient ID etl', '–', '5.0 MiB/s', ''],
+      ['User default', '1.0 MiB/s', '–', ''],
     ])
     expect(page.url()).toBe(`${url}/quotas`)
     await tab.check('quotas')
+  },
+  TEST_MS,
+)
+
+test(
+  'a connector is created in the form, links to the record on which it fails, and is deleted',
+  async () => {
+    await using tab = await Tab.open(browser, `${url}/connectors`)
+    const { page } = tab
+    const press = (name: string) => page.getByRole('button', { name, exact: true }).click()
+    await press('Create connector')
+    await page.getByLabel('Plug-in').selectOption('Sink: FileStreamSinkConnector')
+    await page.getByLabel('name (required)').fill('new')
+    await press('Create connector')
+    await poll(() => page.getByLabel('topics', { exact: true }).getAttribute('aria-invalid')).toBe(
+      'true',
+    )
+    await tab.check('connector-create')
+    await press('JSON or properties')
+    await page
+      .getByLabel('Config', { exact: true })
+      .fill(
+        'name=new\nconnector.class=FileStreamSink\nvalue.converter=JsonConverter\nvalue.converter.schemas.enable=true',
+      )
+    await press('Form')
+    await page.getByLabel('topics', { exact: true }).fill('orders')
+    await press('Create connector')
+    await page.getByRole('link', { name: /^Open the record at offset 0 of orders-/ }).click()
+    await page.getByRole('dialog').waitFor()
+    await page.goBack()
+    await press('Delete connector')
+    await page.getByLabel('to confirm').fill('new')
+    await submit(page, 'Delete connector')
+    expect(await sendJson('GET', `${kafka.urlOf('connect')}/connectors`)).not.toContain('new')
+  },
+  TEST_MS,
+)
+
+test(
+  'a new user gets access to a topic and a quota, and loses them again',
+  async () => {
+    await using tab = await Tab.open(browser, `${url}/users?q=carol`)
+    const { page } = tab
+    const press = (name: string) => page.getByRole('button', { name }).click()
+    const fill = (label: string, text: string) => page.getByLabel(label, { exact: true }).fill(text)
+    await press('Create user')
+    await fill('Name', 'carol')
+    await fill('Password', 'swordfish')
+    await fill('Repeat the password', 'swordfish')
+    expect(await page.getByRole('dialog').textContent()).not.toContain('swordfish')
+    await tab.check('user-create')
+    await submit(page, 'Create user')
+    await press('Grant access to carol')
+    await fill('Topic', 'orders')
+    await fill('Consumer group (required)', 'carol-*')
+    await page.getByText('read --group carol- --prefixed').waitFor()
+    await tab.check('acl-add')
+    await submit(page, 'Add ACLs')
+    const carol = resources.adopt(
+      new Admin(clientOptionsOf(kafka.brokers, 'carol', 'swordfish')),
+      (each) => each.close(),
+    )
+    const listVisible = async () => (await carol.listTopics()).map(({ name }) => name)
+    await poll(listVisible).toEqual(['orders'])
+
+    await page.getByRole('link', { name: '3 ACLs' }).click()
+    await press('Delete ACLs of User:carol on topic orders')
+    await submit(page, 'Delete ACLs')
+    await poll(listVisible).toEqual([])
+    await press('Add ACLs')
+    await fill('User', '*')
+    await page.getByLabel('Access').selectOption('custom')
+    await page.getByLabel('Permission').selectOption('deny')
+    await page.getByLabel('Resource').selectOption('cluster')
+    await page.getByLabel('All', { exact: true }).check()
+    await page.getByText('lock everyone but super users out of the cluster').waitFor()
+    expect(await page.locator('dialog [type=submit]').isDisabled()).toBe(true)
+    await tab.check('acl-warning')
+
+    const listQuotas = () => admin.describeClientQuotas({ entity: { user: 'carol' } })
+    await page.goto(`${url}/quotas`)
+    await press('Set quotas')
+    await fill('User', 'carol')
+    await fill('Produce (bytes per second)', '1048576')
+    await tab.check('quota-set')
+    await submit(page, 'Set quotas')
+    await poll(listQuotas).toMatchObject([{ quotas: { producer_byte_rate: 2 ** 20 } }])
+    await press('Remove the quotas of user carol')
+    await submit(page, 'Remove quotas')
+    await poll(listQuotas).toEqual([])
+    await page.getByRole('link', { name: 'Users' }).click()
+    await press('Delete user carol')
+    await page.getByLabel('to confirm').fill('carol')
+    await submit(page, 'Delete user')
+    await poll(async () =>
+      (await admin.describeScramCredentials()).map(({ user }) => user),
+    ).not.toContain('carol')
   },
   TEST_MS,
 )

@@ -72,6 +72,11 @@ const commandsByScript: Readonly<Record<string, readonly CommandEntry[]>> = {
       module: './commands/connector-create.ts',
     },
     {
+      words: ['connector', 'alter'],
+      summary: "change single keys of a connector's config",
+      module: './commands/connector-alter.ts',
+    },
+    {
       words: ['connector', 'pause'],
       summary: 'pause or stop connectors',
       elsewhere: ['connect pause', 'connector stop'],

@@ -23,6 +23,15 @@ function listSamples(topic: string, name: string): Samples {
     { key: false, value: true },
   ]
   const group = { groupId: name }
+  const rule = {
+    principal: 'User:alice',
+    permission: 'allow',
+    resourceType: 'topic',
+    resourceName: topic,
+    patternType: 'literal',
+    host: '*',
+    operations: ['read', 'describe'],
+  } as const
   return {
     createTopic: [[topic], [topic, '3', '1', ['retention.ms=1', 'cleanup.policy=compact,delete']]],
     addPartitions: [[topic, '4']],
@@ -65,12 +74,14 @@ function listSamples(topic: string, name: string): Samples {
     ],
     showSchema: [[name, 1]],
     diffSchemas: [[name, 1, 2]],
-    checkSchema: [[name, 'schema.avsc']],
-    registerSchema: [[name, 'schema.avsc']],
-    createConnector: [[]],
+    checkSchema: [[name, 'schema.avsc', [{ name: 'a.B', subject: 'b', version: 2 }]]],
+    registerSchema: [[name, 'schema.avsc', [{ name: 'a.B', subject: 'b', version: 2 }]]],
+    createConnector: [['connector.json']],
+    alterConnector: [[name, ['tasks.max=2'], ['topics'], 'secrets.properties']],
     changeConnector: [
       ['pause', name],
       ['resume', name],
+      ['delete', name],
     ],
     restartConnector: [
       [name, 0, false],
@@ -78,9 +89,33 @@ function listSamples(topic: string, name: string): Samples {
     ],
     findHanging: [[]],
     planBalance: [[]],
-    createAcl: [[]],
-    setUser: [[]],
-    setQuota: [[]],
+    alterAcls: [
+      ['create', rule],
+      ['create', { ...rule, resourceType: 'cluster', resourceName: 'kafka-cluster', host: '::1' }],
+      [
+        'delete',
+        {
+          ...rule,
+          resourceType: 'transactionalId',
+          resourceName: name,
+          patternType: 'prefixed',
+          permission: 'deny',
+        },
+      ],
+    ],
+    setUser: [[name, 8192]],
+    deleteUser: [[name]],
+    alterQuotas: [
+      [
+        'set',
+        [
+          { type: 'user', name },
+          { type: 'client-id', name: null },
+        ],
+        ['producer_byte_rate=1'],
+      ],
+      ['delete', [{ type: 'ip', name: null }], ['connection_creation_rate']],
+    ],
   }
 }
 

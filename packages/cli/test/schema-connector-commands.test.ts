@@ -509,6 +509,14 @@ describe('samsa connector', () => {
     })
     expect(await json('connector offsets books --reset')).toEqual({ offsets: [] })
     expect(await json('connector resume books')).toMatchObject([{ state: 'RUNNING' }])
+    expect((await samsa('connector alter books --delete-config host')).stderr).toMatch(
+      /cannot alter books.*host/s,
+    )
+    const file = await write('changes.properties', 'tasks.max=many')
+    expect((await samsa(`connector alter books --file ${file}`)).stderr).toContain('tasks.max')
+    expect(await json('connector alter books tasks.max=2 --no-wait')).toMatchObject([
+      { name: 'books' },
+    ])
     expect((await samsa('connector delete books boks')).stderr).toContain(
       'boks does not exist. Did you mean books?',
     )

@@ -1,7 +1,16 @@
 /** Tests the connector operations with a fake of Apache's worker, which hides no secrets. */
 import { NodeClock } from '@samsa/base/node'
 import { expect, test } from 'vitest'
-import { alterConnectorConfig, changeState } from '../src/api/connectors/change-connectors.ts'
+import {
+  alterConnectorConfig,
+  changeState,
+  previewConnectorConfig,
+} from '../src/api/connectors/change-connectors.ts'
+import {
+  createConnector,
+  parseConnector,
+  validateConnector,
+} from '../src/api/connectors/create-connector.ts'
 import { getConnector, listConnectors } from '../src/api/connectors/read-connectors.ts'
 import type { OperationContext } from '../src/api/frame/operation.ts'
 import type { ConsolePlatform } from '../src/platform.ts'
@@ -180,4 +189,34 @@ test("a transform's own key that ends in .type is shown", async () => {
   const connector = await getConnector.run({ connector: 'z' }, context)
   expect(connector.config).toContainEqual({ key: 'transforms.ts.target.type', value: 'string' })
   expect(connector.config).toContainEqual({ key: 'transforms.ts.next.salt', value: null })
+})
+
+test('a pasted config keeps every digit, and its errors quote nothing', async () => {
+  const parse = (configText: string) => parseConnector.run({ configText }, fakeWorker().context)
+  const config = { name: 'z', max: '9223372036854775807' }
+  expect(await parse('{"name":"z","config":{"max":9223372036854775807}}')).toEqual({ config })
+  expect(await parse('# sink\nname=z\nmax = 9223372036854775807')).toEqual({ config })
+  await expect(parse('{"pin": hunter2}')).rejects.toThrow(/^Invalid JSON[ a-z\d]*\.$/)
+  await expect(parse('{"topics":["a"]}')).rejects.toThrow('topics must be a string')
+  await expect(parse('{"config":{},"initial_state":"STOPPED"}')).rejects.toThrow('initial_state')
+})
+
+test("a new config's secrets are not returned, and a pasted mask is not stored", async () => {
+  const value = { name: 'pin', value: 'opensesame', errors: ['opensesame is wrong'] }
+  const { context } = fakeWorker({
+    'PUT http://a/connector-plugins/io.example.JdbcSink/config/validate': [
+      200,
+      { configs: [{ definition: null, value }] },
+    ],
+  })
+  const { fields } = await validateConnector.run({ config: stored }, context)
+  expect(fields).toMatchObject([{ key: 'pin', errors: ['[hidden] is wrong'] }])
+  for (const pin of ['********', '[hidden]'])
+    await expect(
+      createConnector.run({ config: { ...stored, name: 'z', pin } }, context),
+    ).rejects.toThrow('mask')
+  const changes = { pin: '1234', topics: 'a', url: 'https://me:secret@host' }
+  expect(await previewConnectorConfig.run({ connector: 'z', changes }, context)).toEqual({
+    secretKeys: ['pin', 'url'],
+  })
 })

@@ -1,8 +1,16 @@
 import {
   alterConnectorConfig,
   changeState,
+  deleteConnector,
+  previewConnectorConfig,
   restartConnector,
 } from './connectors/change-connectors.ts'
+import {
+  createConnector,
+  listPlugins,
+  parseConnector,
+  validateConnector,
+} from './connectors/create-connector.ts'
 import { getConnector, listConnectors } from './connectors/read-connectors.ts'
 import type { Contract } from './contract.ts'
 import type { Operations } from './frame/operation.ts'
@@ -11,7 +19,14 @@ import { listLoad } from './load/list-load.ts'
 import { changeJobs, previewJobs } from './queues/change-jobs.ts'
 import { findFailedJob, listJobs } from './queues/read-jobs.ts'
 import { countQueues, getQueue, listQueues } from './queues/read-queues.ts'
-import { checkSchema, getSchema, listSchemas } from './schemas/subjects.ts'
+import { checkSchema, getSchema, listSchemas, registerSchema } from './schemas/subjects.ts'
+import {
+  alterAcls,
+  alterQuotas,
+  deleteUser,
+  previewAcls,
+  setPassword,
+} from './security/change-security.ts'
 import { listAcls, listQuotas, listUsers } from './security/list-security.ts'
 import { listTransactions } from './transactions/list-transactions.ts'
 import { countRecords } from './records/count-records.ts'
@@ -98,15 +113,27 @@ export const operations: Operations<Omit<Contract, keyof SessionContract>> = {
   'schemas.list': listSchemas,
   'schemas.get': getSchema,
   'schemas.check': checkSchema,
+  'schemas.register': registerSchema,
   'connectors.list': listConnectors,
   'connectors.get': getConnector,
   'connectors.restart': restartConnector,
   'connectors.pause': changeState('pause'),
   'connectors.resume': changeState('resume'),
   'connectors.alterConfig': alterConnectorConfig,
+  'connectors.previewConfig': previewConnectorConfig,
+  'connectors.plugins': listPlugins,
+  'connectors.parse': parseConnector,
+  'connectors.validate': validateConnector,
+  'connectors.create': createConnector,
+  'connectors.delete': deleteConnector,
   'acls.list': listAcls,
+  'acls.preview': previewAcls,
+  'acls.alter': alterAcls,
   'users.list': listUsers,
+  'users.setPassword': setPassword,
+  'users.delete': deleteUser,
   'quotas.list': listQuotas,
+  'quotas.alter': alterQuotas,
   'transactions.list': listTransactions,
   'load.list': listLoad,
 }

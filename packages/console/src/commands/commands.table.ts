@@ -3,6 +3,8 @@ import type { ConfigOwner } from '../api/configs/types.ts'
 import type { RecordRef, ResetQuery } from '../api/groups/types.ts'
 import type { JobAction, QueueName } from '../api/queues/types.ts'
 import type { Selection } from '../api/records/types.ts'
+import type { SchemaReference } from '../api/schemas/types.ts'
+import type { AclAction, AclRow, QuotaRow } from '../api/security/types.ts'
 import type { Invocation } from './format-command.ts'
 
 /** The parts of a record that are converted with a schema. */
@@ -30,6 +32,10 @@ function withSchemas(invocation: Invocation, { key, value }: SchemaParts): Invoc
   if (!key && !value) return invocation
   const formats = { '--key-format': key ? 'auto' : 'raw', '--value-format': value ? 'auto' : 'raw' }
   return { ...invocation, options: { ...invocation.options, ...formats }, uses: 'registry' }
+}
+
+function referenceOptions(references: readonly SchemaReference[]): Options {
+  return { '--reference': references.map((it) => `${it.name}=${it.subject}:${it.version}`) }
 }
 
 export const shownCommands = {
@@ -134,13 +140,27 @@ export const shownCommands = {
     invoke('schema show', [`${subject}:${version}`]),
   diffSchemas: (subject: string, before: number, after: number): Invocation =>
     invoke('schema diff', [`${subject}:${before}`, `${subject}:${after}`]),
-  checkSchema: (subject: string, file: string): Invocation =>
-    invoke('schema check', [file], { '--subject': subject }),
-  registerSchema: (subject: string, file: string): Invocation =>
-    invoke('schema register', [subject, file]),
+  checkSchema: (
+    subject: string,
+    file: string,
+    references: readonly SchemaReference[] = [],
+  ): Invocation =>
+    invoke('schema check', [file], { '--subject': subject, ...referenceOptions(references) }),
+  registerSchema: (
+    subject: string,
+    file: string,
+    references: readonly SchemaReference[] = [],
+  ): Invocation => invoke('schema register', [subject, file], referenceOptions(references)),
 
-  createConnector: (): Invocation => invoke('connector create', ['orders.json']),
-  changeConnector: (action: 'pause' | 'resume', name: string): Invocation =>
+  createConnector: (file: string): Invocation => invoke('connector create', [file]),
+  alterConnector: (
+    name: string,
+    pairs: readonly string[],
+    removed: readonly string[],
+    file: string | undefined,
+  ): Invocation =>
+    invoke('connector alter', [name, ...pairs], { '--delete-config': removed, '--file': file }),
+  changeConnector: (action: 'pause' | 'resume' | 'delete', name: string): Invocation =>
     invoke(`connector ${action}`, [name]),
   restartConnector: (name: string, task: number | undefined, isOnlyFailed: boolean): Invocation =>
     invoke('connector restart', [name], {
@@ -150,8 +170,30 @@ export const shownCommands = {
 
   findHanging: (): Invocation => invoke('transaction find-hanging'),
   planBalance: (): Invocation => invoke('balance', [], { '--dry-run': true, '--moves': true }),
-  createAcl: (): Invocation => invoke('acl create', ['alice', 'write'], { '--topic': 'orders' }),
-  setUser: (): Invocation => invoke('user set', ['alice']),
-  setQuota: (): Invocation =>
-    invoke('quota set', ['producer_byte_rate=1048576'], { '--user': 'alice' }),
+  alterAcls: (action: AclAction, rule: AclRow): Invocation =>
+    invoke(`acl ${action}`, [rule.principal, rule.operations.join()], {
+      [`--${rule.resourceType.replace('Id', '-id')}`]:
+        rule.resourceType === 'cluster' || rule.resourceName,
+      '--prefixed': rule.patternType === 'prefixed',
+      '--host': rule.host !== '*' && rule.host,
+      '--deny': rule.permission === 'deny',
+    }),
+  setUser: (name: string, iterations: number | undefined): Invocation =>
+    invoke('user set', [name], { '--iterations': iterations !== 4096 && iterations }),
+  deleteUser: (name: string): Invocation => invoke('user delete', [name]),
+  alterQuotas: (
+    action: 'set' | 'delete',
+    entity: QuotaRow['entity'],
+    quotas: readonly string[],
+  ): Invocation =>
+    invoke(
+      `quota ${action}`,
+      quotas,
+      Object.fromEntries(
+        entity.map(({ type, name }) => [
+          `--${type}${name === null ? '-defaults' : ''}`,
+          name ?? true,
+        ]),
+      ),
+    ),
 }

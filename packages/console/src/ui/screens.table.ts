@@ -26,6 +26,8 @@ export const screens: readonly ScreenEntry[] = [
   { path: '/schemas', load: () => import('./screens/schemas/schema-list.tsx') },
   { path: '/schemas/:subject', load: () => import('./screens/schemas/subject.tsx') },
   { path: '/connectors', load: () => import('./screens/connectors/connector-list.tsx') },
+  // A connector can be named `new`, but `pathTo` never writes a `+`.
+  { path: '/connectors/+new', load: () => import('./screens/connectors/create-connector.tsx') },
   { path: '/connectors/:name', load: () => import('./screens/connectors/connector-status.tsx') },
   {
     path: '/connectors/:name/config',

@@ -8,7 +8,12 @@ import { findSecrets, isMask } from './connector-secrets.ts'
 import { connectorShape } from './read-connectors.ts'
 import type { ConfigChanges, ConnectorContract, ConnectorInput, RestartInput } from './types.ts'
 
-const VALUE_LENGTH_MAX = 1024 * 1024
+export const VALUE_LENGTH_MAX: number = 1024 * 1024
+
+const changesShape = object<ConfigChanges>({
+  connector: connectorShape,
+  changes: dictionary(nullable(text(VALUE_LENGTH_MAX))),
+})
 
 export const restartConnector: Operation<ConnectorContract['connectors.restart']> = {
   kind: 'write',
@@ -43,10 +48,7 @@ export function changeState(
 export const alterConnectorConfig: Operation<ConnectorContract['connectors.alterConfig']> = {
   kind: 'write',
   uses: 'connect',
-  input: object<ConfigChanges>({
-    connector: connectorShape,
-    changes: dictionary(nullable(text(VALUE_LENGTH_MAX))),
-  }),
+  input: changesShape,
   describeChange: ({ changes }) => ({ keys: Object.keys(changes).join() }),
   async run({ connector, changes }, context) {
     const [masked] = Object.entries(changes).find(([, value]) => isMask(value)) ?? []
@@ -58,19 +60,47 @@ export const alterConnectorConfig: Operation<ConnectorContract['connectors.alter
       )
     const connect = openConnect(context)
     const stored = await connect.getConfig(connector)
-    const { hide } = await findSecrets(context, stored)
-    try {
-      await sendChanges(connect, connector, stored, changes)
-    } catch (error) {
-      if (!(error instanceof ServiceError)) throw error
-      // A validation error can quote a stored value, such as a URL with its password.
-      const message = hide(error.message)
-        .replace(/^Connector configuration is invalid and .*\n/, 'Nothing was saved. ')
-        .replace(/\nYou can also find the above list.*/s, '')
-      throw new ProblemError(error.problem.kind, message)
-    }
+    const before = await findSecrets(context, stored)
+    const after = await findSecrets(context, { ...stored, ...changes })
+    await sendChanges(connect, connector, stored, changes).catch(
+      explainRejection((message) => before.hide(after.hide(message))),
+    )
     return {}
   },
+}
+
+/** Says which new values are secrets, so that the page keeps them out of its review and its command. */
+export const previewConnectorConfig: Operation<ConnectorContract['connectors.previewConfig']> = {
+  kind: 'read',
+  uses: 'connect',
+  input: changesShape,
+  async run({ connector, changes }, context) {
+    const stored = await openConnect(context).getConfig(connector)
+    const { maskedConfig } = await findSecrets(context, { ...stored, ...changes })
+    const secrets = maskedConfig.filter(({ key, value }) => value === null && key in changes)
+    return { secretKeys: secrets.map(({ key }) => key) }
+  },
+}
+
+export const deleteConnector: Operation<ConnectorContract['connectors.delete']> = {
+  kind: 'write',
+  uses: 'connect',
+  input: object<ConnectorInput>({ connector: connectorShape }),
+  async run({ connector }, context) {
+    await openConnect(context).delete(connector)
+    return {}
+  },
+}
+
+/** Returns a `catch` handler for a request with a config. The error can quote a value, such as a URL with its password. */
+export function explainRejection(hide: (text: string) => string): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof ServiceError)) throw error
+    const message = hide(error.message)
+      .replace(/^Connector configuration is invalid and .*\n/, 'Nothing was saved. ')
+      .replace(/(\nYou can also find the above list|, available connectors are:).*/s, '')
+    throw new ProblemError(error.problem.kind, message)
+  }
 }
 
 /** A worker before Kafka 3.8 has no PATCH, and gets the whole config. */

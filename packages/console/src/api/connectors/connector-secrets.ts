@@ -1,5 +1,5 @@
 /** Apache's workers return a connector's secrets in its config and traces, so the console hides them itself. */
-import { createSecretHider, hasSecretName, needsMask } from '@samsa/base/config-secrets'
+import { createSecretHider, hasSecretName, HIDDEN, needsMask } from '@samsa/base/config-secrets'
 import { type ConnectorConfig, ignoreStatuses } from '@samsa/service/connect-api'
 import type { OperationContext } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
@@ -23,7 +23,7 @@ export interface ConnectorSecrets {
 
 /** Whether a value is what a worker shows in place of a secret. */
 export function isMask(value: string | null): boolean {
-  return /^\*{8,}$/.test(value ?? '')
+  return value === HIDDEN || /^\*{8,}$/.test(value ?? '')
 }
 
 /** Only a plug-in knows which of its keys are passwords. If the worker does not say, all its keys count as secrets. */

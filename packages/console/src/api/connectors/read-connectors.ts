@@ -54,6 +54,7 @@ export const listConnectors: Operation<ConnectorContract['connectors.list']> = {
     return {
       ...page,
       rows: await Promise.all(rows),
+      canChange: (await readConnectRights(context)).canChange,
       summary: {
         connectors: all.length,
         failed: sum(({ health }) => Number(health === 'failed')),
@@ -130,6 +131,7 @@ async function describeInstances(
       worker: instance.worker_id ?? '',
       causes: trace === null ? [] : listCauses(trace),
       trace,
+      record: findRecord(trace ?? ''),
       activity: activity === undefined ? null : hide(activity) + amount,
       warnings: (instance.warnings ?? []).map(hide),
     }
@@ -156,4 +158,11 @@ function listCauses(trace: string): readonly string[] {
 
 function findCause(instances: readonly InstanceStatus[]): string | null {
   return instances[0]?.causes.at(-1) ?? null
+}
+
+/** Finds a record in the words of Samsa's workers, or of the Java consumer. */
+function findRecord(trace: string): InstanceStatus['record'] {
+  const match =
+    /(?:record at|partition) ([\w.-]{1,249})-(\d{1,9}) (?:at )?offset (\d{1,19})\b/.exec(trace)
+  return match && { topic: match[1]!, partition: Number(match[2]), offset: match[3]! }
 }

@@ -1,4 +1,5 @@
 import type { Empty, Page, PageQuery, Read, Write } from '../frame/types.ts'
+import type { RecordAddress } from '../records/types.ts'
 
 export interface ConnectorContract {
   'connectors.list': Read<PageQuery<ConnectorColumn>, ConnectorList>
@@ -7,6 +8,36 @@ export interface ConnectorContract {
   'connectors.pause': Write<ConnectorInput, Empty>
   'connectors.resume': Write<ConnectorInput, Empty>
   'connectors.alterConfig': Write<ConfigChanges, Empty>
+  'connectors.previewConfig': Read<ConfigChanges, { readonly secretKeys: readonly string[] }>
+  'connectors.plugins': Read<Empty, { readonly rows: readonly Plugin[] }>
+  'connectors.parse': Read<{ readonly configText: string }, NewConfig>
+  'connectors.validate': Write<NewConfig, { readonly fields: readonly ConfigField[] }>
+  'connectors.create': Write<NewConfig, ConnectorInput>
+  'connectors.delete': Write<ConnectorInput, Empty>
+}
+
+export interface Plugin {
+  readonly className: string
+  /** `source` or `sink`. */
+  readonly type: string
+}
+
+export interface NewConfig {
+  /** With the keys `name` and `connector.class`. */
+  readonly config: Readonly<Record<string, string>>
+}
+
+/** A key as the worker defines it, with the errors of its value. */
+export interface ConfigField {
+  readonly key: string
+  readonly about: string
+  readonly defaultValue: string | null
+  readonly choices: readonly string[]
+  readonly isRequired: boolean
+  readonly isSecret: boolean
+  /** Whether the form shows the key from the start. */
+  readonly isImportant: boolean
+  readonly errors: readonly string[]
 }
 
 export type ConnectorColumn = 'state' | 'name'
@@ -43,6 +74,7 @@ export interface ConnectorRow {
 }
 
 export interface ConnectorList extends Page<ConnectorRow> {
+  readonly canChange: boolean
   /** Totals regardless of the search. */
   readonly summary: Readonly<Record<'connectors' | 'failed' | 'tasks' | 'runningTasks', number>>
 }
@@ -56,6 +88,8 @@ export interface InstanceStatus {
   /** The error's message, and then those of its causes. */
   readonly causes: readonly string[]
   readonly trace: string | null
+  /** The record that the error names. */
+  readonly record: RecordAddress | null
   /** Such as the progress of a snapshot. Only Samsa's workers report this and the warnings. */
   readonly activity: string | null
   readonly warnings: readonly string[]

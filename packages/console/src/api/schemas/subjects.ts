@@ -5,9 +5,14 @@ import { topicOfSubject } from '@samsa/serde/subject-name'
 import { ignoreStatuses } from '@samsa/service/connect-api'
 import type { Operation } from '../frame/operation.ts'
 import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
-import { integer, object, optional, text } from '../frame/shape.ts'
+import { integer, object, oneOf, optional, text } from '../frame/shape.ts'
 import type { PageQuery } from '../frame/types.ts'
-import { listSubjects, openSubject, type SubjectRequest } from '../services/registry-access.ts'
+import {
+  listSubjects,
+  openSubject,
+  registerInSubject,
+  type SubjectRequest,
+} from '../services/registry-access.ts'
 import type {
   CheckInput,
   SchemaContract,
@@ -35,6 +40,11 @@ interface Incompatibility {
 
 const subjectShape = text(4096, 1)
 const versionShape = optional(integer(1, 2 ** 31 - 1))
+const candidateShape = object<CheckInput>({
+  subject: subjectShape,
+  schema: text(SCHEMA_LENGTH_MAX, 1),
+  format: optional(oneOf('AVRO', 'PROTOBUF', 'JSON')),
+})
 
 export const listSchemas: Operation<SchemaContract['schemas.list']> = {
   kind: 'read',
@@ -97,23 +107,56 @@ export const getSchema: Operation<SchemaContract['schemas.get']> = {
 export const checkSchema: Operation<SchemaContract['schemas.check']> = {
   kind: 'read',
   uses: 'registry',
-  input: object<CheckInput>({ subject: subjectShape, schema: text(SCHEMA_LENGTH_MAX, 1) }),
-  async run({ subject, schema }, context) {
-    const send = await openSubject(context, subject)
-    // The caller chooses no references, because the reasons would quote subjects that it may not see.
-    const { schemaType, references } = await readVersion(send, 'latest')
+  input: candidateShape,
+  async run(input, context) {
+    const send = await openSubject(context, input.subject)
+    const { body, latestVersion } = await buildCandidate(send, input)
     // Without a version, the registry checks those that a registration would, which a transitive level needs.
-    const result = (await send('compatibility/subjects', '/versions?verbose=true&explain=true', {
-      schema,
-      schemaType,
-      references,
-    })) as { is_compatible: boolean; messages?: string[]; incompatibilities?: Incompatibility[] }
+    const checking = send('compatibility/subjects', '/versions?verbose=true&explain=true', body)
+    // Some registries do not check a subject that has no version yet.
+    const response = await (latestVersion === null ? checking.catch(ignoreStatuses(404)) : checking)
+    const result = (response ?? { is_compatible: true }) as {
+      is_compatible: boolean
+      messages?: string[]
+      incompatibilities?: Incompatibility[]
+    }
     // Only Samsa's registry explains. Confluent's messages end with the whole old schema and the settings.
     const reasons = result.incompatibilities?.length
       ? result.incompatibilities.map(({ description, fix }) => `${description} ${fix}`)
       : (result.messages ?? []).filter((message) => !/^\{(oldSchema|validateFields):/.test(message))
-    return { isCompatible: result.is_compatible, reasons }
+    const level = await readCompatibility(send)
+    return {
+      isCompatible: result.is_compatible,
+      reasons,
+      latestVersion,
+      level,
+      references: body.references,
+    }
   },
+}
+
+export const registerSchema: Operation<SchemaContract['schemas.register']> = {
+  kind: 'write',
+  uses: 'registry',
+  input: candidateShape,
+  describeChange: ({ subject }) => ({ subject }),
+  async run(input, context) {
+    const { body, latestVersion } = await buildCandidate(
+      await openSubject(context, input.subject),
+      input,
+    )
+    const { id, version = null } = await registerInSubject(context, input.subject, body)
+    return { id, version, isNew: version === null || version > (latestVersion ?? 0) }
+  },
+}
+
+/** The caller chooses no references, because the registry's errors would quote subjects that it may not see. */
+async function buildCandidate(send: SubjectRequest, { schema, format }: CheckInput) {
+  const latest = await readVersion(send, 'latest').catch(ignoreStatuses(404))
+  const latestFormat = latest && formatOf(latest)
+  const schemaType = format ?? latestFormat
+  const references = schemaType === latestFormat ? (latest?.references ?? []) : []
+  return { body: { schema, schemaType, references }, latestVersion: latest?.version ?? null }
 }
 
 function readVersion(send: SubjectRequest, version: number | 'latest'): Promise<StoredVersion> {

@@ -1,9 +1,10 @@
-import type { Page, PageQuery, Read } from '../frame/types.ts'
+import type { Page, PageQuery, Read, Write } from '../frame/types.ts'
 
 export interface SchemaContract {
   'schemas.list': Read<PageQuery<'subject'>, Page<SubjectRow>>
   'schemas.get': Read<SubjectInput, Subject>
   'schemas.check': Read<CheckInput, CheckResult>
+  'schemas.register': Write<CheckInput, Registration>
 }
 
 /** The details are null if the subject was deleted while the list was read. */
@@ -47,11 +48,25 @@ export interface Subject {
 
 export interface CheckInput {
   readonly subject: string
-  /** It is checked with the format and the references of the latest version. */
+  /** It has the references of the latest version, if that has the same format. */
   readonly schema: string
+  /** Defaults to the format of the latest version, or to Avro. */
+  readonly format?: string | undefined
+}
+
+export interface Registration {
+  readonly id: number
+  /** False if the subject had the schema already. */
+  readonly isNew: boolean
+  /** Null if the registry does not report it. */
+  readonly version: number | null
 }
 
 export interface CheckResult {
+  /** Null for a new subject. */
+  readonly latestVersion: number | null
+  readonly level: string | null
+  readonly references: readonly SchemaReference[]
   readonly isCompatible: boolean
   readonly reasons: readonly string[]
 }

@@ -1,6 +1,6 @@
 import { type Acl, type Admin, ClientError } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import type { Operation } from '../frame/operation.ts'
+import type { Operation, OperationContext } from '../frame/operation.ts'
 import { orUnknown } from '../frame/or-unknown.ts'
 import { createMatcher, pageFields, takePage } from '../frame/paging.ts'
 import { object } from '../frame/shape.ts'
@@ -66,6 +66,8 @@ export const listUsers: Operation<SecurityContract['users.list']> = {
     const rows = [...names].filter(createMatcher(input.search)).map((name) => ({
       name,
       mechanisms: (credentialsByUser.get(name) ?? []).map(({ mechanism }) => mechanism).sort(),
+      iterations: Math.max(4096, ...(credentialsByUser.get(name) ?? []).map((it) => it.iterations)),
+      isOwn: name === findOwnName({ kafka }),
       aclCount: acls === undefined ? null : (aclsByUser.get(name)?.length ?? 0),
       hasQuota: quotas === undefined ? null : limited.has(name),
     }))
@@ -104,4 +106,10 @@ async function readAcls(admin: Admin): Promise<readonly Acl[] | undefined> {
       return undefined
     throw error
   }
+}
+
+/** Returns the viewer's user name in Kafka; undefined if the broker may derive it from a token or a certificate. */
+export function findOwnName({ kafka }: Pick<OperationContext, 'kafka'>): string | undefined {
+  const { login, tls } = kafka.options.admin.security ?? {}
+  return login === undefined && tls === undefined ? 'ANONYMOUS' : login?.username
 }

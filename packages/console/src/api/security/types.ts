@@ -1,9 +1,38 @@
-import type { Page, PageQuery, Read } from '../frame/types.ts'
+import type { Empty, Page, PageQuery, Read, Write } from '../frame/types.ts'
 
 export interface SecurityContract {
   'acls.list': Read<PageQuery<'principal' | 'resource'>, AclList>
   'users.list': Read<PageQuery<'name'>, Page<UserRow>>
   'quotas.list': Read<PageQuery<'entity'>, Page<QuotaRow>>
+  'acls.preview': Read<AclChange, { readonly warnings: readonly string[] }>
+  'acls.alter': Write<AclChange, Empty>
+  'users.setPassword': Write<PasswordInput, Empty>
+  'users.delete': Write<UserInput, Empty>
+  'quotas.alter': Write<QuotaChanges, Empty>
+}
+
+export type AclAction = 'create' | 'delete'
+
+export interface AclChange {
+  readonly action: AclAction
+  readonly rules: readonly AclRow[]
+}
+
+export interface UserInput {
+  readonly userName: string
+}
+
+export interface PasswordInput extends UserInput {
+  readonly password: string
+  /** Rejects a user that has a password already. */
+  readonly isNew: boolean
+  readonly iterations?: number | undefined
+}
+
+export interface QuotaChanges {
+  readonly entity: QuotaRow['entity']
+  /** Only the changed quotas, in decimal digits. Null removes one. */
+  readonly quotas: Readonly<Record<string, string | null>>
 }
 
 /** The ACLs that differ only in their operation. */
@@ -26,6 +55,10 @@ export interface AclList extends Page<AclRow> {
 export interface UserRow {
   readonly name: string
   readonly mechanisms: readonly string[]
+  /** The highest SCRAM iteration count, which a new password keeps. */
+  readonly iterations: number
+  /** Whether the viewer's requests reach Kafka as this user. */
+  readonly isOwn: boolean
   /** Null if ACLs are off, or the viewer may not see them. */
   readonly aclCount: number | null
   readonly hasQuota: boolean | null

@@ -74,6 +74,35 @@ export async function openSubject(
   }
 }
 
+/** Needs Write on the schemas topic, or on the topics of the subject and of the subject that it is an alias of. */
+export async function registerInSubject(
+  context: OperationContext,
+  name: string,
+  body: object,
+): Promise<{ readonly id: number; readonly version?: number }> {
+  const subject = qualify(name, DEFAULT_CONTEXT)
+  const segment = encodeName(subject)
+  if (context.user !== undefined) {
+    const config = await sendToRegistry(context, `/config/${segment}`).catch(ignoreStatuses(404))
+    const target = followAlias(subject, isObject(config) ? config['alias'] : undefined)
+    const topics = [subject, target].map(topicOfSubject)
+    const { schemasTopic } = context.config
+    const operations = await context.kafka.admin.describeTopicOperations([
+      ...new Set([schemasTopic, ...topics]),
+    ])
+    const isDenied = (topic: string): boolean => !operations.get(topic)?.has('write')
+    if (isDenied(schemasTopic) && topics.some(isDenied))
+      throw new ProblemError(
+        'forbidden',
+        `Not authorized to register a schema in ${subject}. That needs Write on topic ${topics.find(isDenied)}.`,
+      )
+  }
+  const registered = await sendToRegistry(context, `/subjects/${segment}/versions`, body)
+  // Older registries return only the ID. The schema is registered even if this look-up fails.
+  const found = await sendToRegistry(context, `/subjects/${segment}`, body).catch(() => registered)
+  return found as { id: number; version?: number }
+}
+
 /**
  * Rejects unless the user may see a subject of the schema with this ID or GUID. Call it before a record is decoded:
  * a user can write any ID into a record, and would otherwise learn the field names of every schema.

@@ -15,6 +15,11 @@ export function samsaCommand<Name extends keyof Commands>(
   return formatCommand(access.value.commandTarget, describe(...values))
 }
 
+/** Joins commands that run one after the other. Returns undefined if one is missing. */
+export function chainCommands(commands: readonly (string | undefined)[]): string | undefined {
+  return commands.length === 0 || commands.includes(undefined) ? undefined : commands.join(' && ')
+}
+
 export function Command({ text }: { text: string | undefined }) {
   if (text === undefined) return null
   return (

@@ -43,6 +43,8 @@ interface TextFieldProps extends FieldProps<string> {
   isSecret?: boolean
   /** Shows the keypad for digits. The value stays text, so that 64-bit numbers keep their digits. */
   isNumeric?: boolean
+  /** Values that the browser offers. Any other can be typed too. */
+  suggestions?: readonly string[] | undefined
 }
 
 export function TextField({
@@ -53,6 +55,7 @@ export function TextField({
   isRequired,
   isSecret,
   isNumeric,
+  suggestions = [],
   ...field
 }: TextFieldProps) {
   const common = {
@@ -72,13 +75,23 @@ export function TextField({
         isSecret ? (
           <input type="password" {...attributes} {...common} onInput={onInput} />
         ) : (
-          <input
-            type="text"
-            inputMode={isNumeric ? 'numeric' : 'text'}
-            {...attributes}
-            {...common}
-            onInput={onInput}
-          />
+          <>
+            <input
+              type="text"
+              list={suggestions.length > 0 ? `${attributes.id}-list` : undefined}
+              inputMode={isNumeric ? 'numeric' : 'text'}
+              {...attributes}
+              {...common}
+              onInput={onInput}
+            />
+            {suggestions.length > 0 && (
+              <datalist id={`${attributes.id}-list`}>
+                {suggestions.map((each) => (
+                  <option key={each} value={each} />
+                ))}
+              </datalist>
+            )}
+          </>
         )
       }
     />

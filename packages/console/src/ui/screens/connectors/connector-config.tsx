@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import type { ConfigProperty, Connector } from '../../../api/connectors/types.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
+import { samsaCommand } from '../../components/command.tsx'
 import { FormDialog } from '../../components/dialog.tsx'
 import { TextField } from '../../components/fields.tsx'
 import { formatPlural } from '../../components/format.ts'
@@ -10,13 +11,15 @@ import { Notice } from '../../components/states.tsx'
 import { type Column, Table } from '../../components/table.tsx'
 import { Dotted } from '../../components/values.tsx'
 import { showToast } from '../../components/toast.tsx'
-import { write } from '../../frame/query.ts'
+import { useQuery, write } from '../../frame/query.ts'
 import { navigate, pathTo } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { ConnectorPage } from './connector-page.tsx'
 
 /** The keys that the user has changed; null for a removed one. The others are never sent, so their secrets stay. */
 type Changes = ReadonlyMap<string, string | null>
+
+const SECRETS_FILE = 'secrets.properties'
 
 const keyColumn: Column<ConfigProperty> = {
   label: 'Key',
@@ -232,6 +235,9 @@ function ReviewDialog({
   changes: Changes
   onClose: () => void
 }) {
+  const input = { connector: name, changes: Object.fromEntries(changes) }
+  const { data, problem } = useQuery('connectors.previewConfig', input, { isPreview: true })
+  const isSecret = (key: string) => stored.get(key) === null || data?.secretKeys.includes(key)
   const columns: Column<ConfigProperty>[] = [
     keyColumn,
     {
@@ -248,30 +254,43 @@ function ReviewDialog({
       cell: ({ key, value }) =>
         value === null ? (
           <Badge tone="danger">Removed</Badge>
-        ) : stored.get(key) === null ? (
+        ) : isSecret(key) ? (
           <Badge tone="info">New secret</Badge>
         ) : (
-          <Value value={value} />
+          data && <Value value={value} />
         ),
     },
   ]
   const submit = async (): Promise<void> => {
-    await write('connectors.alterConfig', { connector: name, changes: Object.fromEntries(changes) })
+    await write('connectors.alterConfig', input)
     showToast(`Saved the config of ${name}`)
     navigate(pathTo('connectors', name))
   }
   const rows = [...changes].map(([key, value]) => ({ key, value }))
+  const {
+    removed = [],
+    inFile,
+    inline = [],
+  } = Object.groupBy(changes.keys(), (key) => {
+    const value = changes.get(key) ?? null
+    return value === null ? 'removed' : isSecret(key) || value.includes('\n') ? 'inFile' : 'inline'
+  })
+  const pairs = inline.map((key) => `${key}=${changes.get(key)}`)
   return (
     <FormDialog
       title={`Change the config of ${name}?`}
       size="wide"
       action="Save and restart"
-      // No command changes single keys and keeps the stored secrets.
-      command={undefined}
+      command={data && samsaCommand('alterConnector', name, pairs, removed, inFile && SECRETS_FILE)}
+      {...(inFile && {
+        commandNote: `The command reads ${inFile.join(', ')} from the file ${SECRETS_FILE}.`,
+      })}
+      isReady={data !== undefined}
       onSubmit={submit}
       onClose={onClose}
     >
       <Table label="Changes" columns={columns} rows={rows} keyOf={({ key }) => key} empty={null} />
+      {problem && <Notice tone="danger">{problem.message}</Notice>}
       <p class="muted">
         The worker validates the config and restarts the connector. All other keys and secrets stay
         as they are.

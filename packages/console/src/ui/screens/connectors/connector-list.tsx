@@ -1,5 +1,5 @@
 import type { ConnectorColumn, ConnectorRow } from '../../../api/connectors/types.ts'
-import { Command, samsaCommand } from '../../components/command.tsx'
+import { Button } from '../../components/button.tsx'
 import { formatInteger } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { ListCard } from '../../components/list-card.tsx'
@@ -7,7 +7,7 @@ import { Page, Stat, Stats } from '../../components/page.tsx'
 import { EmptyState, Loaded } from '../../components/states.tsx'
 import { type Column, readPageQuery } from '../../components/table.tsx'
 import { useQuery } from '../../frame/query.ts'
-import { pathTo } from '../../frame/router.ts'
+import { navigate, pathTo } from '../../frame/router.ts'
 import { ConnectorBadge } from './state-badge.tsx'
 import './connectors.css'
 
@@ -61,11 +61,19 @@ export function Screen() {
   const empty = (
     <EmptyState icon="connectors" title="No connectors yet">
       <p>A connector copies records between Kafka and a database, S3 or another system.</p>
-      <Command text={samsaCommand('createConnector')} />
     </EmptyState>
   )
   return (
-    <Page title="Connectors">
+    <Page
+      title="Connectors"
+      actions={
+        query.data?.canChange && (
+          <Button writes variant="primary" icon="plus" onClick={() => navigate('/connectors/+new')}>
+            Create connector
+          </Button>
+        )
+      }
+    >
       <Loaded query={query}>
         {({ summary, ...page }) => (
           <>

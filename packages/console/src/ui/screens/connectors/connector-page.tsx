@@ -1,14 +1,14 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Connector, RestartInput } from '../../../api/connectors/types.ts'
-import { Button } from '../../components/button.tsx'
+import { Button, IconButton } from '../../components/button.tsx'
 import { samsaCommand } from '../../components/command.tsx'
-import { FormDialog } from '../../components/dialog.tsx'
+import { ConfirmDialog, FormDialog } from '../../components/dialog.tsx'
 import { Page, Tabs } from '../../components/page.tsx'
 import { Loaded } from '../../components/states.tsx'
 import { showToast } from '../../components/toast.tsx'
 import { useQuery, write } from '../../frame/query.ts'
-import { pathTo } from '../../frame/router.ts'
+import { navigate, pathTo } from '../../frame/router.ts'
 import { ConnectorBadge } from './state-badge.tsx'
 import './connectors.css'
 
@@ -47,7 +47,7 @@ export function ConnectorPage({
 }
 
 function Actions({ connector: { name, health, state } }: { connector: Connector }) {
-  const [open, setOpen] = useState<'pause' | 'resume' | 'restart' | 'restartFailed'>()
+  const [open, setOpen] = useState<'pause' | 'resume' | 'restart' | 'restartFailed' | 'delete'>()
   const close = (): void => setOpen(undefined)
   return (
     <>
@@ -68,6 +68,8 @@ function Actions({ connector: { name, health, state } }: { connector: Connector 
           Restart failed tasks
         </Button>
       )}
+      <IconButton writes icon="trash" label="Delete connector" onClick={() => setOpen('delete')} />
+      {open === 'delete' && <DeleteDialog name={name} onClose={close} />}
       {(open === 'pause' || open === 'resume') && (
         <StateDialog name={name} action={open} onClose={close} />
       )}
@@ -78,6 +80,29 @@ function Actions({ connector: { name, health, state } }: { connector: Connector 
         />
       )}
     </>
+  )
+}
+
+function DeleteDialog({ name, onClose }: { name: string; onClose: () => void }) {
+  const submit = async (): Promise<void> => {
+    await write('connectors.delete', { connector: name }, () => navigate('/connectors'))
+    showToast(`Deleted ${name}`)
+  }
+  return (
+    <ConfirmDialog
+      title={`Delete ${name}?`}
+      action="Delete connector"
+      destroys="Its tasks stop, and its config is deleted for good, with the secrets in it."
+      typedName={name}
+      command={samsaCommand('changeConnector', 'delete', name)}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <p class="muted">
+        Its topics and offsets stay, so a new connector with this name continues where it stopped.
+        If it has a replication slot, PostgreSQL keeps its WAL until you drop the slot.
+      </p>
+    </ConfirmDialog>
   )
 }
 

@@ -5,7 +5,7 @@ import { Link } from '../../components/link.tsx'
 import { Card } from '../../components/page.tsx'
 import { Notice } from '../../components/states.tsx'
 import { type Column, Table } from '../../components/table.tsx'
-import { pathTo } from '../../frame/router.ts'
+import { pathTo, pathToRecord } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { ConnectorPage, RestartDialog } from './connector-page.tsx'
 import { StateBadge } from './state-badge.tsx'
@@ -61,7 +61,7 @@ function Status({ connector }: { connector: Connector }) {
 }
 
 function Failure({ name, instances }: { name: string; instances: readonly InstanceStatus[] }) {
-  const { causes, state, trace } = instances[0]!
+  const { causes, record, state, trace } = instances[0]!
   const isFailed = state === 'FAILED'
   return (
     <Card
@@ -80,6 +80,13 @@ function Failure({ name, instances }: { name: string; instances: readonly Instan
             </p>
           ))}
       </Notice>
+      {record && (
+        <div>
+          <Link to={pathToRecord(record)}>
+            Open the record at offset {record.offset} of {record.topic}-{record.partition}
+          </Link>
+        </div>
+      )}
       <p class="muted">
         {isFailed ? (
           <>

@@ -1,5 +1,7 @@
+import { useState } from 'preact/hooks'
 import type { SubjectRow } from '../../../api/schemas/types.ts'
 import { Badge } from '../../components/badge.tsx'
+import { Button } from '../../components/button.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { Link } from '../../components/link.tsx'
 import { ListCard } from '../../components/list-card.tsx'
@@ -10,6 +12,7 @@ import { Count, Unknown } from '../../components/values.tsx'
 import { access } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
 import { pathTo } from '../../frame/router.ts'
+import { SchemaDialog } from './schema-dialog.tsx'
 import { explainLevel, formatNameOf } from './schema-words.ts'
 
 const unknown = <Unknown reason="Not reported by the registry" />
@@ -54,6 +57,7 @@ export function Screen() {
     pollMs: 15_000,
     keepsPrevious: true,
   })
+  const [isOpen, setOpen] = useState(false)
   const { userName } = access.value
   const empty = (
     <EmptyState icon="schemas" title={userName === null ? 'No schemas yet' : 'No schemas to show'}>
@@ -66,7 +70,14 @@ export function Screen() {
     </EmptyState>
   )
   return (
-    <Page title="Schemas">
+    <Page
+      title="Schemas"
+      actions={
+        <Button writes variant="primary" icon="plus" onClick={() => setOpen(true)}>
+          Register schema
+        </Button>
+      }
+    >
       <Loaded query={query}>
         {(page) => (
           <ListCard
@@ -79,6 +90,7 @@ export function Screen() {
           />
         )}
       </Loaded>
+      {isOpen && <SchemaDialog onClose={() => setOpen(false)} />}
     </Page>
   )
 }

@@ -7,10 +7,11 @@ import { Segmented, Select } from '../../components/fields.tsx'
 import { Link } from '../../components/link.tsx'
 import { Card, Facts, Page } from '../../components/page.tsx'
 import { Loaded } from '../../components/states.tsx'
+import { access } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
 import { pathTo, queryParam, setQuery } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
-import { CheckDialog } from './check-dialog.tsx'
+import { SchemaDialog } from './schema-dialog.tsx'
 import { SchemaDiff, SchemaText } from './schema-text.tsx'
 import { explainLevel, formatNameOf } from './schema-words.ts'
 import './schemas.css'
@@ -40,8 +41,8 @@ function SubjectPage({ subject }: { subject: string }) {
       badges={data && <Badge>{formatNameOf(data.format)}</Badge>}
       actions={
         data && (
-          <Button icon="check" onClick={() => setChecking(true)}>
-            Check a change
+          <Button icon="edit" onClick={() => setChecking(true)}>
+            {access.value.isReadOnly ? 'Check a change' : 'New version'}
           </Button>
         )
       }
@@ -57,7 +58,7 @@ function SubjectPage({ subject }: { subject: string }) {
         )}
       </Loaded>
       {isChecking && data && (
-        <CheckDialog subject={subject} shown={data} onClose={() => setChecking(false)} />
+        <SchemaDialog base={{ ...data, subject }} onClose={() => setChecking(false)} />
       )}
     </Page>
   )

@@ -1,19 +1,23 @@
+import type { ComponentChild } from 'preact'
+import { useState } from 'preact/hooks'
 import type { AclRow } from '../../../api/security/types.ts'
 import { Badge } from '../../components/badge.tsx'
-import { Command, samsaCommand } from '../../components/command.tsx'
+import { Button, IconButton } from '../../components/button.tsx'
 import { Link } from '../../components/link.tsx'
 import { ListCard } from '../../components/list-card.tsx'
 import { Card, Page } from '../../components/page.tsx'
+import { withActions } from '../../components/row-actions.tsx'
 import { EmptyState, Loaded } from '../../components/states.tsx'
 import { type Column, readPageQuery } from '../../components/table.tsx'
 import { useQuery } from '../../frame/query.ts'
 import { pathTo } from '../../frame/router.ts'
+import { AddAclDialog, DeleteAclDialog } from './acl-dialogs.tsx'
+import { capitalize } from './acl-rules.ts'
 
 const typeNames: Readonly<Record<string, string>> = {
   transactionalId: 'transactional ID',
   delegationToken: 'delegation token',
 }
-const capitalize = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1)
 
 const columns: readonly Column<AclRow, 'principal' | 'resource'>[] = [
   {
@@ -39,19 +43,37 @@ const columns: readonly Column<AclRow, 'principal' | 'resource'>[] = [
 
 export function Screen() {
   const query = useQuery('acls.list', readPageQuery(columns), { keepsPrevious: true })
+  const [dialog, setDialog] = useState<ComponentChild>()
+  const close = (): void => setDialog(undefined)
+  const buttons = (row: AclRow) => (
+    <IconButton
+      icon="trash"
+      label={`Delete ACLs of ${row.principal} on ${row.resourceType} ${row.resourceName}`}
+      onClick={() =>
+        setDialog(<DeleteAclDialog row={row} resource={<Resource row={row} />} onClose={close} />)
+      }
+    />
+  )
   const empty = (
     <EmptyState icon="shield" title="No ACLs yet">
       <p>Only super users have access, unless allow.everyone.if.no.acl.found is set.</p>
-      <Command text={samsaCommand('createAcl')} />
     </EmptyState>
   )
   return (
     <Page
       title="ACLs"
-      description={
-        <>
-          Who may do what. Change them with <code>samsa acl</code>.
-        </>
+      description="Who may do what. Add ACLs to grant a user access to a topic."
+      actions={
+        query.data?.isEnabled && (
+          <Button
+            writes
+            variant="primary"
+            icon="plus"
+            onClick={() => setDialog(<AddAclDialog onClose={close} />)}
+          >
+            Add ACLs
+          </Button>
+        )
       }
     >
       <Loaded query={query}>
@@ -60,7 +82,7 @@ export function Screen() {
             <ListCard
               label="ACLs"
               plural="ACLs"
-              columns={columns}
+              columns={withActions(columns, buttons)}
               page={list}
               keyOf={(row) => JSON.stringify(row)}
               empty={empty}
@@ -78,6 +100,7 @@ export function Screen() {
           )
         }
       </Loaded>
+      {dialog}
     </Page>
   )
 }

@@ -1,26 +1,16 @@
+import type { ComponentChild } from 'preact'
+import { useState } from 'preact/hooks'
 import type { QuotaRow } from '../../../api/security/types.ts'
-import { Command, samsaCommand } from '../../components/command.tsx'
-import { formatBytes } from '../../components/format.ts'
+import { Button, IconButton } from '../../components/button.tsx'
 import { ListCard } from '../../components/list-card.tsx'
 import { Page } from '../../components/page.tsx'
+import { withActions } from '../../components/row-actions.tsx'
 import { EmptyState, Loaded } from '../../components/states.tsx'
 import { type Column, readPageQuery } from '../../components/table.tsx'
 import { Unknown } from '../../components/values.tsx'
 import { useQuery } from '../../frame/query.ts'
-
-const typeNames: Readonly<Record<string, string>> = {
-  user: 'User',
-  'client-id': 'Client ID',
-  ip: 'IP address',
-}
-const formatByteRate = (value: number): string => `${formatBytes(value)}/s`
-const knownQuotas = new Map<string, readonly [label: string, format: (value: number) => string]>([
-  ['producer_byte_rate', ['Produce', formatByteRate]],
-  ['consumer_byte_rate', ['Consume', formatByteRate]],
-  ['request_percentage', ['Request time', (value) => `${value}%`]],
-  ['controller_mutation_rate', ['Partition changes', (value) => `${value}/s`]],
-  ['connection_creation_rate', ['New connections', (value) => `${value}/s`]],
-])
+import { QuotaDialog, RemoveQuotasDialog } from './quota-dialogs.tsx'
+import { describeEntity, knownQuotas, typeNames } from './quota-words.ts'
 
 const entityColumn: Column<QuotaRow, 'entity'> = {
   label: 'Applies to',
@@ -55,19 +45,40 @@ function listColumns(rows: readonly QuotaRow[]): readonly Column<QuotaRow, 'enti
 
 export function Screen() {
   const query = useQuery('quotas.list', readPageQuery([entityColumn]), { keepsPrevious: true })
+  const [dialog, setDialog] = useState<ComponentChild>()
+  const close = (): void => setDialog(undefined)
+  const buttons = (row: QuotaRow) => (
+    <>
+      <IconButton
+        icon="edit"
+        label={`Edit the quotas of ${describeEntity(row.entity)}`}
+        onClick={() => setDialog(<QuotaDialog row={row} onClose={close} />)}
+      />
+      <IconButton
+        icon="trash"
+        label={`Remove the quotas of ${describeEntity(row.entity)}`}
+        onClick={() => setDialog(<RemoveQuotasDialog row={row} onClose={close} />)}
+      />
+    </>
+  )
   const empty = (
     <EmptyState icon="gauge" title="No quotas">
-      <p>No client is throttled. This command limits a user to 1 MiB per second:</p>
-      <Command text={samsaCommand('setQuota')} />
+      <p>No client is throttled.</p>
     </EmptyState>
   )
   return (
     <Page
       title="Quotas"
-      description={
-        <>
-          Limits for clients, at each broker. Change them with <code>samsa quota</code>.
-        </>
+      description="Limits for clients, at each broker."
+      actions={
+        <Button
+          writes
+          variant="primary"
+          icon="plus"
+          onClick={() => setDialog(<QuotaDialog onClose={close} />)}
+        >
+          Set quotas
+        </Button>
       }
     >
       <Loaded query={query}>
@@ -75,7 +86,7 @@ export function Screen() {
           <ListCard
             label="Quotas"
             plural="quotas"
-            columns={listColumns(page.rows)}
+            columns={withActions(listColumns(page.rows), buttons)}
             page={page}
             keyOf={({ entity }) => JSON.stringify(entity)}
             empty={empty}
@@ -83,6 +94,7 @@ export function Screen() {
           />
         )}
       </Loaded>
+      {dialog}
     </Page>
   )
 }
