@@ -58,7 +58,10 @@ export const previewAcls: Operation<SecurityContract['acls.preview']> = {
       orUnknown(context.service.doors.clock, readBrokerConfigs(admin)),
     ])
     const name = findOwnName(context)
-    const allows = configs?.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase()
+    // A broker lists the authorizer's keys only if they are set, and may hide their values.
+    const unset = configs?.has('super.users') ? 'false' : null
+    const reported = configs?.get('allow.everyone.if.no.acl.found')
+    const allows = (reported === undefined ? unset : reported)?.trim().toLowerCase()
     const warnings = listAclWarnings(change.action, acls, {
       existing,
       ownPrincipal: name && `User:${name}`,
