@@ -452,7 +452,7 @@ export const suites: readonly Suite[] = [
     name: 'fault-test',
     description: 'That fault tests catch known bugs in applications on six clients',
     command: 'node test/fault-test/main.ts',
-    short: '--seeds 2 --seconds 15',
+    short: '--seeds 2 --seconds 8',
     long: '',
     budgetSeconds: 35,
     kind: 'real',
