@@ -50,7 +50,7 @@ test('a 64-bit integer keeps every digit when it is produced, searched, shown an
   await kafka.createTopic('digits', 1)
   await kafka.produce('digits', '{"id":9223372036854775806}')
   const value = `{"id":${INT64_MAX},"2":1.10,"1":"<img src=x>","id":[1e400]}`
-  await using tab = await open('digits')
+  await using tab = await open('digits?columns=*')
   const { page } = tab
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
   await click(tab, 'Produce')
@@ -240,7 +240,7 @@ test('records are decoded, searched and produced with the registry, and one that
     'users',
     values.map((bytes) => ({ value: Uint8Array.from(bytes) })),
   )
-  await using tab = await open('users?record=0-2')
+  await using tab = await open('users?record=0-2&columns=*')
   const { page } = tab
   await page.getByText('seems to use schema ID 77').waitFor()
   await tab.check('record-undecoded')
@@ -288,8 +288,10 @@ test('a list starts at an offset or a time, and its CSV has no formulas', async 
     'sheet',
     ['a', '=1+1', '-5', 'x;@y'].map((value, index) => ({ value, timestamp: start + index })),
   )
-  await using tab = await open(`sheet?time=${start + 2}`)
+  await using tab = await open(`sheet?time=${start + 2}&until=${start + 3}`)
   const { page } = tab
+  await poll(tab, 'offset').toEqual(['2'])
+  await page.getByLabel('Where to stop').selectOption('none')
   await poll(tab, 'offset').toEqual(['2', '3'])
   await page.getByLabel('Start').selectOption('offset')
   await page.getByLabel('Offset', { exact: true }).fill('1')
@@ -318,6 +320,8 @@ test('a live tail keeps a bounded number of rows, and pausing keeps them', async
   await click(tab, 'Pause')
   await page.getByText('Paused').waitFor()
   expect(await tab.readTable('Records')).toHaveLength(100)
+  await click(tab, 'Download')
+  expect((await download(tab, 'Download')).toString().trim().split('\n')).toHaveLength(100)
 })
 
 test('looking creates no topic and no group', async () => {
@@ -345,7 +349,7 @@ test('looking creates no topic and no group', async () => {
   }
 })
 
-test('a binary key finds its records, and says when it may find others too', async () => {
+test('a binary key is a guessed number until its format is chosen, and finds its records', async () => {
   await kafka.createTopic('numbered', 1)
   await using tab = await open('numbered')
   const { page } = tab
@@ -360,6 +364,68 @@ test('a binary key finds its records, and says when it may find others too', asy
   await click(tab, 'Same key')
   await poll(tab, 'offset').toEqual(['2', '0'])
   await page.goto(`${kafka.urlOf('console')}/topics/numbered?record=0-3`)
-  await click(tab, 'Similar keys')
-  await poll(tab, 'offset').toEqual(['3'])
+  await click(tab, 'Same key')
+  await poll(tab, 'key').toEqual(['1234 guess: int32'])
+  await click(tab, 'Columns and formats')
+  await page.getByLabel('Show keys as').selectOption('integer')
+  await click(tab, 'Done')
+  await poll(tab, 'key').toEqual(['1234'])
+})
+
+test('change events are listed by their fields, compared with the earlier row, and followed by their key', async () => {
+  await kafka.createTopic('shop.orders', 1)
+  const fields = [
+    { field: 'total', name: 'org.apache.kafka.connect.data.Decimal', parameters: { scale: '2' } },
+    { field: 'placed', name: 'org.apache.kafka.connect.data.Timestamp' },
+  ]
+  const schema = { type: 'struct', doc: 'x'.repeat(70_000), fields: [{ field: 'after', fields }] }
+  const events = [
+    ['c', 701, 'tea'],
+    ['c', 702, 'milk'],
+    ['u', 701, 'coffee'],
+  ] as const
+  await kafka.produce(
+    'shop.orders',
+    events.map(([op, id, item]) => ({
+      key: JSON.stringify({ schema: { type: 'struct' }, payload: { id } }),
+      value: JSON.stringify({
+        schema,
+        payload: { before: null, after: { id, item, total: 'BOI=', placed: 1.7e12 }, op },
+      }),
+    })),
+  )
+  await kafka.produce('shop.parcels', { key: '701', value: '{"city":"M\\u00fcnchen"}' })
+  await using tab = await open('shop.orders?utc=true')
+  const { page } = tab
+  const pollNewest = () =>
+    expect.poll(async () => (await tab.readTable('Records'))[0]?.slice(3, -1), patiently)
+  await pollNewest().toEqual(['id: 701', 'update', '701', 'coffee', '12.50', '2023-11-14 22:13:20'])
+  await click(tab, 'Columns and formats')
+  await page.getByRole('checkbox', { name: 'placed' }).uncheck()
+  await tab.check('record-columns')
+  await page.reload()
+  await pollNewest().toEqual(['id: 701', 'update', '701', 'coffee', '12.50'])
+
+  await page.getByRole('link', { name: '2', exact: true }).click()
+  await page.getByText('1 field changed').waitFor()
+  expect(await tab.readTable('Value fields')).toContainEqual(['item changed', 'tea', 'coffee'])
+  await tab.check('record-change')
+  await click(tab, 'Find in other topics')
+  await page.getByLabel('Narrow the topics').fill('shop')
+  await page.getByText('Found in 1 of 1 topic.').waitFor()
+  await page.getByText('München').waitFor()
+  await tab.check('record-key-search')
+  await page.getByRole('link', { name: 'shop.parcels' }).click()
+  await pollNewest().toEqual(['701', 'München'])
+})
+
+test('committed offsets are decoded and searched', async () => {
+  await kafka.produce('committed', 'a')
+  const admin = new Admin(clientOptions())
+  await admin
+    .alterGroupOffsets('billing', [{ topic: 'committed', partition: 0, offset: 4711 }])
+    .finally(() => admin.close())
+  await using tab = await open('__consumer_offsets?q=value.offset=4711&columns=offset')
+  await poll(tab, 'key').toEqual(['billing · committed · 0 · OffsetCommit'])
+  await poll(tab, 'value').toEqual(['4711'])
 })

@@ -2,6 +2,7 @@
 // this module only with a dynamic `import()`, because the build puts it and the schema libraries in a separate script.
 import { isUtf8 } from 'node:buffer'
 import { AsyncCache, type Awaitable, whenReady } from './async-cache.ts'
+import type { AvroType } from './avro/model.ts'
 import { BoundedCache } from './bounded-cache.ts'
 import { type ExampleOptions, findExample } from './examples/example.ts'
 import type { compileFilter } from './filter/record-filter.ts'
@@ -61,6 +62,7 @@ type OnWarning = (warning: string) => void
 interface Codec {
   readonly messages?: readonly string[]
   buildExample(options: ExampleOptions, name: string | undefined): Json | undefined
+  readonly avroType?: AvroType
   /** Returns the full name of the Avro record or Protobuf message, or the title of the JSON schema. */
   resolveName(name: string | undefined): string | undefined
   createEncoder(name: string | undefined): (json: string) => Uint8Array
@@ -142,15 +144,28 @@ export class TextSerde {
   ): Awaitable<string> {
     const { schemaId, payload } =
       header === undefined ? unframe(bytes) : unframeHeader(header, bytes)
+    return whenReady(this.#findCodec(schemaId, subject), (codec) =>
+      codec.decode(payload, onIncomplete),
+    )
+  }
+
+  /** Returns the type with which `decode` reads the same arguments, or undefined if their schema is not Avro. */
+  findAvroType(
+    bytes: Uint8Array,
+    header?: Uint8Array,
+    subject?: string,
+  ): Awaitable<AvroType | undefined> {
+    const { schemaId } = header === undefined ? unframe(bytes) : unframeHeader(header, bytes)
+    return whenReady(this.#findCodec(schemaId, subject), ({ avroType }) => avroType)
+  }
+
+  #findCodec(schemaId: number | string, subject: string | undefined): Awaitable<Codec> {
     const registry = this.#registry
     const found: Awaitable<SchemaSource> =
       typeof schemaId === 'number'
         ? registry.getById(schemaId, subject)
         : registry.getByGuid(schemaId)
-    const compiled = whenReady(found, (source) =>
-      this.#bySchema.get(source, () => this.#compile(source)),
-    )
-    return whenReady(compiled, (codec) => codec.decode(payload, onIncomplete))
+    return whenReady(found, (source) => this.#bySchema.get(source, () => this.#compile(source)))
   }
 
   async #compileOnce(source: SchemaSource): Promise<Codec> {
@@ -165,6 +180,7 @@ export class TextSerde {
       const schema = new AvroSchema(source)
       return {
         buildExample: (options) => buildAvroExample(schema.root, options),
+        avroType: schema.root,
         resolveName: () => schema.recordName,
         createEncoder: () => (json) =>
           schema.encode(

@@ -89,7 +89,7 @@ export const shownCommands = {
       '-o': 'json',
     }),
   consumeSelection: (
-    { topic, partition, fromOffset, fromTimeMs, filter, includesHidden }: Selection,
+    { topic, partition, fromOffset, fromTimeMs, toTimeMs, filter, includesHidden }: Selection,
     parts: SchemaParts,
   ): Invocation =>
     withSchemas(
@@ -97,6 +97,7 @@ export const shownCommands = {
         '-e': true,
         '-p': partition,
         '--from': fromOffset ?? (fromTimeMs === undefined ? undefined : `@${fromTimeMs}`),
+        '--until': toTimeMs === undefined ? undefined : `@${toTimeMs}`,
         '--filter': filter || undefined,
         '--isolation-level': !includesHidden && 'read_committed',
         '-o': 'json',

@@ -1,4 +1,5 @@
 // Compiles one condition of a record filter to a function.
+import { isUtf8 } from 'node:buffer'
 import { compilePattern } from '@samsa/base/pattern'
 import {
   compareDecimals,
@@ -52,6 +53,11 @@ export function compileCondition(condition: FilterCondition): RecordTest {
       const test = field.path.length === 0 ? compileWhole(condition) : undefined
       const scanner = test ? undefined : new PathScanner(field.path, compileValue(condition))
       const matches: BytesTest = test ?? ((bytes) => bytes !== null && scanner!.matches(bytes))
+      const binary = listBinaryKeys(condition)
+      if (binary.length > 0)
+        return ({ key }) =>
+          matches(key) ||
+          (key !== null && binary.some((each) => compareRange(key, 0, key.length, each) === 0))
       return field.name === 'key' ? ({ key }) => matches(key) : ({ value }) => matches(value)
     }
     case 'header': {
@@ -74,6 +80,30 @@ export function compileCondition(condition: FilterCondition): RecordTest {
     case 'timestamp':
       return compilePosition(field.name, condition)
   }
+}
+
+/** Returns the bytes that `key = 0xff00` or `key = 42` matches besides its text. */
+export function listBinaryKeys({
+  field,
+  operator,
+  literal: { isQuoted, text },
+}: FilterCondition): Buffer[] {
+  if (field.name !== 'key' || field.path.length > 0 || operator !== '=' || isQuoted) return []
+  if (/^0x(?:[\da-f]{2})+$/i.test(text)) return [Buffer.from(text.slice(2), 'hex')]
+  if (!/^(?:0|-?[1-9]\d{0,18})$/.test(text)) return []
+  const integer = BigInt(text)
+  // Java's Integer and Long, unless their bytes are text too: 1633837924 must not match "abcd".
+  return [32, 64]
+    .filter((bits) => BigInt.asIntN(bits, integer) === integer)
+    .map((bits) =>
+      Buffer.from(
+        BigInt.asUintN(bits, integer)
+          .toString(16)
+          .padStart(bits / 4, '0'),
+        'hex',
+      ),
+    )
+    .filter((bytes) => !isUtf8(bytes) || bytes.some((byte) => byte < 0x20))
 }
 
 function compileAny(condition: FilterCondition): RecordTest {

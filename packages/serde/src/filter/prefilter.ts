@@ -2,6 +2,7 @@
 // comparing each record. Every expression here describes bytes that a matching record must contain. They are built
 // from runs of plain characters, which JSON has no short escape for, and they cannot backtrack more than a few steps.
 import { isDecimal, splitDecimal } from './bytes.ts'
+import { listBinaryKeys } from './conditions.ts'
 import type { FilterCondition, FilterNode } from './syntax.ts'
 
 /** Takes bytes as Latin-1 text. Returns false only if no record within them can match. */
@@ -41,7 +42,8 @@ function compileNode(node: FilterNode): Prefilter | undefined {
   if (node.kind === 'not') return undefined
   if (node.kind === 'condition') {
     const { sources, length } = findRequirement(node)
-    const pattern = new RegExp(sources.join('|'), node.operator === '=' ? '' : 'i')
+    const binary = listBinaryKeys(node).map((key) => key.toString('hex').replaceAll(/../g, '\\x$&'))
+    const pattern = new RegExp([...sources, ...binary].join('|'), node.operator === '=' ? '' : 'i')
     return length === 0 ? undefined : (text) => pattern.test(text)
   }
   const tests = node.operands.flatMap((operand) => compileNode(operand) ?? [])

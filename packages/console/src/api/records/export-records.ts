@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { toBuffer } from '@samsa/base'
 import type { Operation } from '../frame/operation.ts'
-import { object, oneOf } from '../frame/shape.ts'
+import { list, object, oneOf, optional, text as textShape } from '../frame/shape.ts'
 import { ProblemError } from '../frame/problem.ts'
 import type { ScannedRecord, ScanVisitor, Span } from './batch-scan.ts'
 import { EVENT_INTERVAL_MS } from './read-records.ts'
@@ -17,7 +17,11 @@ const CSV_HEAD = 'partition,offset,timestamp,kind,key,key_encoding,value,value_e
 
 export const exportRecords: Operation<RecordContract['records.export']> = {
   kind: 'stream',
-  input: object<ExportInput>({ ...selectionFields, format: oneOf('json', 'original', 'csv') }),
+  input: object<ExportInput>({
+    ...selectionFields,
+    format: oneOf('json', 'original', 'csv'),
+    only: optional(list(textShape(40), 1000)),
+  }),
   async run(input, context, emit) {
     const { clock } = context.service.doors
     const { format, includesHidden } = input
@@ -30,6 +34,7 @@ export const exportRecords: Operation<RecordContract['records.export']> = {
     const scan = new TopicScan(input, context)
     const spans = await scan.open()
     warnOfMissing(scan)
+    const only = input.only && new Set(input.only)
     const pending: ScannedRecord[] = []
     let text = format === 'csv' ? CSV_HEAD : ''
     let [records, length, dueMs] = [0, 0, 0]
@@ -46,7 +51,8 @@ export const exportRecords: Operation<RecordContract['records.export']> = {
       await emit(event)
     }
     const visitor: ScanVisitor<Span> = {
-      onRecord: (_, record) => pending.push(record) > 0,
+      onRecord: (_, record) =>
+        only?.has(`${record.partition}-${record.offset}`) === false || pending.push(record) > 0,
       async flush() {
         for (const record of pending.splice(0)) {
           text += await formatRecord(record, format, scan)

@@ -6,6 +6,7 @@ import { topicName } from '../topics/read-topic.ts'
 import type { ScannedRecord } from './batch-scan.ts'
 import {
   computeFingerprint,
+  displayFields,
   isMarker,
   measureRecord,
   requireWholeSize,
@@ -108,13 +109,14 @@ export const getRecord: Operation<RecordContract['records.get']> = {
   kind: 'read',
   input: object<GetInput>({
     ...knownRecordFields,
+    ...displayFields,
     fingerprint: optional(text()),
     form: oneOf('preview', 'whole', 'original'),
   }),
   run: (input, context) =>
     withRecord(input, context, (record) => {
       if (input.form !== 'preview') chargeLargeRecord(record, context)
-      return viewRecord(record, input.form, new SchemaCodec(context, input.topic))
+      return viewRecord(record, input.form, new SchemaCodec(context, input.topic), input)
     }),
 }
 

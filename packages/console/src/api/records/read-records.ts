@@ -4,7 +4,7 @@ import type { Operation, OperationContext } from '../frame/operation.ts'
 import { integer, object, oneOf } from '../frame/shape.ts'
 import type { ScannedRecord, ScanVisitor, Span } from './batch-scan.ts'
 import { RecordMerge } from './record-merge.ts'
-import { viewRecord } from './record-view.ts'
+import { displayFields, viewRecord } from './record-view.ts'
 import { describeOffline, selectionFields, TopicScan } from './topic-scan.ts'
 import type { ReadEvent, ReadInput, RecordContract, RecordView } from './types.ts'
 
@@ -27,11 +27,15 @@ export const readRecords: Operation<RecordContract['records.read']> = {
   kind: 'stream',
   input: object<ReadInput>({
     ...selectionFields,
+    ...displayFields,
     order: oneOf('newest', 'oldest', 'live'),
     limit: integer(1, 500),
   }),
   async run(input, context, emit) {
-    const scan = new TopicScan(input, context)
+    const scan = new TopicScan(
+      input.order === 'live' ? { ...input, toTimeMs: undefined } : input,
+      context,
+    )
     const startMs = context.service.doors.clock.wallMs()
     // A tail waits for each transaction's outcome, because it cannot relabel a row that it has sent.
     const spans = await scan.open(input.order === 'live' || !input.includesHidden)
@@ -139,7 +143,7 @@ class TailBuffer implements ScanVisitor<TailSpan> {
     this.#pendingBytes = 0
     for (const entry of this.#entries)
       if ('topic' in entry.record)
-        entry.record = await viewRecord(entry.record, 'row', this.#scan.codec)
+        entry.record = await viewRecord(entry.record, 'row', this.#scan.codec, this.#scan.display)
   }
 }
 

@@ -118,7 +118,7 @@ export class RecordMerge {
 
   async #copyRows(window: Window): Promise<void> {
     for (const record of window.pending.splice(0))
-      window.rows.push(await viewRecord(record, 'row', this.#scan.codec))
+      window.rows.push(await viewRecord(record, 'row', this.#scan.codec, this.#scan.display))
     window.rows = window.rows.slice(-this.#queuedMax)
   }
 

@@ -1,11 +1,16 @@
 import { isUtf8 } from 'node:buffer'
 import { crc32 } from 'node:zlib'
 import { toBuffer } from '@samsa/base'
+import { shortenFloat } from '@samsa/serde'
 import { ProblemError } from '../frame/problem.ts'
+import { type Fields, list, oneOf, optional, text as textShape } from '../frame/shape.ts'
 import type { ScannedRecord } from './batch-scan.ts'
+import { buildKeyFilters } from './key-filters.ts'
+import { describeAvroType, describeCoordinatorType } from './logical-types.ts'
+import { readStructure, trimToRow } from './record-fields.ts'
 import { type SchemaCodec } from './schema-codec.ts'
 import type { Part } from './schema-decoder.ts'
-import type { Content, GetInput, RecordView } from './types.ts'
+import type { Content, Display, GetInput, PartFormat, RecordView } from './types.ts'
 
 export type ViewForm = GetInput['form'] | 'row'
 
@@ -15,6 +20,17 @@ export const WHOLE_BYTES_MAX: number = WHOLE_MIB_MAX * 1024 * 1024
 /** A list decodes many records, and other requests wait while one is decoded. */
 const ROW_DECODED_BYTES_MAX = 1024 * 1024
 const FINGERPRINT_BYTES = 4096
+
+const formatShape = optional(oneOf<PartFormat>('text', 'hex', 'integer', 'float', 'uuid'))
+export const displayFields: Fields<Display> = {
+  keyFormat: formatShape,
+  valueFormat: formatShape,
+  columns: optional(list(textShape(), 30)),
+}
+
+/** Larger JSON is not split into fields, because other requests wait while it is parsed. */
+const PARSED_BYTES_MAX = 2 * 1024 * 1024
+const ROW_PARSED_BYTES_MAX = 256 * 1024
 
 const WHOLE = { partBytes: Infinity, headers: Infinity, headerBytes: Infinity }
 const limits = {
@@ -34,11 +50,81 @@ function isText(bytes: Uint8Array): boolean {
 
 /** Shows at most `bytesMax` bytes, and never half of a character. */
 export function viewBytes(bytes: Uint8Array, bytesMax: number, isOriginal = false): Content {
-  const encoding = !isOriginal && isText(bytes) ? 'text' : 'base64'
+  return viewEncoded(bytes, bytesMax, !isOriginal && isText(bytes) ? 'text' : 'base64')
+}
+
+function viewEncoded(bytes: Uint8Array, bytesMax: number, encoding: 'text' | 'base64'): Content {
   let end = Math.min(bytes.length, bytesMax)
   if (encoding === 'text') while (end < bytes.length && (bytes[end]! & 0xc0) === 0x80) end--
   const text = toBuffer(bytes).toString(encoding === 'text' ? 'utf8' : encoding, 0, end)
   return { sizeBytes: bytes.length, encoding, text, isTruncated: end < bytes.length }
+}
+
+/** The readers of each format, by the number of bytes. */
+const fixedFormats: Readonly<
+  Record<'integer' | 'float' | 'uuid', Record<number, (bytes: Buffer) => number | bigint | string>>
+> = {
+  integer: {
+    2: (bytes) => bytes.readInt16BE(),
+    4: (bytes) => bytes.readInt32BE(),
+    8: (bytes) => bytes.readBigInt64BE(),
+  },
+  float: { 4: (bytes) => shortenFloat(bytes.readFloatBE()), 8: (bytes) => bytes.readDoubleBE() },
+  uuid: {
+    16: (bytes) => bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+  },
+}
+
+function viewInFormat(bytes: Uint8Array, bytesMax: number, format: PartFormat): Content {
+  const binary = { ...viewBytes(bytes, bytesMax, true), format }
+  if (format === 'hex') return binary
+  if (format === 'text')
+    return isUtf8(bytes)
+      ? { ...viewEncoded(bytes, bytesMax, 'text'), format }
+      : { ...binary, problem: 'The bytes are not valid UTF-8.' }
+  const read = fixedFormats[format][bytes.length]
+  if (read !== undefined)
+    return { ...binary, encoding: 'text', text: String(read(toBuffer(bytes))) }
+  const sizes = Object.keys(fixedFormats[format]).join(' or ')
+  return { ...binary, problem: `The ${format} format needs ${sizes} bytes, not ${bytes.length}.` }
+}
+
+async function viewPart(
+  record: ScannedRecord,
+  part: Part,
+  form: ViewForm,
+  codec: SchemaCodec,
+  display: Display,
+): Promise<Content | null> {
+  const [bytes, chosen, { partBytes }] = [record[part], display[`${part}Format`], limits[form]]
+  if (bytes === null) return null
+  if (form === 'original' || isMarker(record))
+    return viewBytes(bytes, partBytes, form === 'original')
+  if (chosen !== undefined) return viewInFormat(bytes, partBytes, chosen)
+  const isRow = form === 'row'
+  const { json, ...decoding } =
+    (await codec.decode(record, part, isRow ? ROW_DECODED_BYTES_MAX : WHOLE_BYTES_MAX)) ?? {}
+  const shown = json === undefined ? toBuffer(bytes) : Buffer.from(json)
+  const format = codec.isCoordinatorTopic ? 'coordinator' : undefined
+  const content: Content = {
+    ...viewBytes(shown, partBytes),
+    ...decoding,
+    sizeBytes: bytes.length,
+    format,
+    ...(json !== undefined && { encoding: 'schema' }),
+  }
+  if (
+    content.encoding === 'base64' ||
+    shown.length > (isRow ? ROW_PARSED_BYTES_MAX : PARSED_BYTES_MAX)
+  )
+    return content
+  const avroType = json === undefined ? undefined : await codec.findAvroType(record, part)
+  const type = format === undefined ? describeAvroType(avroType) : describeCoordinatorType()
+  const structure = readStructure(json ?? shown.toString(), part, type)
+  return {
+    ...content,
+    structure: structure && isRow ? trimToRow(structure, display.columns) : structure,
+  }
 }
 
 /** The result shares no memory with the Fetch response. */
@@ -46,26 +132,12 @@ export async function viewRecord(
   record: ScannedRecord,
   form: ViewForm,
   codec: SchemaCodec,
+  display: Display = {},
 ): Promise<RecordView> {
-  const { partBytes, headers, headerBytes } = limits[form]
+  const { headers, headerBytes } = limits[form]
   const isOriginal = form === 'original'
-  const decodedBytesMax = form === 'row' ? ROW_DECODED_BYTES_MAX : WHOLE_BYTES_MAX
-  const viewPart = async (part: Part): Promise<Content | null> => {
-    const bytes = record[part]
-    if (bytes === null) return null
-    const decoded =
-      isOriginal || isMarker(record) ? undefined : await codec.decode(record, part, decodedBytesMax)
-    if (decoded?.json === undefined)
-      return { ...viewBytes(bytes, partBytes, isOriginal), ...decoded }
-    const shown = viewBytes(Buffer.from(decoded.json), partBytes)
-    return {
-      ...shown,
-      sizeBytes: bytes.length,
-      encoding: 'schema',
-      schemaId: decoded.schemaId,
-      warning: decoded.warning,
-    }
-  }
+  const searchedKey =
+    form === 'preview' && !isMarker(record) && (await viewPart(record, 'key', form, codec, {}))
   return {
     partition: record.partition,
     offset: String(record.offset),
@@ -74,8 +146,9 @@ export async function viewRecord(
     isLogAppendTime: record.isLogAppendTime,
     kind: record.kind,
     producerId: record.producerId?.toString() ?? null,
-    key: await viewPart('key'),
-    value: await viewPart('value'),
+    key: await viewPart(record, 'key', form, codec, display),
+    value: await viewPart(record, 'value', form, codec, display),
+    keyFilters: searchedKey ? buildKeyFilters(record.key!, searchedKey) : undefined,
     headerCount: record.headers.length,
     headers: record.headers.slice(0, headers).map(({ key, value }) => ({
       key: viewBytes(key, headerBytes, isOriginal),

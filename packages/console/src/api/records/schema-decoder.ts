@@ -1,8 +1,14 @@
 /** The search thread loads this file too, so it imports nothing of the HTTP server or the Kafka client. */
 import type { Awaitable } from '@samsa/serde'
+import type { AvroType } from '@samsa/serde/avro-schema'
 import type { TextSerde } from '@samsa/serde/text'
 import { findSchemaHeader, findSchemaName } from '@samsa/serde/wire'
 import type { Problem } from '../frame/types.ts'
+import {
+  type CoordinatorFormat,
+  coordinatorFormats,
+  decodeCoordinatorRecord,
+} from './coordinator-records.ts'
 
 export type Part = 'key' | 'value'
 /** A schema's ID or GUID. */
@@ -48,6 +54,8 @@ const FAILED_SCHEMAS_MAX = 20
 const prefixIdOf = (name: SchemaName, header: Uint8Array | undefined): number | undefined =>
   header === undefined ? (name as number) : undefined
 
+const describeTooLarge = (part: Part): string => `The ${part} is too large to decode in this view.`
+
 /** Takes a `ProblemError`, a `SerdeError` or a `ClientError`. */
 export function describeSchemaFailure(error: unknown): SchemaFailure {
   const { kind, message } = (error as { problem?: Problem }).problem ?? (error as SchemaFailure)
@@ -57,6 +65,7 @@ export function describeSchemaFailure(error: unknown): SchemaFailure {
 /** Decodes keys and values to JSON, for one request. */
 export class SchemaDecoder {
   readonly #openSchema: OpenSchema | undefined
+  readonly #coordinator: CoordinatorFormat | undefined
   readonly #subjects: Readonly<Record<Part, string>>
   readonly #failures = new Map<SchemaName, { count: number; problem: string }>()
   readonly #loaded = new Set<SchemaName>()
@@ -71,6 +80,11 @@ export class SchemaDecoder {
   constructor(openSchema: OpenSchema | undefined, topic: string) {
     this.#subjects = { key: `${topic}-key`, value: `${topic}-value` }
     this.#openSchema = openSchema
+    this.#coordinator = coordinatorFormats.get(topic)
+  }
+
+  get isCoordinatorTopic(): boolean {
+    return this.#coordinator !== undefined
   }
 
   /** Returns undefined if the part names no schema. Never throws, and is synchronous once the schema is loaded. */
@@ -81,6 +95,19 @@ export class SchemaDecoder {
   ): Awaitable<Decoded> | undefined {
     const bytes = part === 'key' ? record.key : record.value
     if (bytes === null) return undefined
+    if (this.#coordinator !== undefined) {
+      if (bytes.length > bytesMax) return { schemaId: undefined, problem: describeTooLarge(part) }
+      try {
+        const json = decodeCoordinatorRecord(
+          this.#coordinator,
+          record.key,
+          part === 'value' ? bytes : undefined,
+        )
+        return { json, schemaId: undefined, warning: undefined }
+      } catch (error) {
+        return { schemaId: undefined, problem: (error as Error).message }
+      }
+    }
     const header = findSchemaHeader(record.headers, part)
     const name = findSchemaName(bytes, header)
     // No schema has the ID 0, with which small binary numbers start.
@@ -88,9 +115,16 @@ export class SchemaDecoder {
     if (bytes.length > bytesMax)
       return {
         schemaId: prefixIdOf(name, header),
-        problem: `The ${part} is too large to decode in this view.`,
+        problem: describeTooLarge(part),
       }
     return this.#decodeWith(name, part, bytes, header)
+  }
+
+  /** Returns the Avro type of a part that `decode` has just decoded. */
+  async findAvroType(record: RecordParts, part: Part): Promise<AvroType | undefined> {
+    const [bytes, header] = [record[part]!, findSchemaHeader(record.headers, part)]
+    const serde = this.#permitted[part].get(findSchemaName(bytes, header)!)
+    return serde?.findAvroType(bytes, header, this.#subjects[part])
   }
 
   /** Lets a live tail notice that the registry has recovered, or that the user's ACLs have changed. */

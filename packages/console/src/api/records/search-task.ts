@@ -233,7 +233,9 @@ export class Searcher {
     offsets: number[],
   ): Promise<void> | undefined {
     const [cursor, record] = [this.#cursor, this.#record]
-    const { matches, readsKey, readsValue } = filter
+    const { matches, readsValue } = filter
+    // A coordinator's key has the type of its value.
+    const readsKey = filter.readsKey || decoder.isCoordinatorTopic
     while (!this.#isOver && cursor.next()) {
       const { offset } = cursor
       if (offset < from) continue

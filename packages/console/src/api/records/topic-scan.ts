@@ -32,7 +32,7 @@ import { findTopic, topicName } from '../topics/read-topic.ts'
 import { BatchScan, type FetchedSpan, type ScanVisitor, type Span } from './batch-scan.ts'
 import { ScanWarnings } from './scan-warnings.ts'
 import { SchemaCodec } from './schema-codec.ts'
-import type { OffsetRange, ScanProgress, Selection } from './types.ts'
+import type { Display, OffsetRange, ScanProgress, Selection } from './types.ts'
 
 export const FETCH_BYTES_MAX: number = 2 * 1024 * 1024
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
@@ -48,6 +48,7 @@ export const selectionFields: Fields<Selection> = {
   partition: optional(partitionShape),
   fromOffset: optional(int64()),
   fromTimeMs: optional(integer()),
+  toTimeMs: optional(integer()),
   ranges: optional(
     list(object<OffsetRange>({ partition: partitionShape, from: int64(), to: int64() }), 50_000),
   ),
@@ -107,6 +108,7 @@ export function describeOffline(partitions: readonly number[]): string {
 
 export class TopicScan {
   readonly codec: SchemaCodec
+  readonly display: Display
   readonly warnings: ScanWarnings = new ScanWarnings()
   readonly batches: BatchScan
   /** The filter's texts, for highlighting. */
@@ -126,7 +128,7 @@ export class TopicScan {
   #offsets = 0
   #stalledSinceMs: number | undefined
 
-  constructor(selection: Selection, context: OperationContext) {
+  constructor(selection: Selection & Display, context: OperationContext) {
     const compiled = compileFilter(selection.filter ?? '')
     if (!compiled.ok) {
       const { message, start } = compiled.failure
@@ -136,6 +138,7 @@ export class TopicScan {
         'filter',
       )
     }
+    this.display = selection
     this.texts = compiled.value.texts
     this.codec = new SchemaCodec(context, selection.topic)
     this.batches = new BatchScan(selection, context, this.warnings)
@@ -146,7 +149,15 @@ export class TopicScan {
 
   /** Returns a span for each selected partition that has a leader, even an empty one. */
   async open(endsAtStable: boolean = !this.#selection.includesHidden): Promise<Span[]> {
-    const { topic, topicId, partition: only, fromOffset, fromTimeMs, ranges } = this.#selection
+    const {
+      topic,
+      topicId,
+      partition: only,
+      fromOffset,
+      fromTimeMs,
+      toTimeMs,
+      ranges,
+    } = this.#selection
     await this.#describe(topicId)
     if (only !== undefined) requirePartition(this.topic, only)
     const rangeOf = ranges && new Map(ranges.map((range) => [range.partition, range]))
@@ -165,19 +176,25 @@ export class TopicScan {
     const online = selected
       .filter(({ leaderId }) => leaderId >= 0)
       .map(({ partition }) => ({ topic, partition }))
-    const [starts, ends, atTime] = await Promise.all([
+    const findTime = async (timeMs: number | undefined) =>
+      timeMs === undefined ? undefined : this.#reader.offsets(online, timeMs, 'read_uncommitted')
+    const [starts, ends, atTime, atEndTime] = await Promise.all([
       this.#reader.offsets(online, 'earliest'),
       this.#reader.offsets(online, 'latest', 'read_uncommitted'),
-      fromTimeMs === undefined
-        ? undefined
-        : this.#reader.offsets(online, fromTimeMs, 'read_uncommitted'),
+      findTime(fromTimeMs),
+      findTime(toTimeMs),
     ])
     // In this order, only an open transaction can leave a stable end below the end. New records cannot.
     const stableEnds = await this.#reader.offsets(online, 'latest')
     const spans = online.map(({ partition }, index): Span => {
       const range = rangeOf?.get(partition)
       const [start, logEnd, stableEnd] = [starts[index]!, ends[index]!, stableEnds[index]!]
-      const selectedTo = Math.min(logEnd, Number(range?.to ?? logEnd))
+      const timedEnd = atEndTime?.[index] ?? -1
+      const selectedTo = Math.min(
+        logEnd,
+        timedEnd < 0 ? logEnd : timedEnd,
+        Number(range?.to ?? logEnd),
+      )
       const to = endsAtStable ? Math.min(selectedTo, stableEnd) : selectedTo
       const timed = atTime?.[index] === -1 ? selectedTo : (atTime?.[index] ?? 0)
       const selectedFrom = Math.max(timed, Number(fromOffset ?? 0), Number(range?.from ?? 0))

@@ -40,6 +40,8 @@ export interface Selection {
   readonly partition?: number | undefined
   readonly fromOffset?: Int64Text | undefined
   readonly fromTimeMs?: number | undefined
+  /** Each partition ends before its first record at or after this time. */
+  readonly toTimeMs?: number | undefined
   readonly ranges?: readonly OffsetRange[] | undefined
   /** In the syntax of docs/producing-and-consuming.md. */
   readonly filter?: string | undefined
@@ -47,10 +49,56 @@ export interface Selection {
   readonly includesHidden?: boolean | undefined
 }
 
-export interface ReadInput extends Selection {
+/** `integer` and `float` are big-endian, as Java's serializers write them. */
+export type PartFormat = 'text' | 'hex' | 'integer' | 'float' | 'uuid'
+
+/** How records are shown. It does not change which records a filter matches. */
+export interface Display {
+  /** By default, a part is decoded with the schema that it names, or shown as text if it is text. */
+  readonly keyFormat?: PartFormat | undefined
+  readonly valueFormat?: PartFormat | undefined
+  /** The fields that a row must have, besides its first ones. */
+  readonly columns?: readonly string[] | undefined
+}
+
+export interface ReadInput extends Selection, Display {
   /** `live` starts like `newest`, and then sends new records until the browser leaves. */
   readonly order: 'newest' | 'oldest' | 'live'
   readonly limit: number
+}
+
+export interface Field {
+  /** Such as `user.id`. Empty if the whole key or value is this field. */
+  readonly name: string
+  /** The text of an `instant` is in ISO 8601, in UTC. */
+  readonly kind: 'text' | 'literal' | 'null' | 'instant'
+  readonly text: string
+  /** That of the whole text, if `text` is only its beginning. */
+  readonly checksum?: number | undefined
+  /** The field as a filter sees it. Absent in a list, and if no filter can compare it. */
+  readonly stored?: { readonly path: string; readonly literal: string } | undefined
+}
+
+export interface ChangeEvent {
+  readonly operation: 'insert' | 'update' | 'delete' | 'snapshot' | 'truncate'
+  /** The row before an update, if the database reported it. */
+  readonly before: readonly Field[] | undefined
+}
+
+export interface Structure {
+  /** In a change event, those of the new row, or of the deleted one. */
+  readonly fields: readonly Field[]
+  /** Whether an envelope was removed or a value was converted, so that the fields read better than the JSON. */
+  readonly isConverted: boolean
+  /** Whether the JSON has too many fields, or too long names, to list all. */
+  readonly isCut: boolean
+  readonly change?: ChangeEvent | undefined
+}
+
+export interface KeyFilters {
+  readonly exact: string
+  /** Also matches the key as other serializers write it. */
+  readonly anyFormat: string
 }
 
 /** A key, a value or a part of a header. */
@@ -63,7 +111,11 @@ export interface Content {
   readonly isTruncated: boolean
   /** Absent if a header names the schema. */
   readonly schemaId?: number | undefined
-  /** Why bytes that name a schema were not decoded. */
+  /** The format that was chosen, or `coordinator` in a topic such as `__consumer_offsets`. */
+  readonly format?: PartFormat | 'coordinator' | undefined
+  /** Comes from the whole JSON, even if `text` is truncated. */
+  readonly structure?: Structure | undefined
+  /** Why the bytes were not decoded with their schema or format. */
   readonly problem?: string | undefined
   /** Names a value that the decoded JSON lacks. */
   readonly warning?: string | undefined
@@ -84,6 +136,8 @@ export interface RecordView {
   readonly producerId: Int64Text | null
   readonly key: Content | null
   readonly value: Content | null
+  /** Only in a preview. */
+  readonly keyFilters?: KeyFilters | undefined
   readonly headerCount: number
   /** Empty in a list, and only the first ones in a preview. */
   readonly headers: readonly { readonly key: Content; readonly value: Content | null }[]
@@ -143,6 +197,8 @@ export type ExportFormat = 'json' | 'original' | 'csv'
 
 export interface ExportInput extends Selection {
   readonly format: ExportFormat
+  /** Keeps only these records, each named PARTITION-OFFSET, because the rows of a live tail have gaps. */
+  readonly only?: readonly string[] | undefined
 }
 
 export interface ExportEvent {
@@ -152,7 +208,7 @@ export interface ExportEvent {
   readonly progress: ScanProgress
 }
 
-export interface GetInput extends RecordAddress {
+export interface GetInput extends RecordAddress, Display {
   /** As in `KnownRecord`. A link to a record has none. */
   readonly fingerprint?: string | undefined
   /** `original` is whole too, and has every part in base64. */

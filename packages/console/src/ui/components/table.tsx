@@ -81,7 +81,7 @@ function classOf({
 }
 
 /** A click anywhere in a row follows the row's link or button of the class `row-link`. */
-function followRowLink({ currentTarget, target }: MouseEvent): void {
+export function followRowLink({ currentTarget, target }: MouseEvent): void {
   if ((target as Element).closest('a, button, input, label') || getSelection()?.toString()) return
   ;(currentTarget as Element).querySelector<HTMLElement>(':is(a, button).row-link')?.click()
 }

@@ -1,7 +1,8 @@
-import type { Content, RecordKind } from '../../../api/records/types.ts'
+import type { ChangeEvent, Content, Field, RecordKind } from '../../../api/records/types.ts'
 import { Badge, type Tone } from '../../components/badge.tsx'
-import { formatTime } from '../../components/format.ts'
-import { navigate, withQuery } from '../../frame/router.ts'
+import { formatTime, timeZone } from '../../components/format.ts'
+import { navigate, queryParam, withQuery } from '../../frame/router.ts'
+import { unescapeJson } from './json-tokens.ts'
 
 const MARKS_MAX = 200
 /** Characters that are invisible or reorder the text around them, except for tabs and line breaks. */
@@ -16,14 +17,9 @@ export function searchFor(filter: string): void {
       live: undefined,
       offset: undefined,
       time: undefined,
+      until: undefined,
     }),
   )
-}
-
-/** Writes text as a literal of a filter. */
-export function quoteFilter(text: string): string {
-  const escaped = text.replaceAll(/["\\]/g, '\\$&')
-  return `"${escaped.replaceAll('\n', '\\n').replaceAll('\r', '\\r').replaceAll('\t', '\\t')}"`
 }
 
 export function decodeBase64(text: string): Uint8Array<ArrayBuffer> {
@@ -37,45 +33,76 @@ export function formatHex(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ')
 }
 
-export function formatTimestamp(timestamp: string): string {
-  if (timestamp === '-1') return 'none'
-  return Math.abs(Number(timestamp)) < 8e15 ? formatTime(Number(timestamp)) : timestamp
+export function isUtc(): boolean {
+  return queryParam('utc') !== undefined
 }
 
-export function hasInvisible(text: string): boolean {
+export function shownZone(): string {
+  return isUtc() ? 'UTC' : timeZone
+}
+
+export function formatTimestamp(timestamp: string): string {
+  if (timestamp === '-1') return 'none'
+  const ms = Number(timestamp)
+  if (Math.abs(ms) >= 8e15) return timestamp
+  return isUtc() ? new Date(ms).toISOString().replace('T', ' ').slice(0, -1) : formatTime(ms)
+}
+
+function hasInvisible(text: string): boolean {
   return text.search(INVISIBLE) >= 0
 }
 
 /** Returns the text of bytes that are not valid UTF-8 but nearly so, such as Latin-1. */
-export function readAsText(bytes: Uint8Array): string | undefined {
+function readAsText(bytes: Uint8Array): string | undefined {
   const text = new TextDecoder().decode(bytes)
   const invalid = text.split('\uFFFD').length - 1
   return !hasInvisible(text) && invalid <= INVALID_SHARE_MAX * text.length ? text : undefined
 }
 
-/** Reads 4 or 8 bytes as Java's serializers write an Integer or a Long. */
-export function readAsInteger(bytes: Uint8Array): string | undefined {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-  if (bytes.length === 4) return `as int32: ${view.getInt32(0)}`
-  return bytes.length === 8 ? `as int64: ${view.getBigInt64(0)}` : undefined
+/** Guesses that bytes are nearly text, or an Integer or a Long as Java's serializers write it. */
+export function guessContent({
+  format,
+  isTruncated,
+  text,
+}: Content): readonly [text: string, label: string] | undefined {
+  if (format !== undefined) return undefined
+  const bytes = decodeBase64(text)
+  const nearly = readAsText(bytes)
+  if (nearly !== undefined) return [nearly, 'not UTF-8']
+  if (isTruncated) return undefined
+  const view = new DataView(bytes.buffer)
+  if (bytes.length === 4) return [String(view.getInt32(0)), 'guess: int32']
+  return bytes.length === 8 ? [String(view.getBigInt64(0)), 'guess: int64'] : undefined
 }
 
-function BinaryText({ bytes }: { bytes: Uint8Array }) {
-  const [text, integer] = [readAsText(bytes), readAsInteger(bytes)]
-  return (
+function BinaryText({ content }: { content: Content }) {
+  const hex = formatHex(decodeBase64(content.text))
+  const [text, label] = guessContent(content) ?? [hex, 'hex']
+  const tag = (
+    <span class="record-absent" title={hex}>
+      {label}
+    </span>
+  )
+  return label.startsWith('guess') ? (
     <>
-      <span class="record-absent">{text === undefined ? 'hex' : 'not UTF-8'}</span>{' '}
-      {text ?? formatHex(bytes)}
-      {integer !== undefined && <small> ({integer})</small>}
+      {text} {tag}
+    </>
+  ) : (
+    <>
+      {tag} {text}
     </>
   )
 }
 
-export function Highlighted({ text: original, texts }: { text: string; texts: readonly string[] }) {
-  const text = original.replaceAll(
+export function escapeInvisible(text: string): string {
+  return text.replaceAll(
     INVISIBLE,
     (each) => `\\u${each.codePointAt(0)!.toString(16).padStart(4, '0')}`,
   )
+}
+
+export function Highlighted({ text: original, texts }: { text: string; texts: readonly string[] }) {
+  const text = escapeInvisible(original)
   if (texts.length === 0) return <>{text}</>
   const literals = texts.map((each) => each.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'))
   const parts = text.split(new RegExp(`(${literals.join('|')})`, 'i'))
@@ -103,15 +130,61 @@ function JsonLine({ text }: { text: string }) {
         .map((part, index) =>
           index % 2 === 1 && part.endsWith(':') ? (
             <span key={index} class="json-name">
-              <Highlighted text={part} texts={[]} />
+              {part}
             </span>
           ) : (
-            <Highlighted key={index} text={part} texts={[]} />
+            part
           ),
         )}
-      <Highlighted text={text.slice(DIMMED_LENGTH_MAX)} texts={[]} />
+      {text.slice(DIMMED_LENGTH_MAX)}
     </>
   )
+}
+
+function formatField({ checksum, kind, text }: Field): string {
+  if (kind !== 'instant') return checksum === undefined ? text : `${text}…`
+  // The digits after the second may be more than a Date holds.
+  return (
+    formatTimestamp(String(Date.parse(`${text.slice(0, 19)}Z`))).slice(0, -4) + text.slice(19, -1)
+  )
+}
+
+export function FieldText({
+  field,
+  texts = [],
+  hasZone,
+}: {
+  field: Field | undefined
+  texts?: readonly string[]
+  hasZone?: boolean
+}) {
+  if (field === undefined) return null
+  if (field.kind === 'null' || field.text === '')
+    return <span class="record-absent">{field.text || 'empty'}</span>
+  return (
+    <>
+      <span class={field.kind === 'text' ? undefined : 'json-literal'}>
+        <Highlighted text={formatField(field)} texts={texts} />
+      </span>
+      {hasZone && field.kind === 'instant' && <small> {shownZone()}</small>}
+    </>
+  )
+}
+
+/** Returns the text for a line, without envelopes and needless escapes. */
+export function summarize({ format, isTruncated, structure, text }: Content): string {
+  if (format === 'text') return isTruncated ? `${text}…` : text
+  // A coordinator's key is a path, such as group, topic and partition.
+  if (format === 'coordinator' && structure?.fields.at(-1)?.name === 'type')
+    return structure.fields.map(formatField).join(' · ')
+  if (!structure?.isConverted)
+    return (
+      (structure || /^(?:[[{]\s*)*"/.test(text) ? unescapeJson(text) : text) +
+      (isTruncated ? '…' : '')
+    )
+  return structure.fields
+    .map((field) => `${field.name && `${field.name}: `}${formatField(field)}`)
+    .join(', ')
 }
 
 /** Null and empty are labels, so that neither looks like the text `null`. */
@@ -125,19 +198,35 @@ export function ContentText({
   if (content === null) return <span class="record-absent">null</span>
   if (content.sizeBytes === 0 && content.text === '')
     return <span class="record-absent">empty</span>
-  const { encoding, isTruncated, text } = content
+  if (content.encoding === 'base64')
+    return (
+      <span class="mono">
+        <BinaryText content={content} />
+        {content.isTruncated && '…'}
+      </span>
+    )
+  const text = summarize(content)
   return (
     <span class="mono">
-      {encoding === 'base64' ? (
-        <BinaryText bytes={decodeBase64(text)} />
-      ) : texts.length === 0 && /^[[{]/.test(text) ? (
-        <JsonLine text={text} />
+      {texts.length === 0 && /^[[{]/.test(text) ? (
+        <JsonLine text={escapeInvisible(text)} />
       ) : (
         <Highlighted text={text} texts={texts} />
       )}
-      {isTruncated && '…'}
     </span>
   )
+}
+
+const changeTones: Readonly<Record<ChangeEvent['operation'], Tone>> = {
+  insert: 'good',
+  update: 'info',
+  delete: 'danger',
+  snapshot: 'neutral',
+  truncate: 'danger',
+}
+
+export function ChangeBadge({ change }: { change: ChangeEvent | undefined }) {
+  return change ? <Badge tone={changeTones[change.operation]}>{change.operation}</Badge> : null
 }
 
 const kinds: Readonly<Record<Exclude<RecordKind, 'record'>, readonly [string, Tone]>> = {

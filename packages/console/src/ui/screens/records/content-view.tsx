@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import type { Content } from '../../../api/records/types.ts'
 import { Badge } from '../../components/badge.tsx'
@@ -6,26 +7,17 @@ import { Segmented } from '../../components/fields.tsx'
 import { formatBytes, formatInteger } from '../../components/format.ts'
 import { Notice } from '../../components/states.tsx'
 import { Bytes } from '../../components/values.tsx'
-import {
-  ContentText,
-  decodeBase64,
-  formatHex,
-  hasInvisible,
-  Highlighted,
-  quoteFilter,
-  readAsInteger,
-  readAsText,
-  searchFor,
-} from './content-text.tsx'
+import { ContentText, decodeBase64, formatHex, guessContent, Highlighted } from './content-text.tsx'
+import { FieldsView, type KeyedRecord } from './field-table.tsx'
 import { findRoot } from './json-tokens.ts'
 import { JsonNode } from './json-tree.tsx'
 
 /** Laying out megabytes of text freezes a browser, so a long text is shown in sections of this length. */
 const SECTION_LENGTH = 96 * 1024
 const HEX_SECTION_LENGTH = 16 * 1024
-const KEY_LENGTH_MAX = 500
 
 const views = [
+  ['fields', 'Fields'],
   ['tree', 'Tree'],
   ['text', 'Text'],
 ] as const
@@ -36,22 +28,19 @@ interface ContentViewProps {
   /** Whether null would delete a key. */
   isTombstone: boolean
   texts: readonly string[]
+  /** For a value, the record whose earlier version it can be compared with. */
+  record?: KeyedRecord | undefined
+  actions?: ComponentChildren
   isLoading: boolean
   onLoadWhole: () => void
   onDownload: () => void
 }
 
 /** A record's key or value in full. */
-export function ContentView({
-  part,
-  content,
-  isTombstone,
-  texts,
-  isLoading,
-  onLoadWhole,
-  onDownload,
-}: ContentViewProps) {
-  const [view, setView] = useState<'tree' | 'text'>('tree')
+export function ContentView(props: ContentViewProps) {
+  const { part, content, isTombstone, texts, record, actions, isLoading, onLoadWhole } = props
+  const structure = content?.structure
+  const [chosen, setView] = useState<(typeof views)[number][0]>()
   const root = useMemo(
     () => (content && content.encoding !== 'base64' ? findRoot(content.text) : undefined),
     [content],
@@ -67,7 +56,9 @@ export function ContentView({
         )}
       </section>
     )
-  const { isTruncated, sizeBytes, text } = content
+  const { encoding, isTruncated, sizeBytes, text } = content
+  const view = chosen ?? (structure?.isConverted ? 'fields' : root ? 'tree' : 'text')
+  const options = views.filter(([name]) => ({ fields: structure, tree: root, text: true })[name])
   return (
     <section class="record-part" aria-label={title}>
       <div class="row">
@@ -77,18 +68,23 @@ export function ContentView({
         </small>
         <EncodingBadge content={content} />
         <span class="record-spacer" />
-        {root && (
-          <Segmented label={`${title} view`} value={view} onChange={setView} options={views} />
+        {options.length > 1 && (
+          <Segmented label={`${title} view`} value={view} onChange={setView} options={options} />
         )}
-        <TextButtons part={part} content={content} />
+        {!isTruncated && (
+          <CopyButton
+            text={text}
+            label={`Copy the ${part}${encoding === 'base64' ? ' as Base64' : ''}`}
+          />
+        )}
         <IconButton
           icon="download"
           label={`Download the ${part}'s original bytes`}
-          onClick={onDownload}
+          onClick={props.onDownload}
         />
       </div>
       <DecodingProblem part={part} content={content} />
-      {isTruncated && (
+      {isTruncated && view !== 'fields' && (
         <div class="row">
           <Button isBusy={isLoading} onClick={onLoadWhole}>
             Load all {formatBytes(sizeBytes)}
@@ -96,13 +92,16 @@ export function ContentView({
           <small>Only the beginning is shown.</small>
         </div>
       )}
-      {root && view === 'tree' ? (
+      {structure && view === 'fields' ? (
+        <FieldsView label={`${title} fields`} structure={structure} record={record} texts={texts} />
+      ) : root && view === 'tree' ? (
         <div class="json-tree mono">
           <JsonNode text={text} span={root} path={part} texts={texts} />
         </div>
       ) : (
         <Sections content={content} texts={texts} />
       )}
+      {actions}
     </section>
   )
 }
@@ -112,7 +111,13 @@ interface PartProps {
   content: Content
 }
 
-function EncodingBadge({ content: { encoding, schemaId } }: { content: Content }) {
+function EncodingBadge({ content: { encoding, format, problem, schemaId } }: { content: Content }) {
+  if (format !== undefined && problem === undefined)
+    return (
+      <Badge tone="info">
+        {format === 'coordinator' ? "Kafka's internal format" : `Shown as ${format}`}
+      </Badge>
+    )
   return (
     <>
       {encoding === 'schema' && (
@@ -125,73 +130,27 @@ function EncodingBadge({ content: { encoding, schemaId } }: { content: Content }
   )
 }
 
-/** A filter has no literal for bytes, and sees each invalid UTF-8 sequence as U+FFFD. */
-function filterByKey({ encoding, isTruncated, text }: Content) {
-  if (isTruncated || text.length >= KEY_LENGTH_MAX || encoding === 'schema') return undefined
-  if (encoding === 'text' && !hasInvisible(text))
-    return { filter: `key = ${quoteFilter(text)}`, isExact: true }
-  const decoded =
-    encoding === 'text'
-      ? text
-      : new TextDecoder('utf-8', { ignoreBOM: true }).decode(decodeBase64(text))
-  const pattern = decoded.replaceAll(/\W/gu, (each) => `\\x{${each.codePointAt(0)!.toString(16)}}`)
-  return { filter: `key ~ /^${pattern}$/`, isExact: !decoded.includes('\uFFFD') }
-}
-
-function TextButtons({ part, content }: PartProps) {
-  const { encoding, isTruncated, text } = content
-  const search = part === 'key' ? filterByKey(content) : undefined
-  return (
-    <>
-      {search && (
-        <Button
-          variant="quiet"
-          icon="search"
-          title={
-            search.isExact
-              ? undefined
-              : 'Also finds keys that differ only in bytes that are not UTF-8'
-          }
-          onClick={() => searchFor(search.filter)}
-        >
-          {search.isExact ? 'Same key' : 'Similar keys'}
-        </Button>
-      )}
-      {!isTruncated && (
-        <CopyButton
-          text={text}
-          label={`Copy the ${part}${encoding === 'base64' ? ' as Base64' : ''}`}
-        />
-      )}
-    </>
-  )
-}
-
-function DecodingProblem({ part, content: { problem, schemaId, warning } }: PartProps) {
+function DecodingProblem({ part, content: { format, problem, schemaId, warning } }: PartProps) {
   if (warning !== undefined) return <Notice tone="warning">{warning}</Notice>
   if (problem === undefined) return null
   return (
     <Notice tone="warning">
-      <strong>Shown as bytes.</strong> The {part} seems to use{' '}
-      {schemaId === undefined ? 'a schema' : `schema ID ${schemaId}`}, but was not decoded.{' '}
+      <strong>Shown as bytes.</strong>{' '}
+      {format === undefined &&
+        `The ${part} seems to use ${schemaId === undefined ? 'a schema' : `schema ID ${schemaId}`}, but was not decoded. `}
       {problem}
     </Notice>
   )
 }
 
-function Sections({
-  content: { encoding, text },
-  texts,
-}: {
-  content: Content
-  texts: readonly string[]
-}) {
+function Sections({ content, texts }: { content: Content; texts: readonly string[] }) {
+  const { encoding, text } = content
   const [index, setIndex] = useState(0)
   const length = encoding === 'base64' ? HEX_SECTION_LENGTH : SECTION_LENGTH
   const count = Math.ceil(text.length / length)
   const section = text.slice(index * length, (index + 1) * length)
   const bytes = encoding === 'base64' ? decodeBase64(section) : undefined
-  const reading = bytes && (readAsText(bytes) ?? (count === 1 ? readAsInteger(bytes) : undefined))
+  const guess = bytes && guessContent({ ...content, text: section, isTruncated: count > 1 })
   return (
     <>
       {count > 1 && (
@@ -213,7 +172,11 @@ function Sections({
           />
         </div>
       )}
-      {reading !== undefined && <pre>{reading}</pre>}
+      {guess && (
+        <pre>
+          {guess[0]} <span class="record-absent">{guess[1]}</span>
+        </pre>
+      )}
       <pre>
         {bytes !== undefined ? (
           formatDump(bytes, (index * length * 3) / 4)

@@ -73,3 +73,15 @@ export function listChildren(
   }
   return { children, count }
 }
+
+/** Replaces the escapes that JSON does not need, as in `M\u00fcller`. Those of invisible characters stay. */
+export function unescapeJson(text: string): string {
+  return text.replaceAll(
+    /\\ud[89ab][\da-f]{2}\\ud[c-f][\da-f]{2}|\\u[\da-f]{4}|\\./gi,
+    (escape) => {
+      if (!/^(?:\\u....)+$|^\\\/$/.test(escape)) return escape
+      const character = JSON.parse(`"${escape}"`) as string
+      return /\p{C}/u.test(character) ? escape : JSON.stringify(character).slice(1, -1)
+    },
+  )
+}

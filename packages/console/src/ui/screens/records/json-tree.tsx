@@ -2,8 +2,8 @@ import { useMemo, useState } from 'preact/hooks'
 import { IconButton } from '../../components/button.tsx'
 import { formatInteger, formatPlural } from '../../components/format.ts'
 import { Icon } from '../../components/icon.tsx'
-import { Highlighted, searchFor } from './content-text.tsx'
-import { isContainer, type JsonSpan, listChildren } from './json-tokens.ts'
+import { escapeInvisible, Highlighted, searchFor } from './content-text.tsx'
+import { findRoot, isContainer, type JsonSpan, listChildren, unescapeJson } from './json-tokens.ts'
 
 const CHILDREN_STEP = 100
 const STRING_STEP = 2000
@@ -20,20 +20,33 @@ interface NodeProps {
   /** Whether each value has a button that searches the shown topic for it. */
   hasSearch?: boolean
   depth?: number
+  isInString?: boolean
 }
 
 /** Renders only the open nodes. */
 export function JsonNode(props: NodeProps) {
-  return isContainer(props.text, props.span.start) ? <Branch {...props} /> : <Leaf {...props} />
+  const { text, span } = props
+  const inner = useMemo(() => {
+    if (!/^"[[{]/.test(text.slice(span.start, span.start + 2))) return undefined
+    const json = JSON.parse(text.slice(span.start, span.end)) as string
+    const root = findRoot(json)
+    return root && !/^.\s*.\s*$/.test(json)
+      ? { text: json, span: { ...root, name: span.name } }
+      : undefined
+  }, [text, span])
+  if (inner) return <Branch {...props} {...inner} hasSearch={false} isInString />
+  return isContainer(text, span.start) ? <Branch {...props} /> : <Leaf {...props} />
 }
 
 function Name({ span: { name } }: { span: JsonSpan }) {
-  return name === undefined ? null : <span class="json-name">{name.slice(0, STRING_STEP)}: </span>
+  return name === undefined ? null : (
+    <span class="json-name">{escapeInvisible(unescapeJson(name.slice(0, STRING_STEP)))}: </span>
+  )
 }
 
 function Leaf({ text, span, path, texts, hasSearch = true }: NodeProps) {
   const [shown, setShown] = useState(STRING_STEP)
-  const token = text.slice(span.start, span.end)
+  const token = unescapeJson(text.slice(span.start, span.end))
   // A filter has fewer escapes than JSON.
   const isSearchable = token.length < 200 && path.length < 500 && !(path + token).includes('\\')
   return (
@@ -58,7 +71,14 @@ function Leaf({ text, span, path, texts, hasSearch = true }: NodeProps) {
   )
 }
 
-function Branch({ text, span, path, texts, hasSearch = true, depth = 0 }: NodeProps) {
+function pathOf(parent: string, { name }: JsonSpan, index: number): string {
+  if (name === undefined) return `${parent}[${index}]`
+  return /^"[a-z_]\w*"$/i.test(name)
+    ? `${parent}.${name.slice(1, -1)}`
+    : `${parent}[${unescapeJson(name)}]`
+}
+
+function Branch({ text, span, path, texts, hasSearch = true, depth = 0, isInString }: NodeProps) {
   const isSmall = span.end - span.start < OPEN_LENGTH_MAX && depth < OPEN_DEPTH_MAX
   const [isOpen, setOpen] = useState(depth === 0 || isSmall)
   const [shown, setShown] = useState(CHILDREN_STEP)
@@ -72,10 +92,6 @@ function Branch({ text, span, path, texts, hasSearch = true, depth = 0 }: NodePr
         {closing}
       </div>
     )
-  const pathOf = ({ name }: JsonSpan, index: number): string =>
-    /^"[a-z_]\w*"$/i.test(name ?? '')
-      ? `${path}.${name!.slice(1, -1)}`
-      : `${path}[${name ?? index}]`
   return (
     <div>
       <button
@@ -92,6 +108,7 @@ function Branch({ text, span, path, texts, hasSearch = true, depth = 0 }: NodePr
           <span class="muted"> {formatPlural(count, opening === '{' ? 'field' : 'item')} </span>
         )}
         {!isOpen && closing}
+        {isInString && <small> JSON in a string</small>}
       </button>
       {isOpen && (
         <>
@@ -101,7 +118,7 @@ function Branch({ text, span, path, texts, hasSearch = true, depth = 0 }: NodePr
                 key={child.start}
                 text={text}
                 span={child}
-                path={pathOf(child, index)}
+                path={pathOf(path, child, index)}
                 texts={texts}
                 hasSearch={hasSearch}
                 depth={depth + 1}

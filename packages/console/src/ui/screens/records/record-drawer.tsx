@@ -1,9 +1,16 @@
 import { useMemo, useState } from 'preact/hooks'
-import type { RecordAddress, RecordDraft, RecordView } from '../../../api/records/types.ts'
+import type {
+  Display,
+  KeyFilters,
+  RecordAddress,
+  RecordDraft,
+  RecordView,
+} from '../../../api/records/types.ts'
+import { quoteFilter } from '../../../commands/search-filter.ts'
 import { Button, CopyButton, IconButton } from '../../components/button.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { Dialog } from '../../components/dialog.tsx'
-import { formatAge, formatInteger, timeZone } from '../../components/format.ts'
+import { formatAge, formatInteger } from '../../components/format.ts'
 import { saveFile } from '../../components/save-file.ts'
 import { Loaded, Notice } from '../../components/states.tsx'
 import { call } from '../../frame/api.ts'
@@ -14,16 +21,18 @@ import {
   formatTimestamp,
   isMarker,
   KindBadge,
-  quoteFilter,
   searchFor,
+  shownZone,
 } from './content-text.tsx'
 import { ContentView } from './content-view.tsx'
 import { DeadLetterNotice, readDeadLetter } from './dead-letter-notice.tsx'
+import { KeySearchDialog } from './key-search.tsx'
 
 const HEADERS_SHOWN_MAX = 100
 
 interface DrawerProps {
   address: RecordAddress
+  display: Display
   /** That of the list's row; undefined if the list does not have the record. */
   fingerprint: string | undefined
   texts: readonly string[]
@@ -36,10 +45,14 @@ interface DrawerProps {
 }
 
 export function RecordDrawer(props: DrawerProps) {
-  const { address, onClose, onNext, onPrevious } = props
+  const { address, display, onClose, onNext, onPrevious } = props
   // A live tail drops the row after a while, which must not load the record again.
   const fingerprint = useMemo(() => props.fingerprint, [address.partition, address.offset])
-  const query = useQuery('records.get', { ...address, fingerprint, form: 'preview' }, { pollMs: 0 })
+  const query = useQuery(
+    'records.get',
+    { ...address, ...display, fingerprint, form: 'preview' },
+    { pollMs: 0 },
+  )
   return (
     <Dialog
       title={`Partition ${address.partition}, offset ${address.offset}`}
@@ -69,13 +82,9 @@ export function RecordDrawer(props: DrawerProps) {
   )
 }
 
-function Details({
-  address,
-  preview,
-  texts,
-  onResend,
-  onEdit,
-}: DrawerProps & { preview: RecordView }) {
+function Details(props: DrawerProps & { preview: RecordView }) {
+  const { address, display, preview, texts, onResend, onEdit } = props
+  const { keyFilters } = preview
   const [whole, setWhole] = useState<RecordView>()
   const { isBusy, problem, run } = useAction()
   const record = whole ?? preview
@@ -88,13 +97,15 @@ function Details({
     saveFile(`${topic}-${partition}-${offset}-${part}.bin`, [decodeBase64(original[part]!.text)])
   }
   const loadWhole = (): void =>
-    run(async () => setWhole(await call('records.get', { ...known, form: 'whole' })))
+    run(async () => setWhole(await call('records.get', { ...known, ...display, form: 'whole' })))
   const viewOf = (part: 'key' | 'value') => (
     <ContentView
       part={part}
       content={record[part]}
       isTombstone={part === 'value' && record.key !== null && deadLetter === undefined}
       texts={texts}
+      record={part === 'value' ? keyFilters && { ...address, filter: keyFilters.exact } : undefined}
+      actions={part === 'key' && keyFilters && <KeyActions topic={topic} {...keyFilters} />}
       isLoading={isBusy}
       onLoadWhole={loadWhole}
       onDownload={() => run(() => download(part))}
@@ -130,6 +141,23 @@ function Details({
   )
 }
 
+function KeyActions({ topic, exact, anyFormat }: KeyFilters & { topic: string }) {
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <div class="row">
+      <Button variant="quiet" icon="search" onClick={() => searchFor(exact)}>
+        Same key
+      </Button>
+      <Button variant="quiet" icon="topics" onClick={() => setOpen(true)}>
+        Find in other topics
+      </Button>
+      {isOpen && (
+        <KeySearchDialog topic={topic} filter={anyFormat} onClose={() => setOpen(false)} />
+      )}
+    </div>
+  )
+}
+
 function Origin({ record }: { record: RecordView }) {
   const { kind, producerId, timestamp } = record
   return (
@@ -137,7 +165,7 @@ function Origin({ record }: { record: RecordView }) {
       <span class="number" title={timestamp}>
         {formatTimestamp(timestamp)}
       </span>{' '}
-      {timestamp !== '-1' && <small>{timeZone}</small>} <KindBadge kind={kind} />
+      {timestamp !== '-1' && <small>{shownZone()}</small>} <KindBadge kind={kind} />
       <br />
       <small>
         {Number(timestamp) >= 0 && `${formatAge(Number(timestamp))} · `}

@@ -2,6 +2,7 @@ import { signal } from '@preact/signals'
 import { useEffect, useMemo, useRef } from 'preact/hooks'
 import type { Problem } from '../../../api/frame/types.ts'
 import type {
+  Display,
   PageEvent,
   ReadEvent,
   ReadInput,
@@ -48,7 +49,7 @@ export class RecordFeed {
   #abort: AbortController | undefined
   #samples: { matched: number; elapsedMs: number }[] = []
 
-  start(selection: Selection, order: ReadInput['order']): void {
+  start(selection: Selection & Display, order: ReadInput['order']): void {
     this.#input = { ...selection, order, limit: PAGE_SIZE }
     this.reload()
   }
@@ -152,7 +153,10 @@ export class RecordFeed {
 }
 
 /** Reads whenever the selection or the order changes, except that leaving `live` keeps the rows to be looked at. */
-export function useRecordFeed(selection: Selection, order: ReadInput['order']): RecordFeed {
+export function useRecordFeed(
+  selection: Selection & Display,
+  order: ReadInput['order'],
+): RecordFeed {
   const feed = useMemo(() => new RecordFeed(), [selection.topic])
   const key = JSON.stringify(selection)
   const previous = useRef('')

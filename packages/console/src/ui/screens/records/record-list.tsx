@@ -7,6 +7,7 @@ import type {
 } from '../../../api/records/types.ts'
 import { Button } from '../../components/button.tsx'
 import { formatPlural } from '../../components/format.ts'
+import { lazy } from '../../components/lazy.tsx'
 import { Link } from '../../components/link.tsx'
 import { Card } from '../../components/page.tsx'
 import { Notice } from '../../components/states.tsx'
@@ -17,17 +18,19 @@ import { TopicPage } from '../topics/topic-page.tsx'
 import { DeadLettersNotice } from './dead-letter-notice.tsx'
 import { ProduceDialog, ResendDialog } from './produce-dialog.tsx'
 import { findDraft } from './produce-draft.ts'
-import { RecordDrawer } from './record-drawer.tsx'
 import { type RecordFeed, useRecordFeed } from './record-feed.ts'
 import { FeedStatus, MoreButton, NoRecords } from './record-status.tsx'
-import { idOf, RecordTable } from './record-table.tsx'
-import { readView, RecordToolbar } from './record-toolbar.tsx'
+import { idOf, RecordTable, useLayout } from './record-table.tsx'
+import { readDisplay, readView, RecordToolbar } from './record-toolbar.tsx'
 import { CountDialog, DownloadDialog, Warnings } from './scan-dialogs.tsx'
 import './records.css'
 
+const RecordDrawer = lazy(async () => (await import('./record-drawer.tsx')).RecordDrawer)
+const DisplayDialog = lazy(async () => (await import('./display-dialog.tsx')).DisplayDialog)
+
 type OpenDialog =
   | { readonly name: 'count' }
-  | { readonly name: 'download'; readonly rows: readonly RecordView[] }
+  | { readonly name: 'download' | 'display'; readonly rows: readonly RecordView[] }
   | {
       readonly name: 'produce'
       readonly copy?: { readonly draft: RecordDraft; readonly partition: number }
@@ -45,7 +48,9 @@ export function Screen({ params }: ScreenProps) {
 
 function Records({ topic }: { topic: string }) {
   const view = readView(topic)
-  const feed = useRecordFeed(view.selection, view.order)
+  const display = readDisplay()
+  const feed = useRecordFeed({ ...view.selection, ...display }, view.order)
+  const layout = useLayout(feed.state.value, display.columns)
   const [dialog, setDialog] = useState<OpenDialog | undefined>(
     findDraft(topic) && { name: 'produce' },
   )
@@ -79,17 +84,15 @@ function Records({ topic }: { topic: string }) {
             onDialog={setDialog}
           />
         </div>
-        <RecordTable
-          rows={rows}
-          texts={page?.texts ?? []}
-          isLoading={isStale}
-          empty={<NoRecords {...status} />}
-        />
+        <RecordTable state={feed.state.value} layout={layout} empty={<NoRecords {...status} />} />
         <div class="record-more">
           <MoreButton {...status} />
         </div>
       </Card>
       <OpenRecord topic={topic} feed={feed} onDialog={setDialog} />
+      {dialog?.name === 'display' && (
+        <DisplayDialog {...common} rows={dialog.rows} display={display} columns={layout.columns} />
+      )}
       {dialog?.name === 'count' && (
         <CountDialog selection={view.selection} rows={currentRows} onClose={common.onClose} />
       )}
@@ -117,6 +120,9 @@ function ScanButtons({
 }) {
   return (
     <span class="record-actions">
+      <Button variant="quiet" onClick={() => onDialog({ name: 'display', rows })}>
+        Columns and formats
+      </Button>
       <Button variant="quiet" disabled={isDisabled} onClick={() => onDialog({ name: 'count' })}>
         Count exactly
       </Button>
@@ -181,6 +187,7 @@ function OpenRecord({
   return (
     <RecordDrawer
       address={{ topic, partition, offset }}
+      display={readDisplay()}
       fingerprint={rows[index]?.fingerprint}
       texts={page?.texts ?? []}
       onClose={() => setQuery({ record: undefined })}

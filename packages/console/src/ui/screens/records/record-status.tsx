@@ -94,7 +94,7 @@ export function MoreButton({ feed, selection, order }: StatusProps) {
 
 export function NoRecords({ feed, selection, order }: StatusProps) {
   const { isRunning, page, problem, tail } = feed.state.value
-  const { filter, fromOffset, fromTimeMs, partition, topic } = selection
+  const { filter, fromOffset, fromTimeMs, partition, topic, toTimeMs } = selection
   if (problem !== undefined) return null
   if (isRunning && tail === undefined)
     return (
@@ -115,10 +115,16 @@ export function NoRecords({ feed, selection, order }: StatusProps) {
     return (
       <EmptyState icon="search" title={page?.rest.length ? 'No match so far' : 'No record matches'}>
         <p>
-          Plain text is found anywhere in a record, while <code>key = …</code> must match the whole
-          key.
+          Plain text is found as one phrase, anywhere in a record. A condition needs the field's
+          whole path, such as <code>value.payload.after.id = 7</code>.
         </p>
         <Button onClick={() => setQuery({ q: undefined })}>Clear the search</Button>
+      </EmptyState>
+    )
+  if (toTimeMs !== undefined)
+    return (
+      <EmptyState icon="clock" title="No records in this time range">
+        <Button onClick={() => setQuery({ until: undefined })}>Remove the end time</Button>
       </EmptyState>
     )
   if ((fromOffset ?? fromTimeMs) !== undefined)

@@ -1,13 +1,16 @@
 import { useEffect, useState } from 'preact/hooks'
-import type { ReadInput, Selection } from '../../../api/records/types.ts'
+import type { Display, PartFormat, ReadInput, Selection } from '../../../api/records/types.ts'
+import { quoteFilter, toFilter } from '../../../commands/search-filter.ts'
 import { Button, IconButton } from '../../components/button.tsx'
 import { Checkbox, SearchField } from '../../components/fields.tsx'
-import { formatTime } from '../../components/format.ts'
 import { queryParam, setQuery } from '../../frame/router.ts'
+import { formatTimestamp, isUtc } from './content-text.tsx'
+import { parseColumns } from './record-columns.ts'
 
 const HOUR_MS = 3_600_000
 const examples = [
-  ['timeout', 'text in a key, a value or a header, in any case'],
+  ['user not found', 'this phrase in a key, a value or a header, in any case'],
+  ['"timeout" or "refused"', 'several phrases, each in quotes'],
   ['key = customer-7', 'exactly this key'],
   ['value.user.id = 42', 'a field of JSON, Avro or Protobuf'],
   ['value.total >= 100 and not refund', 'combined with and, or, not and ( )'],
@@ -16,18 +19,43 @@ const examples = [
   ['value = null', 'tombstones'],
 ] as const
 
+export const partFormats: readonly (readonly [PartFormat, string])[] = [
+  ['text', 'Text'],
+  ['hex', 'Bytes in hex'],
+  ['integer', 'Short, Integer or Long'],
+  ['float', 'Float or Double'],
+  ['uuid', 'UUID of 16 bytes'],
+]
+
+function readFormat(name: string): PartFormat | undefined {
+  return partFormats.find(([format]) => format === queryParam(name))?.[0]
+}
+
+export function readDisplay(): Display {
+  return {
+    keyFormat: readFormat('keyFormat'),
+    valueFormat: readFormat('valueFormat'),
+    columns: parseColumns(queryParam('columns')),
+  }
+}
+
 function readDigits(name: string, digitsMax: number): string | undefined {
   const text = queryParam(name) ?? ''
   return /^\d+$/.test(text) && text.length <= digitsMax ? text : undefined
 }
 
-/** Reads the view from the URL. `time` is in ms since 1970, or any date that the browser can parse. */
+/** Takes ms since 1970, or any date that the browser can parse. */
+function readTime(name: string): number | undefined {
+  const ms = Number(readDigits(name, 15) ?? Date.parse(queryParam(name) ?? ''))
+  return ms >= 0 ? ms : undefined
+}
+
+/** Reads the view from the URL. */
 export function readView(topic: string): { selection: Selection; order: ReadInput['order'] } {
   const isLive = queryParam('live') !== undefined
   const partition = readDigits('partition', 9)
   const fromOffset = isLive ? undefined : readDigits('offset', 19)
-  const timeMs = Number(readDigits('time', 15) ?? Date.parse(queryParam('time') ?? ''))
-  const fromTimeMs = timeMs >= 0 && !isLive && fromOffset === undefined ? timeMs : undefined
+  const fromTimeMs = !isLive && fromOffset === undefined ? readTime('time') : undefined
   const isForward = queryParam('order') === 'oldest' || (fromOffset ?? fromTimeMs) !== undefined
   return {
     selection: {
@@ -35,7 +63,8 @@ export function readView(topic: string): { selection: Selection; order: ReadInpu
       partition: partition === undefined ? undefined : Number(partition),
       fromOffset,
       fromTimeMs,
-      filter: queryParam('q')?.trim() || undefined,
+      toTimeMs: isLive ? undefined : readTime('until'),
+      filter: toFilter(queryParam('q')?.trim() ?? '') || undefined,
       includesHidden: queryParam('hidden') !== undefined || undefined,
     },
     order: isLive ? 'live' : isForward ? 'oldest' : 'newest',
@@ -43,7 +72,7 @@ export function readView(topic: string): { selection: Selection; order: ReadInpu
 }
 
 export function setLive(isLive: boolean): void {
-  setQuery({ live: isLive, order: undefined, offset: undefined, time: undefined })
+  setQuery({ live: isLive, order: undefined, offset: undefined, time: undefined, until: undefined })
 }
 
 interface ToolbarProps extends ReturnType<typeof readView> {
@@ -88,9 +117,11 @@ export function RecordToolbar({
           </Button>
         </span>
       </div>
+      <SearchReading filter={selection.filter} />
       {showsHelp && <SearchHelp />}
       <div class="toolbar record-toolbar">
         <StartFields selection={selection} order={order} />
+        <EndField ms={selection.toTimeMs} />
         <select
           aria-label="Partition to read"
           value={partition ?? ''}
@@ -108,9 +139,73 @@ export function RecordToolbar({
           value={selection.includesHidden === true}
           onChange={(hidden) => setQuery({ hidden })}
         />
+        <Checkbox label="UTC" value={isUtc()} onChange={(utc) => setQuery({ utc })} />
         <span class="record-spacer" />
         {order !== 'live' && <IconButton icon="refresh" label="Refresh" onClick={onRefresh} />}
       </div>
+    </>
+  )
+}
+
+/** Says how a search was read, if it could mean something else. */
+function SearchReading({ filter }: { filter: string | undefined }) {
+  const search = queryParam('q')?.trim() ?? ''
+  if (filter === undefined || /^"(?:[^"\\]|\\.)*"$/.test(search)) return null
+  if (filter !== search)
+    return /(?:^|\s)(?:and|or|not)\s/i.test(search) ? (
+      <small class="record-reading">Read as one phrase. To combine phrases, quote each.</small>
+    ) : null
+  return (
+    <small class="record-reading">
+      Read as a filter.{' '}
+      <button
+        type="button"
+        class="record-retry"
+        onClick={() => setQuery({ q: quoteFilter(search) })}
+      >
+        Search for this text instead
+      </button>
+    </small>
+  )
+}
+
+function TimeInput({ label, name, ms }: { label: string; name: string; ms: number }) {
+  // The field may be half typed for a moment, which the URL must not be.
+  const [draft, setDraft] = useState<string>()
+  useEffect(() => setDraft(undefined), [ms, isUtc()])
+  const onTime = (text: string): void => {
+    const typedMs = Date.parse(isUtc() ? `${text}Z` : text)
+    setDraft(text)
+    if (typedMs >= 0) setQuery({ [name]: typedMs })
+  }
+  return (
+    <input
+      type="datetime-local"
+      step={1}
+      aria-label={label}
+      value={draft ?? formatTimestamp(String(ms)).slice(0, 19).replace(' ', 'T')}
+      onInput={({ currentTarget }) => onTime(currentTarget.value)}
+    />
+  )
+}
+
+function EndField({ ms }: { ms: number | undefined }) {
+  const choose = (wanted: string): void =>
+    setQuery({
+      live: undefined,
+      until: wanted === 'time' && Math.ceil(Date.now() / 60_000) * 60_000,
+    })
+  return (
+    <>
+      <select
+        aria-label="Where to stop"
+        value={ms === undefined ? 'none' : 'time'}
+        onChange={({ currentTarget }) => choose(currentTarget.value)}
+      >
+        <option value="none">No end time</option>
+        <option value="time">Until a time</option>
+      </select>
+      {ms !== undefined && <TimeInput label="End time" name="until" ms={ms} />}
     </>
   )
 }
@@ -137,7 +232,7 @@ function StartFields({
   const start = fromOffset === undefined ? (fromTimeMs === undefined ? order : 'time') : 'offset'
   // The field may be empty or half typed for a moment, which the URL must not be.
   const [draft, setDraft] = useState<string>()
-  useEffect(() => setDraft(undefined), [start, fromOffset, fromTimeMs])
+  useEffect(() => setDraft(undefined), [start, fromOffset])
   const choose = (wanted: string): void =>
     setQuery({
       live: undefined,
@@ -149,10 +244,6 @@ function StartFields({
     const digits = text.replaceAll(/\D/g, '')
     setDraft(digits)
     if (digits !== '') setQuery({ offset: digits })
-  }
-  const onTime = (text: string): void => {
-    setDraft(text)
-    if (Date.parse(text) >= 0) setQuery({ time: Date.parse(text) })
   }
   return (
     <>
@@ -177,15 +268,7 @@ function StartFields({
           onInput={({ currentTarget }) => onOffset(currentTarget.value)}
         />
       )}
-      {start === 'time' && (
-        <input
-          type="datetime-local"
-          step={1}
-          aria-label="Local time"
-          value={draft ?? formatTime(fromTimeMs!).slice(0, 19).replace(' ', 'T')}
-          onInput={({ currentTarget }) => onTime(currentTarget.value)}
-        />
-      )}
+      {start === 'time' && <TimeInput label="From time" name="time" ms={fromTimeMs!} />}
     </>
   )
 }

@@ -14,13 +14,14 @@ import { joinPipeline } from '../../../commands/format-command.ts'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { Dialog, FormDialog } from '../../components/dialog.tsx'
 import { Select } from '../../components/fields.tsx'
-import { formatBytes, formatInteger, formatPlural } from '../../components/format.ts'
+import { formatBytes, formatPlural } from '../../components/format.ts'
 import { Facts } from '../../components/page.tsx'
 import { saveFile } from '../../components/save-file.ts'
 import { Notice } from '../../components/states.tsx'
 import { showToast } from '../../components/toast.tsx'
 import { Count } from '../../components/values.tsx'
 import { problemOf, stream } from '../../frame/api.ts'
+import { idOf } from './record-table.tsx'
 
 export function ProgressBar({ progress }: { progress: ScanProgress | undefined }) {
   return (
@@ -46,7 +47,12 @@ export function Warnings({ warnings }: { warnings: readonly string[] | undefined
 }
 
 /** Decodes the parts that have a schema in the listed rows, so that a filter matches the same records. */
-function formatConsume(selection: Selection, rows: readonly RecordView[]): string | undefined {
+export function formatConsume(
+  selection: Selection,
+  rows: readonly RecordView[],
+): string | undefined {
+  // The command does not decode the records of a coordinator.
+  if (rows.some(({ key }) => key?.format === 'coordinator')) return undefined
   const isDecoded = (part: 'key' | 'value') => rows.some((row) => row[part]?.encoding === 'schema')
   return samsaCommand('consumeSelection', selection, {
     key: isDecoded('key'),
@@ -65,6 +71,7 @@ function describeSelection({
   partition,
   fromOffset,
   fromTimeMs,
+  toTimeMs,
   filter,
 }: Selection): string {
   const start =
@@ -73,7 +80,7 @@ function describeSelection({
         ? ''
         : ' from the chosen time'
       : ` from offset ${fromOffset}`
-  return `${partition === undefined ? '' : `partition ${partition} of `}${topic}${start}${filter ? ' that match the search' : ''}`
+  return `${partition === undefined ? '' : `partition ${partition} of `}${topic}${start}${toTimeMs === undefined ? '' : ' before the end time'}${filter ? ' that match the search' : ''}`
 }
 
 export function CountDialog({ selection, rows, onClose }: ScanDialogProps) {
@@ -156,13 +163,14 @@ export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
   const abort = useMemo(() => new AbortController(), [])
   useEffect(() => () => abort.abort(), [])
   const includesHidden = selection.includesHidden && format !== 'original'
+  const listed = rows.filter(({ kind }) => includesHidden || kind === 'record')
   const download = async (): Promise<void> => {
     const events: ExportEvent[] = []
     const input = {
       ...selection,
       includesHidden,
       format,
-      ranges: scope === 'shown' ? rangesOf(rows) : undefined,
+      ...(scope === 'shown' && { ranges: rangesOf(listed), only: listed.map(idOf) }),
     }
     const onEvent = (event: ExportEvent): void => setLast(events[events.push(event) - 1])
     await stream('records.export', input, onEvent, abort.signal).finally(() => setLast(undefined))
@@ -196,7 +204,7 @@ export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
         onChange={setScope}
         hint="Whole records, sorted by partition and offset."
         options={[
-          ['shown', `The ${formatInteger(rows.length)} records listed`],
+          ['shown', `The ${formatPlural(listed.length, 'record')} listed`],
           ['all', `All in ${describeSelection(selection)}`],
         ]}
       />
