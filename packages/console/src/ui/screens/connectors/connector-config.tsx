@@ -224,17 +224,14 @@ function AddKey({
   )
 }
 
-function ReviewDialog({
-  name,
-  stored,
-  changes,
-  onClose,
-}: {
+interface ReviewDialogProps {
   name: string
   stored: Changes
   changes: Changes
   onClose: () => void
-}) {
+}
+
+function ReviewDialog({ name, stored, changes, onClose }: ReviewDialogProps) {
   const input = { connector: name, changes: Object.fromEntries(changes) }
   const { data, problem } = useQuery('connectors.previewConfig', input, { isPreview: true })
   const isSecret = (key: string) => stored.get(key) === null || data?.secretKeys.includes(key)

@@ -1,15 +1,16 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { ConfigField, NewConfig, Plugin } from '../../../api/connectors/types.ts'
 import { Button } from '../../components/button.tsx'
-import { Command, samsaCommand } from '../../components/command.tsx'
+import { samsaCommand } from '../../components/command.tsx'
 import { Segmented, Select, TextArea, TextField } from '../../components/fields.tsx'
+import { FileCommand } from '../../components/file-command.tsx'
 import { formatPlural } from '../../components/format.ts'
 import { Card, Page } from '../../components/page.tsx'
 import { saveFile } from '../../components/save-file.ts'
 import { Loaded, Notice } from '../../components/states.tsx'
 import { showToast } from '../../components/toast.tsx'
 import { call } from '../../frame/api.ts'
-import { useAction, useQuery, write } from '../../frame/query.ts'
+import { type Action, useAction, useQuery, write } from '../../frame/query.ts'
 import { navigate, pathTo } from '../../frame/router.ts'
 import './connectors.css'
 
@@ -108,53 +109,16 @@ function Editor({ plugins }: { plugins: readonly Plugin[] }) {
   return (
     <form ref={form} class="connector-form" onSubmit={(event) => event.preventDefault()}>
       <Card isPadded>
-        <div>
-          <Segmented
-            label="Editor"
-            value={text === undefined ? 'form' : 'text'}
-            options={[
-              ['form', 'Form'],
-              ['text', 'JSON or properties'],
-            ]}
-            onChange={(mode) =>
-              run(async () =>
-                mode === 'form'
-                  ? draft.showForm(await draft.read())
-                  : draft.editText(text ?? formatConfig(config)),
-              )
-            }
-          />
-        </div>
-        {text === undefined ? (
-          <>
-            <PluginSelect
-              plugins={plugins}
-              config={config}
-              onChange={(next) => run(() => draft.showForm(next))}
-            />
-            <Fields
-              key={config[CLASS]}
-              validation={validation}
-              config={config}
-              onChange={draft.setConfig}
-            />
-          </>
-        ) : (
-          <TextArea
-            label="Config"
-            hint="Paste a config with name and connector.class, or the body of POST /connectors."
-            rows={14}
-            value={text}
-            onChange={draft.editText}
-          />
-        )}
+        <ConfigInput draft={draft} plugins={plugins} run={run} />
         {problem ? (
           <Notice tone="danger">{problem.message}</Notice>
         ) : (
           isValidated && <Result fields={validation.fields} />
         )}
         {isReady && (
-          <SaveAndCommand
+          <FileCommand
+            text={samsaCommand('createConnector', FILE)}
+            file={FILE}
             onSave={() => run(async () => saveFile(FILE, [formatConfig(await draft.read())]))}
           />
         )}
@@ -177,16 +141,59 @@ function Editor({ plugins }: { plugins: readonly Plugin[] }) {
   )
 }
 
-function SaveAndCommand({ onSave }: { onSave: () => void }) {
+function ConfigInput({
+  draft,
+  plugins,
+  run,
+}: {
+  draft: ReturnType<typeof useDraft>
+  plugins: readonly Plugin[]
+  run: Action['run']
+}) {
+  const { config, text, validation } = draft
   return (
     <>
-      <Command text={samsaCommand('createConnector', FILE)} />
-      <small>
-        The command reads the config, with its secrets, from a file.{' '}
-        <button type="button" class="link-button" onClick={onSave}>
-          Save as {FILE}
-        </button>
-      </small>
+      {' '}
+      <div>
+        <Segmented
+          label="Editor"
+          value={text === undefined ? 'form' : 'text'}
+          options={[
+            ['form', 'Form'],
+            ['text', 'JSON or properties'],
+          ]}
+          onChange={(mode) =>
+            run(async () =>
+              mode === 'form'
+                ? draft.showForm(await draft.read())
+                : draft.editText(text ?? formatConfig(config)),
+            )
+          }
+        />
+      </div>
+      {text === undefined ? (
+        <>
+          <PluginSelect
+            plugins={plugins}
+            config={config}
+            onChange={(next) => run(() => draft.showForm(next))}
+          />
+          <Fields
+            key={config[CLASS]}
+            validation={validation}
+            config={config}
+            onChange={draft.setConfig}
+          />
+        </>
+      ) : (
+        <TextArea
+          label="Config"
+          hint="Paste a config with name and connector.class, or the body of POST /connectors."
+          rows={14}
+          value={text}
+          onChange={draft.editText}
+        />
+      )}
     </>
   )
 }

@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks'
-import type { CheckResult, Subject } from '../../../api/schemas/types.ts'
+import type { CheckInput, CheckResult, Subject } from '../../../api/schemas/types.ts'
 import { Button } from '../../components/button.tsx'
-import { Command, samsaCommand } from '../../components/command.tsx'
+import { samsaCommand } from '../../components/command.tsx'
 import { Dialog } from '../../components/dialog.tsx'
 import { Select, TextArea, TextField } from '../../components/fields.tsx'
+import { FileCommand } from '../../components/file-command.tsx'
 import { saveFile } from '../../components/save-file.ts'
 import { Notice } from '../../components/states.tsx'
 import { showToast } from '../../components/toast.tsx'
@@ -20,46 +21,23 @@ const examples: Readonly<Record<string, string>> = {
 }
 const formats = Object.keys(examples).map((each) => [each, formatNameOf(each)] as const)
 
-/** Checks a schema, and registers it once the result is shown. Without `base`, the user also names the subject. */
-export function SchemaDialog({
-  base,
-  onClose,
-}: {
+interface SchemaDialogProps {
   base?: Subject & { readonly subject: string }
   onClose: () => void
-}) {
+}
+
+/** Checks a schema, and registers it once the result is shown. Without `base`, the user also names the subject. */
+export function SchemaDialog({ base, onClose }: SchemaDialogProps) {
   const [name, setName] = useState('')
   const [format, setFormat] = useState(base?.format ?? 'AVRO')
   const [schema, setSchema] = useState(base?.text ?? '')
-  const [checked, setChecked] = useState<CheckResult & { readonly key: string }>()
-  const checking = useAction()
-  const registering = useAction()
   const subject = base?.subject ?? name.trim()
   const input = { subject, format, schema }
-  // A result applies only to the input that was checked.
-  const key = JSON.stringify(input)
-  const result = checked?.key === key && !checking.problem ? checked : undefined
-  const problem = checking.problem ?? (result && registering.problem)
-  const check = (event: Event): void => {
-    event.preventDefault()
-    checking.run(async () => setChecked({ ...(await call('schemas.check', input)), key }))
-  }
-  const register = async (): Promise<void> => {
-    const { id, isNew, version } = await write('schemas.register', input)
-    showToast(
-      isNew ? `Registered schema ${id} in ${subject}` : `This schema is already version ${version}`,
-    )
-    onClose()
-    navigate(pathTo('schemas', subject) + (isNew ? '' : `?version=${version}`))
-  }
+  const { check, checking, problem, register, registering, result } = useRegistry(input, onClose)
   const file = fileNameOf(format)
   const isCompatible = result?.isCompatible ?? false
-  const command = samsaCommand(
-    isCompatible || !base ? 'registerSchema' : 'checkSchema',
-    subject,
-    file,
-    (result ?? base)?.references,
-  )
+  const action = isCompatible || !base ? 'registerSchema' : 'checkSchema'
+  const command = samsaCommand(action, subject, file, (result ?? base)?.references)
   const title = access.value.isReadOnly ? 'Check a change to' : 'New version of'
   return (
     <Dialog
@@ -91,15 +69,7 @@ export function SchemaDialog({
         {result && <Result result={result} />}
         {problem && <Notice tone="danger">{problem.message}</Notice>}
         {subject !== '' && (
-          <>
-            <Command text={command} />
-            <small>
-              The command reads the schema from a file.{' '}
-              <button type="button" class="link-button" onClick={() => saveFile(file, [schema])}>
-                Save as {file}
-              </button>
-            </small>
-          </>
+          <FileCommand text={command} file={file} onSave={() => saveFile(file, [schema])} />
         )}
         <div class="dialog-actions">
           <Button
@@ -123,6 +93,30 @@ export function SchemaDialog({
       </form>
     </Dialog>
   )
+}
+
+function useRegistry(input: CheckInput, onClose: () => void) {
+  const { subject } = input
+  const [checked, setChecked] = useState<CheckResult & { readonly key: string }>()
+  const checking = useAction()
+  const registering = useAction()
+  // A result applies only to the input that was checked.
+  const key = JSON.stringify(input)
+  const result = checked?.key === key && !checking.problem ? checked : undefined
+  const problem = checking.problem ?? (result && registering.problem)
+  const check = (event: Event): void => {
+    event.preventDefault()
+    checking.run(async () => setChecked({ ...(await call('schemas.check', input)), key }))
+  }
+  const register = async (): Promise<void> => {
+    const { id, isNew, version } = await write('schemas.register', input)
+    showToast(
+      isNew ? `Registered schema ${id} in ${subject}` : `This schema is already version ${version}`,
+    )
+    onClose()
+    navigate(pathTo('schemas', subject) + (isNew ? '' : `?version=${version}`))
+  }
+  return { check, checking, problem, register, registering, result }
 }
 
 function Result({ result }: { result: CheckResult }) {

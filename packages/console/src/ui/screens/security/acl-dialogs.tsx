@@ -18,6 +18,12 @@ import {
 
 const TYPING_PAUSE_MS = 250
 const NAME_HINT = 'A name, a prefix such as shop.*, or * for all.'
+const presets = [
+  ['consume', 'Consume from a topic'],
+  ['produce', 'Produce to a topic'],
+  ['both', 'Produce to and consume from a topic'],
+  ['custom', 'Allow or deny single operations'],
+] as const
 const resourceTypes = [
   ['topic', 'Topic'],
   ['group', 'Group'],
@@ -48,16 +54,7 @@ export function AddAclDialog({ user = '', onClose }: { user?: string; onClose: (
         suggestions={users?.map(({ name }) => name)}
         {...bind('user')}
       />
-      <Select
-        label="Access"
-        options={[
-          ['consume', 'Consume from a topic'],
-          ['produce', 'Produce to a topic'],
-          ['both', 'Produce to and consume from a topic'],
-          ['custom', 'Allow or deny single operations'],
-        ]}
-        {...bind('preset')}
-      />
+      <Select label="Access" options={presets} {...bind('preset')} />
       {preset === 'custom' && (
         <div class="field-row">
           <Select

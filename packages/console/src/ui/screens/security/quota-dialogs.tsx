@@ -10,6 +10,7 @@ import { describeEntity, knownQuotas, typeNames } from './quota-words.ts'
 
 type Texts = Readonly<Record<string, string>>
 
+const NAME_HINT = 'Enter * for the default.'
 const scopes = [
   ['user', 'A user'],
   ['client-id', 'A client ID'],
@@ -81,12 +82,7 @@ export function QuotaDialog({ row, onClose }: { row?: QuotaRow; onClose: () => v
         <div class="field-row">
           <Select label="Applies to" options={scopes} value={scope} onChange={setScope} />
           {entity.map(({ type }) => (
-            <TextField
-              key={type}
-              label={typeNames[type]!}
-              hint="Enter * for the default."
-              {...bind(type)}
-            />
+            <TextField key={type} label={typeNames[type]!} hint={NAME_HINT} {...bind(type)} />
           ))}
         </div>
       )}
