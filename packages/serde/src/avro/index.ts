@@ -1,4 +1,5 @@
 // Avro schemas without the binary encoding, and so without the avsc library.
+export * from './logical-time.ts'
 export * from './model.ts'
 export * from './parse.ts'
 export * from './schema-json.ts'

@@ -1,6 +1,13 @@
 /** Reads the times, dates and decimals that Avro and Kafka Connect store as integers and bytes. */
 import { isJsonArray, isJsonObject, type Json, numberTextOf } from '@samsa/serde'
-import { type AvroType, branchNameOf, logicalTypeOf, namesBranches } from '@samsa/serde/avro-schema'
+import {
+  type AvroType,
+  branchNameOf,
+  logicalTypeOf,
+  namesBranches,
+  readTime,
+  type TimeKind,
+} from '@samsa/serde/avro-schema'
 import type { Field } from './types.ts'
 
 /** What a schema says about a JSON value. */
@@ -12,10 +19,7 @@ export interface ValueType {
   child(name?: string): ValueType | undefined
 }
 
-type TimeKind = 'date' | 'time' | 'instant' | 'local'
-
 const CONNECT = 'org.apache.kafka.connect.data'
-const DAY_SECONDS = 86_400
 const DECIMAL_LENGTH_MAX = 1000
 
 /** Each type's kind, and its digits after the second. A `local` timestamp has no time zone. */
@@ -97,22 +101,6 @@ export function readLogical(json: Json, type: ValueType | undefined): Reading | 
   const time = timeTypes.get(isMillis ? 'timestamp-millis' : type.name)
   const digits = numberTextOf(json) ?? ''
   return time && /^-?\d+$/.test(digits) ? readTime(BigInt(digits), ...time) : undefined
-}
-
-function readTime(count: bigint, kind: TimeKind, places: number): Reading | undefined {
-  const unit = 10n ** BigInt(places)
-  const fraction = ((count % unit) + unit) % unit
-  const seconds = Number((count - fraction) / unit) * (kind === 'date' ? DAY_SECONDS : 1)
-  // oxlint-disable-next-line no-restricted-globals -- This formats a stored time, and reads no clock.
-  const date = new Date(seconds * 1000)
-  const year = date.getUTCFullYear()
-  if (!(year >= 1 && year <= 9999)) return undefined
-  if (kind === 'time' && (seconds < 0 || seconds >= DAY_SECONDS)) return undefined
-  const day = date.toISOString().slice(0, 10)
-  const decimals = fraction === 0n ? '' : `.${String(fraction).padStart(places, '0')}`
-  const time = date.toISOString().slice(11, 19) + decimals
-  if (kind === 'instant') return { kind, text: `${day}T${time}Z` }
-  return { kind: 'literal', text: { date: day, time, local: `${day} ${time}` }[kind] }
 }
 
 function readDecimal(
