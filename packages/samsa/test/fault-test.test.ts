@@ -328,6 +328,19 @@ test('a command ends when its test is killed', thorough, async () => {
   expect(await once(socket.resume(), 'close')).toEqual([false])
 })
 
+test('a send that a restart leaves unsettled counts as failed', thorough, async () => {
+  const start: Start = async (context) => {
+    const application = (await produce({})(context)) as api.Application
+    return {
+      stop: () => application.stop(),
+      send: (record) => application.send!(record).catch(() => new Promise(() => context.exit())),
+    }
+  }
+  const plan = ['send-fails:Produce:1']
+  const result = await faultTest({ ...pipeline, input: undefined, plan, log: false, start })
+  expect(result.outcome).toBe('passed')
+})
+
 test('a plan whose faults never hit is no pass', thorough, async () => {
   const { result } = await fail({ ...pipeline, plan: ['response-lost:EndTxn:1'], start: copy() })
   expect(result.outcome).toBe('no-fault-hit')

@@ -20,9 +20,20 @@ export function createFunctionLauncher(options: api.FaultTestOptions): Launcher 
       const application = typeof started === 'function' ? { stop: started } : started
       if (typeof application?.stop !== 'function')
         throw notRun('start must return the function that stops the application, or { stop }.')
+      // A client that is closed may never settle its pending sends, whose outcome is then unknown.
+      const stopped = Promise.withResolvers<never>()
+      stopped.promise.catch(() => {})
       return {
-        stop: async () => void (await application.stop()),
-        ...(application.send && { send: async (record) => application.send!(record) }),
+        async stop() {
+          try {
+            await application.stop()
+          } finally {
+            stopped.reject(new Error('the application has stopped'))
+          }
+        },
+        ...(application.send && {
+          send: async (record) => Promise.race([application.send!(record), stopped.promise]),
+        }),
       }
     },
   }

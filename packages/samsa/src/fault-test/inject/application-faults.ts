@@ -62,7 +62,7 @@ export const failSend: FaultEffect = (context) => {
   const recover = async (): Promise<void> => {
     await waitAtMost(context, REJECTION_MS, () => hasGoneOn() || hasStopped())
     rejectsOutput = false
-    // A restart could leave calls of send unsettled, so a producer that is only slow gets more time.
+    // A restart fails the pending calls of send, so a producer that is only slow gets more time.
     if (settings.callsSend)
       await waitAtMost(context, AUTOMATIC_COMMIT_MS, () => hasGoneOn() || hasStopped())
     if (!hasGoneOn()) await instances.restartAll('stop', endRejection)
