@@ -261,7 +261,7 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/console\/src\//,
-    may: only(`${ground} service serde`, 'node:(buffer|crypto|zlib)'),
+    may: only(`${ground} service serde`, 'node:(buffer|crypto|zlib) openid-client'),
     within: /^packages\/console\/src\/(?!ui\/|node\/)/,
   },
 

@@ -1,15 +1,17 @@
 import { Buffer } from 'node:buffer'
-import { type Address, addressText } from '@samsa/base'
+import { type Address, addressText, type TlsSettings } from '@samsa/base'
 import {
   isLoopbackHost,
+  mapTlsKeys,
   readFileOf,
+  readTls as readTlsKeys,
   type ServiceContext,
   type ServiceSettings,
   SettingsError,
 } from '@samsa/service'
 import type { HttpTls } from '@samsa/service/http'
 import { type LoginSettings, readLoginSettings } from '@samsa/service/login'
-import { consoleKeys, servicePrefixes } from './keys.table.ts'
+import { consoleKeys, OIDC_PREFIX, servicePrefixes } from './keys.table.ts'
 
 export interface ConsoleConfig {
   readonly address: Address
@@ -21,13 +23,26 @@ export interface ConsoleConfig {
   /** The name for the login page. Null unless it is configured, because the default reveals a broker's address. */
   readonly publicClusterName: string | null
   readonly commandBootstrap: string | undefined
+  /** The name in keys and URLs; undefined unless the console has `clusters.*` keys. */
+  readonly clusterId: string | undefined
+  readonly isProduction: boolean
   readonly isReadOnly: boolean
   readonly login: LoginSettings | undefined
+  readonly oidc: OidcConfig | undefined
   readonly sessionMs: number
   /** The URLs of the other services, without a final slash; none if a service is not configured. */
   readonly urls: { readonly registry: readonly string[]; readonly connect: readonly string[] }
   readonly services: { readonly registry: ServiceLogin; readonly connect: ServiceLogin }
   readonly schemasTopic: string
+}
+
+export interface OidcConfig {
+  readonly issuer: string
+  readonly clientId: string
+  readonly clientSecret: string | undefined
+  readonly scope: string
+  readonly parameters: Readonly<Record<string, string>>
+  readonly tls: TlsSettings | undefined
 }
 
 /** The console's own credentials at another service. */
@@ -40,7 +55,10 @@ interface ServiceLogin {
 const OWN_PREFIX = 'samsa.console.'
 
 /** Reads the console's settings and TLS files. Rejects with `SettingsError` if one is invalid. */
-export async function readConsoleConfig(context: ServiceContext): Promise<ConsoleConfig> {
+export async function readConsoleConfig(
+  context: ServiceContext,
+  clusterId?: string,
+): Promise<ConsoleConfig> {
   const { kafka, settings } = context
   const login = readLoginSettings({ name: 'console', keys: consoleKeys }, settings)
   rejectUnknownKeys(settings)
@@ -65,7 +83,10 @@ export async function readConsoleConfig(context: ServiceContext): Promise<Consol
       settings.text('samsa.console.cluster.name') || addressText(kafka.admin.bootstrap[0]!),
     publicClusterName: settings.text('samsa.console.cluster.name') || null,
     isReadOnly: settings.boolean('samsa.console.read.only'),
+    clusterId,
+    isProduction: settings.boolean('samsa.console.cluster.production'),
     login,
+    oidc: await readOidc(context, login),
     sessionMs: settings.number('samsa.console.login.session.ms'),
     urls: {
       registry: readUrls(settings, 'schema.registry.url'),
@@ -80,13 +101,55 @@ export async function readConsoleConfig(context: ServiceContext): Promise<Consol
 }
 
 /** With only a warning, a misspelled read-only key would leave the console writable. */
-function rejectUnknownKeys(settings: ServiceSettings): void {
+export function rejectUnknownKeys(settings: ServiceSettings): void {
   for (const rest of settings.withPrefix(OWN_PREFIX).keys()) {
     if (!consoleKeys.some(({ name }) => name === OWN_PREFIX + rest))
       throw new SettingsError(
         OWN_PREFIX + rest,
         'unknown key. "samsa docs configuration/console" lists the keys',
       )
+  }
+}
+
+/** Returns the path of a cluster's pages and operations, below the base path. */
+export function clusterPathOf({ clusterId }: ConsoleConfig): string {
+  return clusterId === undefined ? '' : `/clusters/${clusterId}`
+}
+
+async function readOidc(
+  context: ServiceContext,
+  login: LoginSettings | undefined,
+): Promise<OidcConfig | undefined> {
+  const { settings } = context
+  if (!settings.withPrefix(OIDC_PREFIX).values().some(Boolean)) return undefined
+  const read = (name: string): string => settings.text(OIDC_PREFIX + name) ?? ''
+  // Given the document's own URL, the library would not check the issuer in it.
+  const issuer = read('issuer').replace(/\/\.well-known\/.*/, '')
+  const url = /^https?:\/\/[^@?#]+$/.test(issuer) ? URL.parse(issuer) : null
+  if (url === null || (url.protocol === 'http:' && !isLoopbackHost(url.hostname)))
+    throw new SettingsError(
+      `${OIDC_PREFIX}issuer`,
+      'expected a URL such as https://login.example.com/realms/main. Only localhost may use http://',
+    )
+  if (!read('client.id'))
+    throw new SettingsError(`${OIDC_PREFIX}client.id`, 'single sign-on needs this key')
+  if (!login?.acceptsTokens)
+    throw new SettingsError(
+      'samsa.console.login.mechanisms',
+      'single sign-on passes tokens to Kafka, so add OAUTHBEARER to this key',
+    )
+  const truststore = mapTlsKeys(
+    context,
+    { 'ssl.truststore.location': `${OIDC_PREFIX}ca.location` },
+    { 'ssl.truststore.type': 'PEM' },
+  )
+  return {
+    issuer,
+    clientId: read('client.id'),
+    clientSecret: read('client.secret') || undefined,
+    scope: [...new Set(`openid ${read('scope')}`.match(/[^\s,]+/g))].join(' '),
+    parameters: Object.fromEntries(new URLSearchParams(read('parameters'))),
+    tls: read('ca.location') ? await readTlsKeys(context, 'client', truststore) : undefined,
   }
 }
 

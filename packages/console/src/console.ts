@@ -12,8 +12,9 @@ import { ConsoleApi } from './api/frame/console-api.ts'
 import type { OperationTable } from './api/frame/operation.ts'
 import { createPageRoutes } from './api/frame/page-routes.ts'
 import { operations } from './api/operations.table.ts'
-import { readConsoleConfig } from './config.ts'
-import { consoleKeys } from './keys.table.ts'
+import { readClusters } from './clusters.ts'
+import { clusterPathOf } from './config.ts'
+import { CLUSTER_PREFIX, consoleKeys } from './keys.table.ts'
 import type { ConsolePlatform } from './platform.ts'
 
 const STOP_GRACE_MS = 1000
@@ -34,7 +35,12 @@ export function createConsole(
   platform: ConsolePlatform,
   table: OperationTable = operations,
 ): ServiceDefinition {
-  return { name: 'console', keys: consoleKeys, start: (context) => start(context, platform, table) }
+  return {
+    name: 'console',
+    keys: consoleKeys,
+    clusterPrefix: CLUSTER_PREFIX,
+    start: (context) => start(context, platform, table),
+  }
 }
 
 async function start(
@@ -42,24 +48,38 @@ async function start(
   platform: ConsolePlatform,
   table: OperationTable,
 ): Promise<RunningService> {
-  const config = await readConsoleConfig(service)
-  const { address, allowedHosts, basePath, login, tls } = config
-  if (login !== undefined && tls === undefined && !isLoopbackHost(address.host)) {
+  const clusters = await readClusters(service)
+  const configs = clusters.map(({ config }) => config)
+  const { address, allowedHosts, basePath, tls } = configs[0]!
+  if (
+    configs.some(({ login }) => login !== undefined) &&
+    tls === undefined &&
+    !isLoopbackHost(address.host)
+  ) {
     service.logger.log(
       'warn',
       'login is on without TLS, so passwords and sessions cross the network unencrypted: set http.ssl.enable=true, or use a proxy with TLS',
     )
   }
   const search = platform.createSearchRunner(service.doors.clock)
-  const api = new ConsoleApi({ service, config, platform, search }, table)
-  const routes = [...api.routes, ...createPageRoutes(platform, basePath)]
+  const apis = clusters.map(
+    (cluster) => new ConsoleApi({ ...cluster, platform, search }, table, configs),
+  )
+  // The matched route decides which cluster checks the session, because a path has several spellings.
+  const owners = new Map(
+    apis.flatMap((api) => api.routes.map(({ operationId }) => [operationId, api])),
+  )
+  const routes = [
+    ...apis.flatMap((api) => api.routes),
+    ...createPageRoutes(platform, basePath, configs.map(clusterPathOf)),
+  ]
   // Some proxies remove the base path from a request and others keep it, so both forms are served.
   const prefixed =
     basePath === '' ? [] : routes.map((route) => ({ ...route, path: basePath + route.path }))
   return startWithClosers(async (closers) => {
     closers.push(
       () => search.close(),
-      () => api.close(),
+      () => Promise.all(apis.map((api) => api.close())),
     )
     const server = await startHttpServer({
       address,
@@ -68,11 +88,11 @@ async function start(
       limits,
       routes: [...routes, ...prefixed],
       servesHead: true,
-      authenticate: (request) => api.authenticate(request),
-      formatError: (error) => api.formatError(error),
+      authenticate: (request, { operationId }) => owners.get(operationId)!.authenticate(request),
+      formatError: (error) => apis[0]!.formatError(error),
     }).catch(blameTlsOn('http.ssl.enable'))
     closers.push(() => {
-      api.beginShutdown()
+      for (const api of apis) api.beginShutdown()
       return server.stop(service.doors.clock, STOP_GRACE_MS)
     })
     const bound = serviceAddress('http', tls === undefined ? 'http' : 'https', server.address)

@@ -8,6 +8,9 @@ import {
 
 export const servicePrefixes = { registry: 'schema.registry.', connect: 'connect.' } as const
 
+export const CLUSTER_PREFIX = 'clusters.'
+export const OIDC_PREFIX = 'samsa.console.oidc.'
+
 const tlsKeys = [
   ['truststore.type', 'string'],
   ['truststore.location', 'string'],
@@ -76,6 +79,7 @@ export const consoleKeys: readonly ServiceKey[] = [
     null,
     'The name that the pages show for the cluster. Defaults to the first bootstrap server.',
   ),
+  key('samsa.console.cluster.production', 'boolean', 'false', 'Marks the cluster in red.'),
   key(
     'samsa.console.command.bootstrap.servers',
     'string',
@@ -111,4 +115,15 @@ export const consoleKeys: readonly ServiceKey[] = [
     'How long a session lasts after the login.',
     range(1),
   ),
+  key(`${OIDC_PREFIX}issuer`, 'string', null, "The OpenID Connect provider's URL."),
+  key(`${OIDC_PREFIX}client.id`, 'string', null, "The console's client ID."),
+  key(`${OIDC_PREFIX}client.secret`, 'password', null, "The client's secret, if any."),
+  key(`${OIDC_PREFIX}scope`, 'string', 'openid profile offline_access', 'The scopes to request.'),
+  key(
+    `${OIDC_PREFIX}parameters`,
+    'string',
+    null,
+    'Further authorization parameters, as `a=1&b=2`.',
+  ),
+  key(`${OIDC_PREFIX}ca.location`, 'string', null, "The PEM file of the provider's private CA."),
 ]

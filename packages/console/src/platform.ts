@@ -15,7 +15,7 @@ export interface UiBuild {
 export interface ConsolePlatform {
   loadUi(): Promise<UiBuild>
   createSearchRunner(clock: Clock): SearchRunner
-  /** Sends one request to the registry or Connect, and follows no redirect. */
+  /** Sends one request to the registry, Connect or the login provider, and follows no redirect. */
   sendHttp(request: {
     readonly method: string
     readonly url: string

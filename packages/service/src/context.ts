@@ -51,7 +51,9 @@ export async function createServiceContext(
       if (throttle.take(message)) logger.log('warn', message)
     },
   }
-  const kafka = await readKafkaOptions(settings, environment)
+  const kafka = await readKafkaOptions(settings, (properties) =>
+    readClientOptions(properties, environment),
+  )
   const { unusedKeys } = settings
   if (unusedKeys.length > 0) {
     const which = unusedKeys.length === 1 ? 'This key has' : 'These keys have'
@@ -69,6 +71,17 @@ export async function createServiceContext(
   }
 }
 
+/** Returns a service's context for another cluster. Rejects with `SettingsError`. */
+export async function withSettings(
+  context: ServiceContext,
+  settings: LoadedSettings,
+): Promise<ServiceContext> {
+  const kafka = await readKafkaOptions(settings, (properties) =>
+    context.readClientOptions(properties),
+  )
+  return { ...context, settings, kafka }
+}
+
 function withoutSasl(properties: readonly [string, string][]): [string, string][] {
   return properties
     .filter(([name]) => !name.startsWith('sasl.'))
@@ -80,7 +93,7 @@ function withoutSasl(properties: readonly [string, string][]): [string, string][
 
 async function readKafkaOptions(
   settings: LoadedSettings,
-  environment: ClientEnvironment,
+  readOptions: ServiceContext['readClientOptions'],
 ): Promise<KafkaClientOptions> {
   const { clientPrefix, clientProperties } = settings
   const common = [...clientProperties].filter(
@@ -99,7 +112,7 @@ async function readKafkaOptions(
     consumer: propertiesOf('consumer'),
   }
   try {
-    return await readClientOptions(properties, environment)
+    return await readOptions(properties)
   } catch (error) {
     if (!(error instanceof ClientPropertyError)) throw error
     const specific = `${clientPrefix}${error.client}.${error.key}`

@@ -18,6 +18,8 @@ export interface ServiceDefinition {
   readonly passedPrefixes?: readonly string[]
   /** The prefix of the service's Kafka client properties, such as `kafkastore.`. `kafka.` is then another name for it. */
   readonly clientPrefix?: string
+  /** The prefix of keys of the form `PREFIX.NAME.KEY`, for a service with several clusters. The service validates them. */
+  readonly clusterPrefix?: string
   /** Suggests the intended config key for an unknown one, such as the name of a command-line flag used as a key. */
   readonly suggestKey?: (unknownKey: string) => string | undefined
   /**

@@ -31,7 +31,7 @@ export interface GivenSetting {
 
 export type SettingsTable = Pick<
   ServiceDefinition,
-  'name' | 'keys' | 'suggestKey' | 'passedPrefixes' | 'clientPrefix'
+  'name' | 'keys' | 'suggestKey' | 'passedPrefixes' | 'clientPrefix' | 'clusterPrefix'
 >
 
 export function clientPrefixOf({ clientPrefix, passedPrefixes }: SettingsTable): string {

@@ -1,4 +1,4 @@
-export { createServiceContext } from './context.ts'
+export { createServiceContext, withSettings } from './context.ts'
 export type {
   KafkaClientOptions,
   RunningService,

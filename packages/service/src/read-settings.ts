@@ -96,7 +96,8 @@ export function readSettings(table: SettingsTable, sources: SettingsSources): Lo
   }
 }
 
-function isPassed({ passedPrefixes = [] }: SettingsTable, key: string): boolean {
+function isPassed({ clusterPrefix, passedPrefixes = [] }: SettingsTable, key: string): boolean {
+  if (clusterPrefix !== undefined && key.startsWith(clusterPrefix)) return true
   return passedPrefixes.some((prefix) => key.startsWith(prefix))
 }
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { type Browser, chromium, type Page } from 'playwright-core'
+import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
 
 const viewports = { laptop: { width: 1366, height: 820 }, phone: { width: 390, height: 800 } }
 const axeSource = readFileSync(
@@ -28,10 +28,11 @@ export class Tab {
     page.on('console', (message) => message.type() === 'error' && this.#errors.push(message.text()))
   }
 
-  static async open(browser: Browser, url: string): Promise<Tab> {
+  static async open(browser: Browser, url: string, options?: BrowserContextOptions): Promise<Tab> {
     const context = await browser.newContext({
       viewport: viewports.laptop,
       reducedMotion: 'reduce',
+      ...options,
     })
     context.setDefaultTimeout(20_000)
     const tab = new Tab(await context.newPage())

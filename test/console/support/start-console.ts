@@ -11,7 +11,11 @@ export async function startConsole(
   brokers: readonly string[],
   configs: Readonly<Record<string, string>> = {},
 ): Promise<TestConsole> {
-  const defaults = { 'kafka.bootstrap.servers': brokers.join(','), 'http.port': '0', ...configs }
+  const defaults = {
+    ...(brokers.length > 0 && { 'kafka.bootstrap.servers': brokers.join(',') }),
+    'http.port': '0',
+    ...configs,
+  }
   const logger = entryLogger('warn', ({ message, fields }) => console.error(message, fields))
   const service = await startService(webConsole, {
     sources: { defaults },

@@ -32,7 +32,7 @@ export function joinPipeline(...commands: readonly (string | undefined)[]): stri
 
 /** Returns undefined if the command is not safe to paste. */
 export function formatCommand(
-  { bootstrap, needsConfigFile, urls }: CommandTarget,
+  { bootstrap, configFile = 'client.properties', needsConfigFile, urls }: CommandTarget,
   { command, words = [], options, uses }: Invocation,
 ): string | undefined {
   // Every address is given, because the shell's variables or profile may name another cluster.
@@ -40,7 +40,7 @@ export function formatCommand(
     ...options,
     ...(uses && { [serviceOptions[uses]]: urls[uses] ?? undefined }),
     '-b': bootstrap,
-    '--command-config': needsConfigFile && 'client.properties',
+    '--command-config': needsConfigFile && configFile,
   }
   const flags = Object.entries(all).flatMap(([name, values]) =>
     [values].flat().flatMap((value) => listOption(name, value)),

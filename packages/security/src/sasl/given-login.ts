@@ -20,8 +20,9 @@ export function passwordLogin(
 }
 
 /** The token must have only the characters that RFC 6750 allows. */
-export function bearerLogin(token: string): SaslLogin {
-  return tokenLogin(async () =>
-    Buffer.from(['n,,', `auth=Bearer ${token}`, SEPARATOR].join(SEPARATOR)),
-  )
+export function bearerLogin(token: string | (() => Promise<string>)): SaslLogin {
+  return tokenLogin(async () => {
+    const current = typeof token === 'string' ? token : await token()
+    return Buffer.from(['n,,', `auth=Bearer ${current}`, SEPARATOR].join(SEPARATOR))
+  })
 }

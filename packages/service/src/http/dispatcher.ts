@@ -85,7 +85,7 @@ export class Dispatcher {
         throw new HttpError('overloaded', 'Too many requests are in flight. Retry later.')
       }
       call.parameters = this.#validator.readParameters(route, inPath, inQuery, call.headers)
-      if (route.isPublic !== true) call.caller = this.#options.authenticate?.(call)
+      if (route.isPublic !== true) call.caller = this.#options.authenticate?.(call, route)
     } catch (error) {
       return this.#fail(call, error)
     }

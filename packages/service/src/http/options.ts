@@ -60,7 +60,7 @@ export interface HttpServerOptions extends Omit<GuardOptions, 'host'> {
    * Authenticates an HTTP request before its body is read, and throws to reject it. The result, which is awaited if it
    * is a promise, is passed to the route's handler as `HttpRequest.caller`.
    */
-  readonly authenticate?: ((request: HttpRequest) => unknown) | undefined
+  readonly authenticate?: ((request: HttpRequest, route: Route) => unknown) | undefined
   /** Builds the response for an `HttpError`, or for anything that a route throws. Must not throw. */
   formatError(error: unknown): HttpResponse
   readonly onExchange?: ((exchange: HttpExchange) => void) | undefined

@@ -36,7 +36,7 @@ export function createLoginCache<Clients extends LoginClients>(
     },
   })
   return {
-    authenticate: (header, address) => cache.authenticate(header, address),
+    authenticate: (...given) => cache.authenticate(...given),
     close: (graceMs) => {
       for (const admin of connecting) admin.close()
       return cache.close(graceMs)

@@ -80,14 +80,19 @@ export class LoginCache<Clients extends LoginClients> {
     this.#logThrottle = new LogThrottle(parts.clock, LOG_INTERVAL_MS)
   }
 
-  /** Returns the user of an Authorization header, from the cache or a Kafka login. Fails with `LoginError`. */
+  /**
+   * Returns the user of an Authorization header, from the cache or a Kafka login. Fails with `LoginError`. With
+   * `renewing` credentials, `header` is only their unique key, so the user's clients outlast each token.
+   */
   authenticate(
     header: string,
     address: string,
+    renewing?: Credentials,
   ): LoginCaller<Clients> | Promise<LoginCaller<Clients>> {
     const key = createHash('sha256').update(header).digest('base64')
     const login = this.#logins.get(key)
-    if (login === undefined) return this.#checkOnce(key, () => this.#add(key, header, address))
+    if (login === undefined)
+      return this.#checkOnce(key, () => this.#add(key, header, address, renewing))
     login.usedAtMs = this.#parts.clock.monotonicMs()
     return login.usedAtMs < login.checkAtMs ? login : this.#recheck(key, login)
   }
@@ -106,9 +111,14 @@ export class LoginCache<Clients extends LoginClients> {
     return running
   }
 
-  async #add(key: string, header: string, address: string): Promise<Login<Clients>> {
+  async #add(
+    key: string,
+    header: string,
+    address: string,
+    renewing: Credentials | undefined,
+  ): Promise<Login<Clients>> {
     const { clock, random } = this.#parts
-    const credentials = readCredentials(header, this.#settings, random)
+    const credentials = renewing ?? readCredentials(header, this.#settings, random)
     await this.#queue.run(address, () => this.#logIn(credentials))
     if (this.#isClosed) throw cannotCheck()
     this.#makeRoom()

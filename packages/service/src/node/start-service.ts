@@ -34,7 +34,8 @@ export async function startService(
     version,
     processStats,
   })
-  if (logsCluster) {
+  const { clusterPrefix } = definition
+  if (logsCluster && !(clusterPrefix && settings.withPrefix(clusterPrefix).size > 0)) {
     const sourceOf = (client: string): string | undefined =>
       settings.sourceOf(`${settings.clientPrefix}${client}bootstrap.servers`)
     logger.log('info', 'using a Kafka cluster', {

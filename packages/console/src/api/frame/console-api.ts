@@ -8,7 +8,9 @@ import {
   LoginError,
   withLogin,
 } from '@samsa/service/login'
+import { clusterPathOf, type ConsoleConfig } from '../../config.ts'
 import { EventStream } from './event-stream.ts'
+import { OidcLogin } from './oidc-login.ts'
 import type {
   AnyOperation,
   CallOperation,
@@ -21,8 +23,8 @@ import type {
 import { describeProblem, ProblemError, problemStatuses } from './problem.ts'
 import { commonHeaders, jsonResponse } from './responses.ts'
 import { readUser, type Session, Sessions } from './sessions.ts'
-import { object, optional, type Shape, text } from './shape.ts'
-import type { LoginInput, Problem, SessionInfo } from './types.ts'
+import { boolean, object, optional, type Shape, text } from './shape.ts'
+import type { ClusterLink, LoginInput, OidcReturn, Problem, SessionInfo } from './types.ts'
 import { UserClients } from './user-clients.ts'
 
 const STREAMS_PER_USER_MAX = 32
@@ -44,11 +46,13 @@ interface Caller {
   readonly session: Session | undefined
 }
 
-/** Serves each operation as `POST /api/NAME`. Every check is here, so that no operation can leave one out. */
+/** Serves one cluster's operations as `POST /api/NAME`. Every check is here, so that no operation can leave one out. */
 export class ConsoleApi {
   readonly routes: readonly Route[]
   readonly #context: ConsoleContext
   readonly #bootstrap: string
+  readonly #clusters: readonly ClusterLink[]
+  readonly #oidc: OidcLogin | undefined
   readonly #sessions: Sessions
   /** The clients that everyone uses if the console has no login, or else each user's own. */
   readonly #clients: UserClients | Pick<LoginCache<UserClients>, 'authenticate' | 'close'>
@@ -57,9 +61,15 @@ export class ConsoleApi {
   readonly #shutdown = new AbortController()
   readonly #logThrottle: LogThrottle
 
-  constructor(context: ConsoleContext, table: OperationTable) {
+  constructor(context: ConsoleContext, table: OperationTable, clusters: readonly ConsoleConfig[]) {
     const { config, service } = context
     this.#context = context
+    this.#clusters = clusters.map((each) => ({
+      name: each.publicClusterName,
+      path: each.basePath + clusterPathOf(each),
+      isProduction: each.isProduction,
+    }))
+    this.#oidc = config.oidc && new OidcLogin(context, config.oidc)
     this.#bootstrap = service.kafka.admin.bootstrap.map(addressText).join(',')
     this.#logThrottle = new LogThrottle(service.doors.clock, LOG_INTERVAL_MS)
     this.#sessions = new Sessions(config, service.doors.clock, (ended) =>
@@ -86,6 +96,23 @@ export class ConsoleApi {
         jsonResponse(200, this.#describeSession(this.#sessions.find(request)?.user)),
       ),
       createRoute('session.logIn', loginInput, (request) => this.#logIn(request)),
+      createRoute(
+        'session.startOidc',
+        object<{ forcesLogin: boolean }>({ forcesLogin: boolean() }),
+        async (request) => {
+          const { forcesLogin } = request.body as { forcesLogin: boolean }
+          return jsonResponse(200, await this.#requireOidc().start(request, forcesLogin))
+        },
+      ),
+      createRoute(
+        'session.finishOidc',
+        object<OidcReturn>({ attempt: text(), query: text(16_384) }),
+        async (request) =>
+          this.#openSession(
+            await this.#requireOidc().finish(request, request.body as OidcReturn),
+            request,
+          ),
+      ),
       createRoute('session.logOut', object({}), (request) => this.#logOut(request)),
     ]
     this.routes = [
@@ -97,7 +124,7 @@ export class ConsoleApi {
       ...Object.entries(table).map(([name, operation]) =>
         createRoute(name, operation.input, (request) => this.#run(name, operation, request)),
       ),
-    ]
+    ].map((route) => this.#mount(route))
   }
 
   async authenticate(request: HttpRequest): Promise<Caller> {
@@ -105,9 +132,11 @@ export class ConsoleApi {
     const session = this.#sessions.find(request)
     if (session === undefined) throw new ProblemError('unauthenticated', 'Log in to the console.')
     try {
+      await session.user.tokens?.ensureValid()
       const { clients } = await this.#clients.authenticate(
         session.user.authorization,
         request.remoteAddress,
+        session.user.tokens,
       )
       return { kafka: clients, session }
     } catch (error) {
@@ -133,6 +162,19 @@ export class ConsoleApi {
     await Promise.allSettled(this.#writes)
     this.#sessions.close()
     await this.#clients.close(0)
+  }
+
+  /** Puts a route below the cluster's path, and makes its errors name this cluster's brokers. */
+  #mount(route: Route): Route {
+    const path = clusterPathOf(this.#context.config) + route.path
+    const handle = async (request: HttpRequest): Promise<HttpResponse> => {
+      try {
+        return await route.handle(request)
+      } catch (error) {
+        return this.formatError(error)
+      }
+    }
+    return { ...route, path, operationId: path, handle }
   }
 
   async #run(name: string, operation: AnyOperation, request: HttpRequest): Promise<HttpResponse> {
@@ -184,6 +226,7 @@ export class ConsoleApi {
       // A write that failed may still have taken effect.
       caller.kafka.clearCache()
       this.#context.service.logger.log('info', 'console action', {
+        cluster: this.#context.config.clusterId,
         operation: name,
         ...pickTargets(input),
         ...operation.describeChange?.(input),
@@ -244,11 +287,29 @@ export class ConsoleApi {
     for (const [stream, caller] of this.#streams) if (matches(caller)) stream.end(problem)
   }
 
-  async #logIn(request: HttpRequest): Promise<HttpResponse> {
+  #requireOidc(): OidcLogin {
+    if (this.#oidc !== undefined) return this.#oidc
+    throw new ProblemError('invalid', 'This console has no single sign-on.')
+  }
+
+  #logIn(request: HttpRequest): Promise<HttpResponse> {
+    const { subjectClaim = 'sub' } = this.#context.config.login ?? {}
+    return this.#openSession(readUser(request.body as LoginInput, subjectClaim), request)
+  }
+
+  async #openSession(user: ConsoleUser, request: HttpRequest): Promise<HttpResponse> {
     if (this.#clients instanceof UserClients)
       throw new ProblemError('invalid', 'This console has no login.')
-    const user = readUser(request.body as LoginInput, this.#context.config.login!.subjectClaim)
-    await this.#clients.authenticate(user.authorization, request.remoteAddress)
+    try {
+      await this.#clients.authenticate(user.authorization, request.remoteAddress, user.tokens)
+    } catch (error) {
+      if (!(user.tokens && error instanceof LoginError && error.kind === 'unauthenticated'))
+        throw error
+      throw new ProblemError(
+        error.kind,
+        user.tokens.explainRejection(this.#context.config.login!.subjectClaim),
+      )
+    }
     const previous = this.#sessions.find(request)
     if (previous !== undefined) this.#sessions.end(previous)
     return jsonResponse(200, this.#describeSession(user), {
@@ -259,13 +320,15 @@ export class ConsoleApi {
   #logOut(request: HttpRequest): HttpResponse {
     const session = this.#sessions.find(request)
     if (session !== undefined) this.#sessions.end(session)
+    void session?.user.tokens?.revoke()
     return jsonResponse(200, this.#describeSession(undefined), {
       'set-cookie': this.#sessions.formatCookie('', request),
     })
   }
 
   #describeSession(user: ConsoleUser | undefined): SessionInfo {
-    const { clusterName, commandBootstrap, isReadOnly, login, urls } = this.#context.config
+    const { clusterId, clusterName, commandBootstrap, isReadOnly, login, urls } =
+      this.#context.config
     const { security } = this.#context.service.kafka.admin
     const access = {
       userName: user?.name ?? null,
@@ -273,17 +336,20 @@ export class ConsoleApi {
       commandTarget: {
         bootstrap: commandBootstrap ?? this.#bootstrap,
         needsConfigFile: (login ?? security?.tls ?? security?.login) !== undefined,
+        configFile: clusterId && `${clusterId}.properties`,
         urls: { registry: urls.registry[0] ?? null, connect: urls.connect[0] ?? null },
       },
       isReadOnly,
       services: (['registry', 'connect'] as const).filter((name) => urls[name].length > 0),
       version: this.#context.service.version,
     }
-    if (login === undefined) return { login: null, access }
+    if (login === undefined) return { clusters: this.#clusters, login: null, access }
     return {
+      clusters: this.#clusters,
       login: {
         acceptsPasswords: login.passwordMechanism !== undefined,
         acceptsTokens: login.acceptsTokens,
+        hasOidc: this.#oidc !== undefined,
         clusterName: this.#context.config.publicClusterName,
       },
       access: user === undefined ? null : access,

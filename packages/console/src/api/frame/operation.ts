@@ -2,6 +2,7 @@ import type { ServiceContext } from '@samsa/service'
 import type { ConsoleConfig } from '../../config.ts'
 import type { ConsolePlatform } from '../../platform.ts'
 import type { SearchRunner } from '../records/search-task.ts'
+import type { OidcTokens } from './oidc-tokens.ts'
 import type { Shape } from './shape.ts'
 import type { OtherService, Read, Stream, Write } from './types.ts'
 import type { UserClients } from './user-clients.ts'
@@ -15,8 +16,10 @@ export interface ConsoleContext {
 
 export interface ConsoleUser {
   readonly name: string
-  /** The user's credentials, as an Authorization header. */
+  /** The user's credentials, as an Authorization header. With `tokens`, it is only a unique key. */
   readonly authorization: string
+  /** Set after single sign-on. */
+  readonly tokens?: OidcTokens
 }
 
 export interface OperationContext extends ConsoleContext {

@@ -10,7 +10,11 @@ const contentTypes: Readonly<Record<string, string>> = {
 }
 
 /** Serves the browser's files, and the one page for every other path. None of them has data of the cluster. */
-export function createPageRoutes(platform: ConsolePlatform, basePath: string): readonly Route[] {
+export function createPageRoutes(
+  platform: ConsolePlatform,
+  basePath: string,
+  clusterPaths: readonly string[],
+): readonly Route[] {
   let loading: Promise<UiBuild> | undefined
   const loadUi = (): Promise<UiBuild> =>
     (loading ??= platform.loadUi().catch((error: unknown) => {
@@ -39,12 +43,17 @@ export function createPageRoutes(platform: ConsolePlatform, basePath: string): r
       bytes: compressed.get(name)!,
     }
   }
-  const servePage = async (): Promise<HttpResponse> => ({
+  const servePage = async (clusterPath: string): Promise<HttpResponse> => ({
     status: 200,
     contentType: 'text/html; charset=utf-8',
     headers: commonHeaders,
-    body: formatPage(await loadUi(), basePath),
+    body: formatPage(await loadUi(), basePath, clusterPath),
   })
+  const redirectToFirstCluster = ({ path, query }: HttpRequest): HttpResponse => {
+    const page = `${path}/`.startsWith(`${basePath}/`) ? path.slice(basePath.length) : path
+    const location = basePath + clusterPaths[0]! + page + (query && `?${query}`)
+    return { status: 302, headers: { ...commonHeaders, location } }
+  }
   const route = (path: string, handle: Route['handle']): Route => ({
     method: 'GET',
     path,
@@ -58,16 +67,22 @@ export function createPageRoutes(platform: ConsolePlatform, basePath: string): r
   return [
     route('/healthy', () => ({ status: 200, contentType: 'text/plain', body: 'healthy\n' })),
     route('/assets/{name}', serveAsset),
-    route('/', servePage),
-    route('/*', servePage),
+    ...['/', '/*'].flatMap((pages) => [
+      ...clusterPaths.map((path) => route(path + pages, () => servePage(path))),
+      ...(clusterPaths.includes('') ? [] : [route(pages, redirectToFirstCluster)]),
+    ]),
   ]
 }
 
-/** `basePath` needs no escaping, because the config allows only unreserved characters. */
-function formatPage({ icon, preloads, script, stylesheet }: UiBuild, basePath: string): string {
+/** The paths need no escaping, because the config allows only unreserved characters. */
+function formatPage(
+  { icon, preloads, script, stylesheet }: UiBuild,
+  basePath: string,
+  clusterPath: string,
+): string {
   const assets = `${basePath}/assets`
   return `<!doctype html>
-<html lang="en" data-base="${basePath}">
+<html lang="en" data-base="${basePath}${clusterPath}">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">

@@ -3,7 +3,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import type { Clock, Timer } from '@samsa/base'
 import { jwtPart } from '@samsa/security'
 import type { HttpRequest } from '@samsa/service/http'
-import type { ConsoleConfig } from '../../config.ts'
+import { clusterPathOf, type ConsoleConfig } from '../../config.ts'
 import type { ConsoleUser } from './operation.ts'
 import { ProblemError } from './problem.ts'
 import type { LoginInput } from './types.ts'
@@ -78,7 +78,7 @@ export class Sessions {
     const isSecure = request.isSecure || String(request.headers['origin']).startsWith('https:')
     return [
       `${cookieNameOf(request)}=${token}`,
-      `Path=${this.#config.basePath || '/'}`,
+      `Path=${this.#config.basePath + clusterPathOf(this.#config) || '/'}`,
       'HttpOnly',
       'SameSite=Strict',
       ...(isSecure ? ['Secure'] : []),

@@ -65,11 +65,22 @@ export interface Page<Row> {
 
 export type OtherService = 'registry' | 'connect'
 
+export interface ClusterLink {
+  /** Null unless a name is configured. */
+  readonly name: string | null
+  /** The path of the cluster's pages, with the console's base path. */
+  readonly path: string
+  readonly isProduction: boolean
+}
+
 export interface SessionInfo {
+  /** All clusters of the console, including this one. */
+  readonly clusters: readonly ClusterLink[]
   /** The accepted kinds of credentials; null if the console has no login. */
   readonly login: {
     readonly acceptsPasswords: boolean
     readonly acceptsTokens: boolean
+    readonly hasOidc: boolean
     /** Null unless a name is configured. */
     readonly clusterName: string | null
   } | null
@@ -83,6 +94,8 @@ export interface CommandTarget {
   readonly bootstrap: string
   /** Whether Kafka requires TLS or a login. */
   readonly needsConfigFile: boolean
+  /** Each of several clusters has its own file, so that a pasted command never sends the login of another. */
+  readonly configFile?: string | undefined
   readonly urls: Readonly<Record<OtherService, string | null>>
 }
 
@@ -102,9 +115,24 @@ export interface LoginInput {
   readonly token?: string | undefined
 }
 
+export interface OidcStart {
+  /** The provider's login page. */
+  readonly url: string
+  /** A secret that the tab keeps until it returns. It ties the provider's response to that tab. */
+  readonly attempt: string
+}
+
+export interface OidcReturn {
+  readonly attempt: string
+  /** The query with which the provider has sent the browser back. */
+  readonly query: string
+}
+
 /** The only operations that need no login. They change nothing in the cluster. */
 export interface SessionContract {
   'session.get': Read<Empty, SessionInfo>
   'session.logIn': Read<LoginInput, SessionInfo>
+  'session.startOidc': Read<{ readonly forcesLogin: boolean }, OidcStart>
+  'session.finishOidc': Read<OidcReturn, SessionInfo>
   'session.logOut': Read<Empty, SessionInfo>
 }

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { problemOf } from '../frame/api.ts'
+import { ClusterReminder } from '../frame/clusters.tsx'
 import { useAction } from '../frame/query.ts'
 import { Button, IconButton } from './button.tsx'
 import { Command } from './command.tsx'
@@ -96,6 +97,7 @@ export function FormDialog({
   return (
     <Dialog {...dialog} isLocked={isLocked}>
       <form ref={form} class="stack" onSubmit={submit}>
+        <ClusterReminder />
         {children}
         <Command text={command} />
         {command !== undefined && commandNote !== undefined && <small>{commandNote}</small>}

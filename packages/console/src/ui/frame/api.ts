@@ -23,6 +23,9 @@ export function problemOf(error: unknown): Problem {
   return { kind: 'internal', message: error instanceof Error ? error.message : String(error) }
 }
 
+/** Stored from a logout until the next single sign-on, at which the provider must then ask who logs in. */
+export const LOGGED_OUT_KEY = 'samsa.loggedOut'
+
 export const session = signal<SessionInfo | undefined>(undefined)
 
 /** The user and the console's settings. Screens are shown only while there are some. */
@@ -65,8 +68,9 @@ async function post(
   name: string,
   input: unknown,
   abort: AbortSignal | undefined,
+  clusterPath = basePath,
 ): Promise<Response> {
-  const response = await fetch(`${basePath}/api/${name}`, {
+  const response = await fetch(`${clusterPath}/api/${name}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify(input),
@@ -92,6 +96,15 @@ export async function call<Name extends NameOf<'read' | 'write'>>(
   )
     .json()
     .catch(rejectAsUnreachable)) as OutputOf<Name>
+}
+
+/** Ends the sessions of all clusters, because a user who logs out expects to leave none open. */
+export async function logOut(): Promise<void> {
+  const { clusters, login } = session.peek()!
+  for (const { path } of clusters)
+    if (path !== basePath) await post('session.logOut', {}, undefined, path)
+  setSession(await call('session.logOut', {}))
+  if (login?.hasOidc || clusters.length > 1) localStorage.setItem(LOGGED_OUT_KEY, 'true')
 }
 
 /** Passes a stream's events to `onEvent`. Resolves when the stream ends or is aborted, and rejects with `ApiError`. */

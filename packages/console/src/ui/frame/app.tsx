@@ -8,6 +8,7 @@ import { navigation, screens } from '../screens.table.ts'
 import { call, problemOf, session, setSession } from './api.ts'
 import { Layout } from './layout.tsx'
 import { Login } from './login.tsx'
+import { finishOidc } from './oidc.ts'
 import { matchPath, navigate, route, screenPaths } from './router.ts'
 import type { ScreenEntry, ScreenProps } from './screen.ts'
 
@@ -19,7 +20,10 @@ const reload = (): void => location.reload()
 export function App() {
   const [problem, setProblem] = useState<Problem>()
   useEffect(
-    () => void call('session.get', {}).then(setSession, (error) => setProblem(problemOf(error))),
+    () =>
+      void finishOidc()
+        .then(() => call('session.get', {}))
+        .then(setSession, (error) => setProblem(problemOf(error))),
     [],
   )
   if (problem !== undefined) {

@@ -7,7 +7,8 @@ import { Icon } from '../components/icon.tsx'
 import { Link } from '../components/link.tsx'
 import { showToast, Toasts } from '../components/toast.tsx'
 import { navigation } from '../screens.table.ts'
-import { access, call, problemOf, setSession } from './api.ts'
+import { access, logOut, problemOf } from './api.ts'
+import { ClusterSwitcher, isProduction, ProductionBadge } from './clusters.tsx'
 import { GoTo } from './go-to.tsx'
 import { isGoToOpen } from './keyboard.ts'
 import { Logo } from './logo.tsx'
@@ -36,7 +37,7 @@ export function Layout({ children }: { children: ComponentChildren }) {
   }, [path])
   return (
     <div class="shell">
-      <header class="sidebar" data-open={isMenuOpen}>
+      <header class="sidebar" data-open={isMenuOpen} data-production={isProduction()}>
         <button type="button" class="button skip" onClick={() => main.current?.focus()}>
           Skip to the content
         </button>
@@ -44,7 +45,9 @@ export function Layout({ children }: { children: ComponentChildren }) {
           <Logo />
           <div>
             <strong>Samsa {isReadOnly && <Badge tone="info">Read-only</Badge>}</strong>
-            <span title={clusterName}>{clusterName}</span>
+            <span title={clusterName}>
+              <ProductionBadge /> {clusterName}
+            </span>
           </div>
           <IconButton
             icon={isMenuOpen ? 'close' : 'menu'}
@@ -53,6 +56,7 @@ export function Layout({ children }: { children: ComponentChildren }) {
             onClick={() => setMenuOpen(!isMenuOpen)}
           />
         </div>
+        <ClusterSwitcher />
         <button type="button" class="go-to-button" onClick={() => (isGoToOpen.value = true)}>
           <Icon name="search" /> Go to…{' '}
           <kbd>{navigator.userAgent.includes('Mac') ? '⌘' : 'Ctrl'} K</kbd>
@@ -86,10 +90,8 @@ function Navigation({ entries, path }: { entries: readonly NavigationEntry[]; pa
 
 function SidebarFooter() {
   const { userName, version } = access.value
-  const logOut = (): void =>
-    void call('session.logOut', {}).then(setSession, (error) =>
-      showToast(problemOf(error).message, 'danger'),
-    )
+  const onLogOut = (): void =>
+    void logOut().catch((error) => showToast(problemOf(error).message, 'danger'))
   return (
     <div class="sidebar-footer">
       {userName !== null && (
@@ -97,7 +99,7 @@ function SidebarFooter() {
           <span class="user truncate">
             <Icon name="user" /> {userName}
           </span>
-          <IconButton icon="logOut" label="Log out" onClick={logOut} />
+          <IconButton icon="logOut" label="Log out" onClick={onLogOut} />
         </div>
       )}
       <div>
