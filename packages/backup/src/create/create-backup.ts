@@ -37,7 +37,7 @@ import {
 import type { BackupOptions, BackupResult } from './options.ts'
 import { PartitionCopy } from './partition-copy.ts'
 import { readGroups } from './read-groups.ts'
-import { readEndOffsets, readStartOffsets } from './read-ranges.ts'
+import { awaitCommitMarkers, readEndOffsets, readStartOffsets } from './read-ranges.ts'
 import { readSettings } from './read-settings.ts'
 import { findHiddenTopics, isChosen, readTopics } from './read-topics.ts'
 import { isPurgedAfterUse, SCHEMAS_TOPIC, type SourceTopic } from './topic-roles.ts'
@@ -214,6 +214,7 @@ async function planPass({ options, admin, chains, previous }: Run): Promise<Pass
   const sources = await readTopics(admin, options, gaps)
   const starts = await readStartOffsets(admin, sources)
   const topics = new Set(sources.map(({ name }) => name))
+  await awaitCommitMarkers(admin, clock)
   const groups = await readGroups({ admin, options, topics, known: previous?.groups ?? [] }, gaps)
   const { ranges, partialTransactions } = await readEndOffsets(admin, clock, starts)
   const copies = ranges.map((range) => new PartitionCopy(options, chains, range))

@@ -15,6 +15,8 @@ import { type SourceTopic, storesProgress, storesSchemas } from './topic-roles.t
 /** How long to look for a moment at which no transaction is committing. */
 const SEARCH_MS_MAX = 1500
 const SEARCH_PAUSE_MS = 7
+const MARKERS_MS_MAX = 15_000
+const MARKERS_PAUSE_MS = 50
 
 export interface PartitionRange extends TopicPartition {
   readonly source: SourceTopic
@@ -52,6 +54,17 @@ export async function readStartOffsets(
   )
   await fillOffsets(admin, ranges, 'startOffset')
   return ranges
+}
+
+/** A commit is acknowledged before its markers are written, and only they make its group offsets visible. */
+export async function awaitCommitMarkers(admin: Admin, clock: Clock): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + MARKERS_MS_MAX
+  const listCommitting = async () => new Set(await listTransactionalIds(admin, ['PrepareCommit']))
+  let pending = await listCommitting()
+  while (pending.size > 0 && clock.monotonicMs() < deadlineMs) {
+    await sleep(clock, MARKERS_PAUSE_MS)
+    pending = pending.intersection(await listCommitting())
+  }
 }
 
 /** Completes the ranges, at the moment with the fewest committing transactions that it finds. */
@@ -139,11 +152,15 @@ async function fillOpenTransactions(
   return progressWriters
 }
 
-async function describeTransactions(admin: Admin): Promise<Transactions> {
-  const listed = await admin.listTransactions().catch((error: unknown) => {
+async function listTransactionalIds(admin: Admin, states?: readonly string[]): Promise<string[]> {
+  const listed = await admin.listTransactions({ states }).catch((error: unknown) => {
     if (isUnsupported(error)) return []
     throw error
   })
-  const outcomes = await admin.describeTransactions(listed.map((it) => it.transactionalId))
+  return listed.map(({ transactionalId }) => transactionalId)
+}
+
+async function describeTransactions(admin: Admin): Promise<Transactions> {
+  const outcomes = await admin.describeTransactions(await listTransactionalIds(admin))
   return new Map([...outcomes].map(([id, outcome]) => [id, outcome.ok ? outcome.value : undefined]))
 }

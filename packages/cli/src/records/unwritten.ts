@@ -52,7 +52,7 @@ async function explainFailure(unwritten: UnwrittenRecord, admin: Admin): Promise
   if (error.errorCode === MESSAGE_TOO_LARGE) {
     const limit = await fetchTopicConfig(admin, topic, 'max.message.bytes')
     if (limit === undefined) return error.message
-    return limit === 1
+    return Number(limit) === 1
       ? `topic ${topic} accepts no records (max.message.bytes=1). If it is being restored, let the restore finish, or run it again.`
       : `its size of ${sizeBytes} bytes exceeds the limit of ${limit} for topic ${topic} (max.message.bytes).`
   }
