@@ -30,8 +30,8 @@ async function expectFailure(line: string, code: number, text: string): Promise<
 test('backups are created, listed, pruned and verified', async () => {
   const store = join(node.folder, 'backups')
   const { id } = (await node.json(`backup create ${store}`)) as BackupSummary
-  await expectFailure(`create ${store} --topic orders --topic typo`, 1, 'has 1 gap')
-  await expectFailure(`verify ${store}`, 1, 'is intact, but has 1 gap')
+  await expectFailure(`create ${store}-some --topic orders --topic typo`, 1, 'has 1 gap')
+  await expectFailure(`verify ${store}-some`, 1, 'is intact, but has 1 gap')
   expect(await node.json(`backup create ${store} --exclude d* --keep 3`)).toMatchObject({
     copiedBytes: 0,
     pruned: { deletedIds: [] },
@@ -42,11 +42,10 @@ test('backups are created, listed, pruned and verified', async () => {
     { contents: { topics: [{ name: 'orders', offsetCount: 1, sizeBytes: 69 }] } },
   ])
 
-  expect(await node.json(`backup prune ${store} --keep 1 --yes`)).toMatchObject({ deletedIds: [] })
-  await expectFailure(`prune ${store} --backup ${id}`, 1, 'Warning: topic drafts')
-  const preview = await node.json(`backup prune ${store} --backup ${id} --dry-run`)
+  await expectFailure(`prune ${store} --keep 1`, 1, 'Warning: topic drafts')
+  const preview = await node.json(`backup prune ${store} --keep 1 --dry-run`)
   expect(preview).toMatchObject({ deletedObjects: 1 })
-  expect(await node.json(`backup prune ${store} --backup ${id} --yes`)).toEqual(preview)
+  expect(await node.json(`backup prune ${store} --keep 1 --yes`)).toEqual(preview)
   expect(await node.json(`backup verify ${store} --all`)).toMatchObject({ objectCount: 1 })
   rmSync(globSync(`${store}/records/*/*/*`)[0]!)
   await expectFailure(`verify ${store}`, 1, 'orders-0, offsets 0 to 0: an object is missing')

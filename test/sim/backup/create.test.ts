@@ -66,8 +66,8 @@ async function beginTransaction({ source }: BackupWorld, value: string): Promise
 }
 
 /** Starts a backup that copies one batch per request, and runs `change` during the long pause after the first. */
-async function backUpAround(world: BackupWorld, topic: string, change: () => Promise<unknown>) {
-  const running = backUp(world, { topics: [topic], bytesPerSecondMax: 2 })
+async function backUpAround(world: BackupWorld, change: () => Promise<unknown>) {
+  const running = backUp(world, { bytesPerSecondMax: 2 })
   await world.until('the first batch is stored', () => recordKeys(world).length > 0)
   await change()
   return running
@@ -184,7 +184,7 @@ test('group offsets are read again if records are deleted during the copy', () =
   withOrders(async (world) => {
     const { admin } = world.source
     await admin.alterGroupOffsets('billing', [{ ...orders, offset: 0 }])
-    const manifest = await backUpAround(world, 'orders', async () => {
+    const manifest = await backUpAround(world, async () => {
       await admin.alterGroupOffsets('billing', [{ ...orders, offset: 2 }])
       await admin.deleteRecords([{ ...orders, beforeOffset: 2 }])
     })
@@ -195,7 +195,7 @@ test('group offsets are read again if records are deleted during the copy', () =
 test('a key that is replaced and compacted during the copy is not lost', () =>
   new BackupWorld({ source: CLEANER }).run(async (world) => {
     await createState(world, 86_400_000)
-    const manifest = await backUpAround(world, 'state', async () => {
+    const manifest = await backUpAround(world, async () => {
       await produce(world.source, 'state', [{ key: 'k', value: 'new' }])
       await compactAway(world, 1)
     })
@@ -246,6 +246,7 @@ test("another cluster's store and a misspelled topic are refused", () =>
     expect((await backUp(world, { topics: ['o*r*s', 'oders'] })).gaps).toMatchObject([
       { topic: 'oders' },
     ])
+    await expect(backUp(world, { topics: ['other'] })).rejects.toThrow('with --topic o*r*s')
     await world.target.start()
     await expect(backUp(world, { client: world.target.options() })).rejects.toThrow(
       'has the backups of cluster',
@@ -289,7 +290,7 @@ test('a copy that outlasts its tombstones says so, and the next run copies the p
   new BackupWorld({ source: CLEANER }).run(async (world) => {
     await createState(world, 1000)
     await produce(world.source, 'state', [{ key: 'kept', value: null }])
-    const slow = await backUpAround(world, 'state', () => compactAway(world, 2))
+    const slow = await backUpAround(world, () => compactAway(world, 2))
     expect(slow).toMatchObject({
       gaps: [],
       topics: [{ partitions: [{ mayLackTombstones: true }] }],

@@ -2,7 +2,6 @@ import {
   type BackupRestoreOptions,
   createBackup,
   planBackupRestore,
-  pruneBackups,
   restoreBackup,
   writeManifest,
 } from '@samsa/backup'
@@ -343,20 +342,17 @@ test('a scheduled backup leaves out an unfinished restore, which then continues'
     expect(await readValues(source, 't')).toEqual(['0:a', '1:b', '2:c'])
   }))
 
-test('a backup of one topic does not displace that of the cluster', () =>
+test("a backup of one topic cannot displace the cluster's, and a plan names what was excluded", () =>
   new BackupWorld().run(async (world) => {
     const options = world.backupOptions()
     for (const name of ['t', 'u']) await create(world, name, ['a'])
     await backUp(world)
-    await createBackup({ ...options, topics: ['t'] })
+    await expect(createBackup({ ...options, topics: ['t'] })).rejects.toThrow(
+      'made without --topic',
+    )
+    await createBackup({ ...options, excludedTopics: ['u'] })
     const { warnings } = await plan(world, { namePrefix: 'old.' }, world.source)
-    expect(warnings).toEqual([expect.stringContaining('it was made with --topic t')])
-    const pruned = await pruneBackups(options.store, options.lock, {
-      keepCount: 1,
-      nowMs: world.wallMs(),
-    })
-    expect(pruned.deletedIds).toEqual([])
-    expect((await createBackup(options)).manifest.summary.copiedBytes).toBe(0)
+    expect(warnings).toEqual([expect.stringContaining('it was made with --exclude u')])
   }))
 
 test('records that reach their retention during the restore are kept', () =>

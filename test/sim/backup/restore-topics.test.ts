@@ -90,8 +90,9 @@ test(
       'segment.bytes': '100',
     }
     const topic = topicOf('t', batches, { configs, partitionCount: 2, replicationFactor: 3 })
-    const beforeOpening = async () =>
-      void expect(await configsOf(cluster, 't')).toMatchObject({ 'cleanup.policy': 'delete' })
+    const beforeOpening = async () => {
+      expect(await configsOf(cluster, 't')).toMatchObject({ 'cleanup.policy': 'delete' })
+    }
     const { states, notes } = await restore(cluster, [topic, { ...topic, name: 'u' }], {
       beforeOpening,
     })

@@ -22,7 +22,7 @@ export class StoredChains {
   readonly #earlierIds: ReadonlySet<string>
   #savedBytes = 0
 
-  /** `afterId` is the newest backup, and `previous` the one that this run continues. */
+  /** `afterId` is the newest backup, and `previous` the newest that can be read. */
   constructor(
     options: BackupOptions,
     afterId: string | null,

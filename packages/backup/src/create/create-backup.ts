@@ -9,6 +9,7 @@ import { BackupError, isDamage } from '../errors.ts'
 import {
   checkpointKey,
   claimStore,
+  describeStore,
   listBackupIds,
   readCheckpoint,
   readManifest,
@@ -45,7 +46,6 @@ import { isPurgedAfterUse, SCHEMAS_TOPIC, type SourceTopic } from './topic-roles
 /** Each pass copies only what was written during the one before, so the second is almost always the last. */
 const PASSES_MAX = 8
 const PASS_PAUSE_MS = 100
-const SEARCHED_BACKUPS_MAX = 32
 const KEEPS_CHANGING = `Records were deleted, compacted or truncated while they were copied, ${PASSES_MAX} times in a row. Raise the topic's retention or min.compaction.lag.ms, or the backup's --rate.`
 
 interface Run {
@@ -86,8 +86,9 @@ async function runBackup(options: BackupOptions, admin: Admin): Promise<BackupRe
   const { clusterId } = await admin.describeCluster()
   const ids = await listBackupIds(store)
   const newestId = ids.at(-1) ?? null
-  const previous = await findPrevious(options, ids, notes)
+  const previous = await readNewestIntact(options, ids, notes)
   requireSameCluster(store, previous?.summary.clusterId ?? clusterId, clusterId)
+  if (previous !== undefined) requireSameTopics(options, previous)
   await claimStore(store, clusterId)
   const chains = new StoredChains(
     options,
@@ -144,29 +145,38 @@ function selectionOf({ topics, excludedTopics, groups, skipped }: BackupOptions)
   }
 }
 
-/** Finds the backup to continue: a recent one with the same selection, or else the newest that can be read. */
-async function findPrevious(
-  options: BackupOptions,
+async function readNewestIntact(
+  { store }: BackupOptions,
   ids: readonly string[],
   notes: Set<string>,
 ): Promise<Manifest | undefined> {
-  const wanted = formatSelection(selectionOf(options))
-  let newest: Manifest | undefined
-  for (const id of ids.slice(-SEARCHED_BACKUPS_MAX).reverse()) {
+  for (const id of ids.toReversed()) {
     try {
-      const manifest = await readManifest(options.store, id)
-      if (formatSelection(manifest.selection) === wanted) return manifest
-      newest ??= manifest
+      return await readManifest(store, id)
     } catch (error) {
       if (!isDamage(error)) throw error
       notes.add(`${error.message} This backup does not need it.`)
     }
   }
-  if (newest !== undefined)
-    notes.add(
-      `Backup ${newest.summary.id} was made with other values of --topic, --exclude, --group or --skip. Pruning keeps the last backup of each selection, until you delete it with "samsa backup prune STORE --backup ID".`,
-    )
-  return newest
+  return undefined
+}
+
+/**
+ * Pruning and restoring take the newest backup for the store's state, so a backup of other topics would displace the
+ * real ones. Only `--exclude` ends a topic's backups.
+ */
+function requireSameTopics(options: BackupOptions, { selection, topics }: Manifest): void {
+  const { topics: patterns = [], excludedTopics = [] } = options
+  const wasWhole = selection.topics.length === 0
+  const dropsTopic = topics.some(
+    ({ name }) => !isChosen(options, name) && !matchesAny(excludedTopics, name),
+  )
+  if (wasWhole === (patterns.length === 0) && !dropsTopic) return
+  const flags = wasWhole ? 'without --topic' : `with ${formatSelection(selection)}`
+  throw new BackupError(
+    'BACKUP_REFUSED',
+    `The backups in ${describeStore(options.store)} were made ${flags}. Use the same flags, or another folder or prefix. To stop backing up a topic, add --exclude.`,
+  )
 }
 
 function chooseId(timeMs: number, newestId: string | null): string {

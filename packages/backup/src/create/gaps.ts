@@ -13,7 +13,8 @@ const AUTHORIZATION_ERRORS: readonly number[] = [
 ]
 
 const ACL_ADVICE: Readonly<Record<Gap['part'], string>> = {
-  topics: 'Grant READ and DESCRIBE_CONFIGS on topics, or choose others with --topic or --exclude.',
+  topics:
+    'Grant READ and DESCRIBE_CONFIGS on topics, leave some out with --exclude, or start another store with --topic.',
   groups:
     'Grant DESCRIBE and DESCRIBE_CONFIGS on groups, choose others with --group, or add --skip groups.',
   acls: 'Grant DESCRIBE on the cluster, or add --skip acls.',

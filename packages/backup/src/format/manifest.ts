@@ -41,7 +41,7 @@ export interface Selection {
   readonly skipped: readonly OptionalPart[]
 }
 
-/** Returns the command's flags, which are the same for the same selection. */
+/** Returns the flags of `samsa backup create`. */
 export const formatSelection = ({ topics, excludedTopics, groups, skipped }: Selection): string =>
   Object.entries({ topic: topics, exclude: excludedTopics, group: groups, skip: skipped })
     .flatMap(([flag, values]) => values.map((value) => `--${flag} ${value}`))

@@ -2,7 +2,6 @@
 import type { Uuid } from '@samsa/base'
 import { BackupError, isDamage } from '../errors.ts'
 import { type BackupStore, readManifest } from '../format/backup-store.ts'
-import { formatSelection } from '../format/manifest.ts'
 import { requireBackups, returnDamage } from './list.ts'
 
 const COUNTED_PAUSE_MS_MAX = 3_600_000
@@ -23,10 +22,7 @@ export interface PrunePlan {
   readonly lostTopics: readonly { readonly name: string; readonly topicId: Uuid }[]
 }
 
-/**
- * Keeps the newest backup and the newest complete one, whatever the policy. Those of each selection go only as
- * `unwantedIds`, so that a backup of one topic does not displace that of the cluster. Changes nothing.
- */
+/** Keeps the newest backup and the newest complete one, whatever the policy. Changes nothing. */
 export async function planPrune(
   store: BackupStore,
   policy: PrunePolicy,
@@ -39,7 +35,6 @@ export async function planPrune(
   const measureAge = createAgeMeter(policy.nowMs)
   let ageMs = 0
   let hasComplete = false
-  const hasCompleteBySelection = new Map<string, boolean>()
   for (const id of (await requireBackups(store, unwantedIds)).reverse()) {
     signal?.throwIfAborted()
     const manifest = await readManifest(store, id).catch(returnDamage)
@@ -59,11 +54,7 @@ export async function planPrune(
     const isProtected = kept.ids.length === 0 || (isComplete && !hasComplete)
     if (isProtected && isUnwanted) throw protectedError(id, isComplete)
     hasComplete ||= isComplete
-    const selection = formatSelection(manifest.selection)
-    const hasNewer = hasCompleteBySelection.get(selection)
-    const isLastOfSelection = hasNewer === undefined || (isComplete && !hasNewer)
-    if (isLastOfSelection && !isUnwanted) hasCompleteBySelection.set(selection, isComplete)
-    const side = isProtected || ((isInPolicy || isLastOfSelection) && !isUnwanted) ? kept : deleted
+    const side = isProtected || (isInPolicy && !isUnwanted) ? kept : deleted
     side.ids.push(id)
     for (const { topicId, name } of manifest.topics) side.topics.set(topicId, name)
   }

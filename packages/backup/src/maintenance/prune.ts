@@ -13,7 +13,7 @@ import {
   readCheckpoint,
   readManifest,
 } from '../format/backup-store.ts'
-import { type Checkpoint, formatSelection } from '../format/manifest.ts'
+import type { Checkpoint } from '../format/manifest.ts'
 import {
   chainFolder,
   type OffsetRange,
@@ -138,21 +138,17 @@ async function addNeededRanges(
       needed.add(folder, { startOffset, endOffset })
     else last.endOffset = Math.max(last.endOffset, endOffset)
   }
-  const addBackup = async (id: string, isExtended: boolean): Promise<string> => {
+  for (const id of keptIds) {
     signal?.throwIfAborted()
-    const { selection, topics } = await readManifest(store, id)
-    for (const { topicId, partitions } of topics)
+    const isNewest = id === keptIds.at(-1)
+    for (const { topicId, partitions } of (await readManifest(store, id)).topics)
       for (const [partition, { chainId, startOffset, endOffset }] of partitions.entries())
         add(
           chainFolder(store, topicId, partition, chainId),
           startOffset,
-          isExtended ? Infinity : endOffset,
+          isNewest ? Infinity : endOffset,
         )
-    return formatSelection(selection)
   }
-  const newestBySelection = new Map<string, string>()
-  for (const id of keptIds) newestBySelection.set(await addBackup(id, false), id)
-  for (const id of newestBySelection.values()) await addBackup(id, true)
   for (const { topicId, partition, chainId, startOffset } of checkpoint?.chains ?? [])
     add(chainFolder(store, topicId, partition, chainId), startOffset, Infinity)
 }

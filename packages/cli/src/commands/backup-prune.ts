@@ -20,8 +20,7 @@ export const backupPruneCommand: Command = command({
     ...requiredConfirmationOptions,
     ...outputOption,
   },
-  notes: `A backup stays if --keep or --keep-for keeps it. The newest backup and the newest complete one always stay, for
-each selection of topics.
+  notes: `A backup stays if --keep or --keep-for keeps it. The newest backup and the newest complete one always stay.
 --keep-for does not count the longest pause of over an hour, so that an outage or a wrong clock does not expire the
 backups. The command asks for confirmation. Without a terminal it fails unless --yes is given.`,
   examples: [{ line: 'samsa backup prune ./backups --keep-for 30d --dry-run' }],

@@ -28,7 +28,7 @@ const { RecordFeed, ROWS_MAX } = await import('../../src/ui/screens/records/reco
 
 beforeEach(() => {
   fetch.mockReset()
-  setSession({ login: null, access: { userName: 'alice' } as Access })
+  setSession({ login: null, clusters: [], access: { userName: 'alice' } as Access })
 })
 
 describe('the router', () => {
@@ -122,7 +122,7 @@ describe('a chart of rates', () => {
     expect(poll('again', 11_000, 5n)).toEqual([])
     expect(poll('again', 12_000, 6n)).toEqual([[12_000, 1]])
     expect(poll('again', 400_000, 7n)).toEqual([])
-    setSession({ login: null, access: null })
+    setSession({ login: null, clusters: [], access: null })
     expect(poll('again', 401_000, 8n)).toEqual([])
   })
 })
