@@ -29,7 +29,7 @@ function open(path: string): Promise<Tab> {
   return Tab.open(browser, `${kafka.urlOf('console')}/topics/${path}`)
 }
 
-function poll(tab: Tab, column: 'offset' | 'key' | 'value') {
+function expectColumn(tab: Tab, column: 'offset' | 'key' | 'value') {
   const index = { offset: 2, key: 3, value: 4 }[column]
   return expect.poll(
     async () => (await tab.readTable('Records')).map((cells) => cells[index]),
@@ -56,13 +56,13 @@ test('a 64-bit integer keeps every digit when it is produced, searched, shown an
   await click(tab, 'Produce')
   await page.getByLabel('Value', { exact: true }).fill(value)
   await click(tab, 'Produce')
-  await poll(tab, 'offset').toEqual(['1', '0'])
+  await expectColumn(tab, 'offset').toEqual(['1', '0'])
   expect((await kafka.read('digits'))[1]!.value).toBe(value)
 
   await page.getByRole('searchbox').fill('value.id = ')
   await page.getByText('Invalid search at character').waitFor()
   await page.getByRole('searchbox').fill(`value.id = ${INT64_MAX}`)
-  await poll(tab, 'value').toEqual([value])
+  await expectColumn(tab, 'value').toEqual([value])
   await page.getByRole('link', { name: '1', exact: true }).click()
   expect(await page.locator('.json-tree').textContent()).toBe(
     `{"id": ${INT64_MAX}"2": 1.10"1": "<img src=x>""id": [1e400]}`,
@@ -94,9 +94,9 @@ test('the newest 50 are found behind markers and aborted records, and a scan cou
   await using tab = await open('ledger')
   const { page } = tab
   const newest = (length: number) => Array.from({ length }, (_, index) => `committed ${59 - index}`)
-  await poll(tab, 'value').toEqual(newest(50))
+  await expectColumn(tab, 'value').toEqual(newest(50))
   await click(tab, 'Load older records')
-  await poll(tab, 'value').toEqual(newest(60))
+  await expectColumn(tab, 'value').toEqual(newest(60))
 
   await click(tab, 'Count exactly')
   await page.getByText('Exactly 60 records').waitFor()
@@ -105,7 +105,7 @@ test('the newest 50 are found behind markers and aborted records, and a scan cou
   await page.keyboard.press('Escape')
 
   await page.getByRole('link', { name: 'Show them' }).click()
-  await poll(tab, 'value').toEqual(
+  await expectColumn(tab, 'value').toEqual(
     expect.arrayContaining([
       expect.stringMatching(/^Not yet stable +pending 0$/),
       expect.stringMatching(/^Abort marker/),
@@ -140,7 +140,7 @@ test('repeated, null and empty headers and values stay apart when shown, sent ag
   await click(tab, 'Send again')
   await tab.check('record-resend')
   await click(tab, 'Send again')
-  await poll(tab, 'key').toEqual(['hex ff 00', 'empty', 'null', 'hex ff 00'])
+  await expectColumn(tab, 'key').toEqual(['hex ff 00', 'empty', 'null', 'hex ff 00'])
   expect(await page.locator('td:nth-child(5) .record-absent').allTextContents()).toEqual([
     'null',
     'empty',
@@ -153,7 +153,7 @@ test('repeated, null and empty headers and values stay apart when shown, sent ag
     await page.getByLabel('Key format').waitFor()
     if (offset === 0) await tab.check('record-edit')
     await click(tab, 'Produce')
-    await poll(tab, 'offset').toHaveLength(5 + offset)
+    await expectColumn(tab, 'offset').toHaveLength(5 + offset)
   }
   await click(tab, 'Download')
   await page.getByLabel('Format').selectOption('original')
@@ -208,7 +208,7 @@ test('a value of 325 KB or 18 MB has a preview, and the rest on request', async 
   for (const value of ['ü'.repeat(162_500), huge]) await producer.send({ topic: 'large', value })
   await using tab = await open('large')
   const { page } = tab
-  await poll(tab, 'value').toEqual([`${huge.slice(0, 400)}…`, `${'ü'.repeat(200)}…`])
+  await expectColumn(tab, 'value').toEqual([`${huge.slice(0, 400)}…`, `${'ü'.repeat(200)}…`])
   await page.getByRole('link', { name: '1', exact: true }).click()
   await page.getByRole('button', { name: 'Load all' }).click()
   await page.getByRole('button', { name: '179,900 more' }).waitFor()
@@ -245,7 +245,7 @@ test('records are decoded, searched and produced with the registry, and one that
   await page.getByText('seems to use schema ID 77').waitFor()
   await tab.check('record-undecoded')
   await page.keyboard.press('Escape')
-  await poll(tab, 'value').toEqual([
+  await expectColumn(tab, 'value').toEqual([
     'Not decoded hex 00 00 00 00 4d 01',
     'Not decoded hex 00 00 00 00 01 0e 63',
     '{"id":7,"name":"Ada"}',
@@ -255,9 +255,12 @@ test('records are decoded, searched and produced with the registry, and one that
   await click(tab, 'Edit a copy')
   await page.getByRole('textbox', { name: 'Value' }).fill(`{"id":${INT64_MAX},"name":"Ada"}`)
   await click(tab, 'Produce')
-  await poll(tab, 'offset').toHaveLength(4)
+  await expectColumn(tab, 'offset').toHaveLength(4)
   await page.getByRole('searchbox').fill('value.name = Ada')
-  await poll(tab, 'value').toEqual([`{"id":${INT64_MAX},"name":"Ada"}`, '{"id":7,"name":"Ada"}'])
+  await expectColumn(tab, 'value').toEqual([
+    `{"id":${INT64_MAX},"name":"Ada"}`,
+    '{"id":7,"name":"Ada"}',
+  ])
   expect(await page.getByRole('alert').textContent()).toContain('searched as bytes')
 })
 
@@ -290,12 +293,12 @@ test('a list starts at an offset or a time, and its CSV has no formulas', async 
   )
   await using tab = await open(`sheet?time=${start + 2}&until=${start + 3}`)
   const { page } = tab
-  await poll(tab, 'offset').toEqual(['2'])
+  await expectColumn(tab, 'offset').toEqual(['2'])
   await page.getByLabel('Where to stop').selectOption('none')
-  await poll(tab, 'offset').toEqual(['2', '3'])
+  await expectColumn(tab, 'offset').toEqual(['2', '3'])
   await page.getByLabel('Start').selectOption('offset')
   await page.getByLabel('Offset', { exact: true }).fill('1')
-  await poll(tab, 'offset').toEqual(['1', '2', '3'])
+  await expectColumn(tab, 'offset').toEqual(['1', '2', '3'])
   await click(tab, 'Download')
   await page.getByLabel('Format').selectOption('csv')
   await tab.check('record-download')
@@ -362,14 +365,14 @@ test('a binary key is a guessed number until its format is chosen, and finds its
   }
   await page.goto(`${kafka.urlOf('console')}/topics/numbered?record=0-0`)
   await click(tab, 'Same key')
-  await poll(tab, 'offset').toEqual(['2', '0'])
+  await expectColumn(tab, 'offset').toEqual(['2', '0'])
   await page.goto(`${kafka.urlOf('console')}/topics/numbered?record=0-3`)
   await click(tab, 'Same key')
-  await poll(tab, 'key').toEqual(['1234 guess: int32'])
+  await expectColumn(tab, 'key').toEqual(['1234 guess: int32'])
   await click(tab, 'Columns and formats')
   await page.getByLabel('Show keys as').selectOption('integer')
   await click(tab, 'Done')
-  await poll(tab, 'key').toEqual(['1234'])
+  await expectColumn(tab, 'key').toEqual(['1234'])
 })
 
 test('change events are listed by their fields, compared with the earlier row, and followed by their key', async () => {
@@ -426,6 +429,6 @@ test('committed offsets are decoded and searched', async () => {
     .alterGroupOffsets('billing', [{ topic: 'committed', partition: 0, offset: 4711 }])
     .finally(() => admin.close())
   await using tab = await open('__consumer_offsets?q=value.offset=4711&columns=offset')
-  await poll(tab, 'key').toEqual(['billing · committed · 0 · OffsetCommit'])
-  await poll(tab, 'value').toEqual(['4711'])
+  await expectColumn(tab, 'key').toEqual(['billing · committed · 0 · OffsetCommit'])
+  await expectColumn(tab, 'value').toEqual(['4711'])
 })
