@@ -86,6 +86,14 @@ export const commandPrograms: Readonly<Record<string, Program>> = {
     prepare: async (version) =>
       pipeline('at-least-once', [...(await prepareShop()), 'forward', version]),
   },
+  'librdkafka-swallowed-error': {
+    bug: 'A failed send is awaited but ignored, and the next automatic commit is up to 5 s away.',
+    outcomes: ['committed-early'],
+    seedsMax: 3,
+    cause: /delivery report/,
+    prepare: async (version) =>
+      pipeline('at-least-once', [...(await prepareShop()), 'await', version]),
+  },
   'librdkafka-sqlite': {
     bug: 'A crash between the insert and the commit repeats the insert.',
     outcomes: ['repeated'],

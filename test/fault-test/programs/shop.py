@@ -42,6 +42,9 @@ def read_batches(configs):
         yield orders
         if orders and not configs["enable.auto.commit"]:
             consumer.commit(asynchronous=False)
+        elif not configs.get("enable.auto.offset.store", True):
+            for order in orders:
+                consumer.store_offsets(order)
 
 
 def exit_after(error, _):
@@ -65,6 +68,14 @@ def forward():
         producer.flush(0 if is_faulty else -1)
 
 
+def await_each():
+    producer = Producer(common)
+    for orders in read_batches({"enable.auto.commit": is_faulty, "enable.auto.offset.store": not is_faulty}):
+        for order in orders:
+            producer.produce("invoices", order.value(), order.key(), on_delivery=None if is_faulty else exit_after)
+        producer.flush()
+
+
 def relay():
     producer = Producer(common)
     while True:
@@ -77,4 +88,4 @@ def relay():
         time.sleep(0.02)
 
 
-{"store": store, "forward": forward, "relay": relay}[role]()
+{"store": store, "forward": forward, "await": await_each, "relay": relay}[role]()

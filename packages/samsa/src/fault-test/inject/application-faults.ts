@@ -62,8 +62,9 @@ export const failSend: FaultEffect = (context) => {
   const recover = async (): Promise<void> => {
     await waitAtMost(context, REJECTION_MS, () => hasGoneOn() || hasStopped())
     rejectsOutput = false
-    // A restart fails the pending calls of send, so a producer that is only slow gets more time.
-    if (settings.callsSend)
+    // A restart fails the pending calls of send, so a producer that is only slow gets more time. So does a
+    // consumer that has ignored the error, whose loss a restart before its next automatic commit would repair.
+    if (settings.callsSend || (settings.input !== undefined && observer.commitsOnTimer))
       await waitAtMost(context, AUTOMATIC_COMMIT_MS, () => hasGoneOn() || hasStopped())
     if (!hasGoneOn()) await instances.restartAll('stop', endRejection)
     endRejection?.()

@@ -20,6 +20,7 @@ export interface StoredRowsOptions extends Pick<
 export class StoredRows {
   /** A new row that matches no record, as long as none matches. */
   unidentified: string | undefined
+  hasListedOldRows = false
   readonly #options: StoredRowsOptions
   /** The rows and IDs from before the seed's first record. */
   #old: ReadonlySet<string | undefined> = new Set()
@@ -32,7 +33,9 @@ export class StoredRows {
 
   /** Rows of an earlier test would hide a loss, because each test numbers its records from 0. */
   async recordOldRows(): Promise<void> {
-    const rows = await this.#list(0).catch(() => [])
+    const rows = await this.#list(0).catch(() => undefined)
+    if (rows === undefined) return
+    this.hasListedOldRows = true
     this.#old = new Set([...rows, ...rows.map(findId)])
   }
 

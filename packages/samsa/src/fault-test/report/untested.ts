@@ -15,10 +15,11 @@ export interface Coverage {
   readonly otherTopics: readonly string[]
   readonly hasFiltered: boolean
   readonly hasSharedKeys: boolean
+  readonly mayHaveOldRows: boolean
 }
 
 export function measureCoverage(
-  { observer, workload: { records } }: FaultTargets,
+  { observer, rows, workload: { records } }: FaultTargets,
   profile: Profile,
   hits: readonly PlannedFault[],
 ): Coverage {
@@ -31,6 +32,7 @@ export function measureCoverage(
     otherTopics: [...observer.otherTopics.keys()],
     hasFiltered: records.some(({ isFiltered }) => isFiltered),
     hasSharedKeys: new Set(records.map(({ key }) => key)).size < records.length,
+    mayHaveOldRows: rows?.hasListedOldRows === false,
   }
 }
 
@@ -48,6 +50,8 @@ export function listChecksOff(
       'Early commits were allowed, because the application writes and reads other topics.',
     group !== undefined && `Commits of groups other than ${group} were not checked.`,
     otherTopics !== '' && `Sends to ${otherTopics} were not checked.`,
+    seeds.some((it) => it.mayHaveOldRows) &&
+      'The first listing of stored rows failed, so rows of an earlier test would have counted as stored.',
     seeds.some((it) => it.hasFiltered) &&
       'Filtered records were not checked, whether dropped or not.',
   ].filter((line) => line !== false)
@@ -94,6 +98,7 @@ function listMissedOutsideOutput(
     count === 0 && deadLetter !== undefined && `No record went to ${deadLetter}.`,
     count > 0 &&
       `${formatCount(count, 'record')} went to a dead-letter topic, where duplicates and order were not checked.`,
+    count > 0 && 'No dead letter of an invalid record was made to fail.',
     (stored ?? submit) !== undefined && "No fault hit the application's database or API.",
     hasRegistry && 'No fault hit the schema registry.',
   ]
