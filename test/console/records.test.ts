@@ -398,8 +398,11 @@ test('change events are listed by their fields, compared with the earlier row, a
     })),
   )
   await kafka.produce('shop.parcels', { key: '701', value: '{"city":"M\\u00fcnchen"}' })
-  await using tab = await open('shop.orders?utc=true')
+  await using tab = await open('shop.orders?utc=true&q=id: 701')
   const { page } = tab
+  await click(tab, 'Search the field id')
+  await expectColumn(tab, 'key').toEqual(['id: 701', 'id: 701'])
+  await page.goto(page.url().replace(/\?.*/, '?utc=true'))
   const pollNewest = () =>
     expect.poll(async () => (await tab.readTable('Records'))[0]?.slice(3, -1), patiently)
   await pollNewest().toEqual(['id: 701', 'update', '701', 'coffee', '12.50', '2023-11-14 22:13:20'])

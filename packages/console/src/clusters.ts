@@ -75,6 +75,7 @@ function isInherited(key: string, own: ReadonlyMap<string, string>): boolean {
   if (!key.startsWith(OIDC_PREFIX)) return true
   // The client's secret must not go to another provider.
   if (own.has(`${OIDC_PREFIX}issuer`)) return false
+  if (key === `${OIDC_PREFIX}client.secret` && own.has(`${OIDC_PREFIX}client.id`)) return false
   const mechanisms = own.get('samsa.console.login.mechanisms')
   return mechanisms === undefined || /OAUTHBEARER/i.test(mechanisms)
 }

@@ -48,3 +48,13 @@ test('a new Deny or a deleted Allow warns the user whom it can lock out', () => 
   expect(warn('create', own)).toBe('')
   expect(warn('delete', {})).toBe('')
 })
+
+test('taking ClusterAction from a principal that the brokers may use is a warning', () => {
+  const change = { resourceType: 'cluster', operation: 'clusterAction' } as const
+  expect(warn('delete', change)).toContain('stops replication')
+  expect(warn('delete', change, { superUsers: ['User:bob'] })).toBe('')
+})
+
+test('an ACL for an impossible topic name is a warning', () => {
+  expect(warn('create', { resourceName: 'orders, payments' })).toContain('No topic can be named')
+})

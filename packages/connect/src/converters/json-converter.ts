@@ -142,7 +142,10 @@ function parse(text: string, readFraction?: ReadFraction): Json {
     // Apache's converter reads an empty record as null.
     return text.trim() === '' ? null : parseJson(text, readFraction)
   } catch (error) {
-    throw new DataError(`Invalid JSON: ${(error as Error).message}.`)
+    const advice = text.startsWith('\0')
+      ? ' The record may have a schema from a registry. If so, set key.converter or value.converter to the converter of its format, such as io.confluent.connect.avro.AvroConverter.'
+      : ''
+    throw new DataError(`Invalid JSON: ${(error as Error).message}.${advice}`)
   }
 }
 

@@ -17,3 +17,25 @@ export function toFilter(search: string): string {
   const isFilter = CONDITION.test(bare) || (bare.includes('""') && ONLY_QUOTED.test(bare))
   return isFilter || search === '' ? search : quoteFilter(search)
 }
+
+/** A column's name leaves out the envelopes of Kafka Connect and Debezium, so its field can be below any of these. */
+const COLUMN_PARENTS = [
+  'value',
+  'value.payload',
+  'value.after',
+  'value.payload.after',
+  'key',
+  'key.payload',
+]
+
+/** Reads a phrase such as `city=Lyon` or `id: 42` as a condition on a column. */
+export function toColumnFilter(search: string): { column: string; filter: string } | undefined {
+  const [, column, text] =
+    /^([a-z_]\w*(?:\.\w+)*)\s*(?:=|: )\s*"?([^"]+)"?$/i.exec(search.trim()) ?? []
+  if (column === undefined || toFilter(search) === search) return undefined
+  const literal = /^(?:-?\d+(?:\.\d+)?|true|false|null)$/.test(text!) ? text : quoteFilter(text!)
+  return {
+    column,
+    filter: COLUMN_PARENTS.map((parent) => `${parent}.${column} = ${literal}`).join(' or '),
+  }
+}

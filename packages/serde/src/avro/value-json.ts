@@ -15,6 +15,7 @@ import { SerdeError } from '../serde-error.ts'
 import {
   type AvroType,
   branchNameOf,
+  logicalTypeOf,
   namesBranches,
   precisionOf,
   printedScaleOf,
@@ -204,6 +205,8 @@ export function avroFromJson(
   const value = readScalar(type, json, isPlain)
   if (value !== undefined) return value
   const scale = printedScaleOf(type)
+  const unit = /timestamp-(milli|micro|nano)s$/.exec(String(logicalTypeOf(type)))?.[1]
+  if (unit !== undefined) return fail(`is not a whole number of ${unit}seconds since 1970`)
   return fail(
     scale === undefined
       ? `is not a valid ${branchNameOf(type)}`

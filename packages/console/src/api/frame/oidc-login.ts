@@ -15,7 +15,10 @@ const RESPONSE_BYTES_MAX = 1024 * 1024
 const LOG_INTERVAL_MS = 10_000
 
 const adviceByError = new Map([
-  ['invalid_client', `Check ${OIDC_PREFIX}client.id and ${OIDC_PREFIX}client.secret.`],
+  [
+    'invalid_client',
+    `Check ${OIDC_PREFIX}client.id and ${OIDC_PREFIX}client.secret, and that the client may authenticate with client_secret_post.`,
+  ],
   [
     'unauthorized_client',
     `Check ${OIDC_PREFIX}client.secret, and that the client may use the authorization code flow.`,

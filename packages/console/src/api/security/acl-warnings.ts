@@ -28,6 +28,11 @@ export function listAclWarnings(
   const warnings = changed
     .filter(({ permission }) => permission === (action === 'create' ? 'deny' : 'allow'))
     .flatMap((acl) => warnOfLoss(acl, situation) ?? [])
+  for (const { resourceType, resourceName } of action === 'create' ? changed : [])
+    if (resourceType === 'topic' && !/^(?:\*|[\w.-]+)$/.test(resourceName))
+      warnings.push(
+        `No topic can be named "${resourceName}", so this has no effect. Enter one name, or a prefix followed by *.`,
+      )
   const uncovered = changed.filter((acl) => !others.some((other) => covers(other, acl)))
   if (allowsWithoutAcl !== false && uncovered.length > 0) {
     const resources = [...new Set(uncovered.map(describeResource))].join(' and ')
@@ -52,6 +57,10 @@ function warnOfLoss(acl: Acl, situation: AclSituation): string | undefined {
     acl.resourceType === 'cluster' ? ' Without Alter on the cluster, you cannot undo it.' : ''
   if (acl.principal === 'User:*')
     return `This can lock everyone but super users out of ${resource}.${undo}`
+  const isForBrokers =
+    acl.resourceType === 'cluster' && ['all', 'clusterAction'].includes(acl.operation)
+  if (isForBrokers && !situation.superUsers.includes(acl.principal))
+    return `If the brokers log in as ${acl.principal}, this stops replication. If you do, it can lock you out of ${resource}.${undo}`
   if (ownPrincipal === undefined)
     return `If Kafka knows you as ${acl.principal}, this can lock you out of ${resource}.${undo}`
   if (acl.principal !== ownPrincipal || isSuperUser(situation)) return undefined

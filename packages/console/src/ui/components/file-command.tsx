@@ -4,17 +4,19 @@ import { Command } from './command.tsx'
 export function FileCommand({
   text,
   file,
+  hasSecrets = false,
   onSave,
 }: {
   text: string | undefined
   file: string
+  hasSecrets?: boolean
   onSave: () => void
 }) {
   return (
     <>
       <Command text={text} />
       <small>
-        The command reads a file.{' '}
+        The command reads a file{hasSecrets && ', which has any passwords in plain text'}.{' '}
         <button type="button" class="link-button" onClick={onSave}>
           Save as {file}
         </button>

@@ -119,6 +119,7 @@ function Editor({ plugins }: { plugins: readonly Plugin[] }) {
           <FileCommand
             text={samsaCommand('createConnector', FILE)}
             file={FILE}
+            hasSecrets
             onSave={() => run(async () => saveFile(FILE, [formatConfig(await draft.read())]))}
           />
         )}

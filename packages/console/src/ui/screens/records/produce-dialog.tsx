@@ -157,7 +157,9 @@ export function ProduceDialog({ topic, copy, onClose, onProduced }: ProduceProps
   const draft = {
     key: payloadOf(key),
     value: payloadOf(value),
-    headers: headers.map((each): PayloadHeader => ({ ...each, value: payloadOf(each.value) })),
+    headers: headers
+      .filter((each) => each.key.text !== '' || each.value.text !== '')
+      .map((each): PayloadHeader => ({ ...each, value: payloadOf(each.value) })),
   }
   const submit = async (): Promise<void> => {
     const address = await write('records.produce', { topic, partition, ...draft })

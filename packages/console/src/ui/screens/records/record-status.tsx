@@ -1,11 +1,12 @@
 import type { ReadInput, Selection } from '../../../api/records/types.ts'
 import { joinPipeline } from '../../../commands/format-command.ts'
+import { toColumnFilter } from '../../../commands/search-filter.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Button } from '../../components/button.tsx'
 import { Command, samsaCommand } from '../../components/command.tsx'
 import { formatCompact, formatInteger, formatPlural } from '../../components/format.ts'
 import { EmptyState, Loading } from '../../components/states.tsx'
-import { setQuery } from '../../frame/router.ts'
+import { queryParam, setQuery } from '../../frame/router.ts'
 import { type FeedState, type RecordFeed, ROWS_MAX } from './record-feed.ts'
 import { setLive } from './record-toolbar.tsx'
 import { ProgressBar } from './scan-dialogs.tsx'
@@ -92,6 +93,16 @@ export function MoreButton({ feed, selection, order }: StatusProps) {
   )
 }
 
+function ColumnSearchButton() {
+  const found = toColumnFilter(queryParam('q') ?? '')
+  if (found === undefined) return null
+  return (
+    <Button variant="primary" onClick={() => setQuery({ q: found.filter })}>
+      Search the field {found.column}
+    </Button>
+  )
+}
+
 export function NoRecords({ feed, selection, order }: StatusProps) {
   const { isRunning, page, problem, tail } = feed.state.value
   const { filter, fromOffset, fromTimeMs, partition, topic, toTimeMs } = selection
@@ -118,6 +129,7 @@ export function NoRecords({ feed, selection, order }: StatusProps) {
           Plain text is found as one phrase, anywhere in a record. A condition needs the field's
           whole path, such as <code>value.payload.after.id = 7</code>.
         </p>
+        <ColumnSearchButton />
         <Button onClick={() => setQuery({ q: undefined })}>Clear the search</Button>
       </EmptyState>
     )

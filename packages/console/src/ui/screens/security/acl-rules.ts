@@ -57,7 +57,7 @@ export function hasCommand({ principal, resourceType, patternType, operations }:
 /** Returns no rules while the draft is incomplete. */
 export function buildRules(draft: AclDraft): readonly AclRow[] {
   const { preset, resourceType, permission } = draft
-  const user = draft.user.trim()
+  const user = draft.user.trim().replace(/^user:\s+/i, 'User:')
   const allow = (type: string, pattern: string, operations: readonly string[]): AclRow => {
     const [, prefix] = /^(.+)\*$/.exec(pattern.trim()) ?? []
     return {
