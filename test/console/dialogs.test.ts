@@ -159,7 +159,7 @@ test('a live tail resumes after an outage, and shows hidden characters, Latin-1 
     .poll(async () => (await tab.readTable('Records')).map((cells) => cells.slice(3, 5)))
     .toEqual([
       ['k', String.raw`a\u202egnp.exe`],
-      ['hex 00 00 04 d2 (as int32: 1234)', 'not UTF-8 M\uFFFDller'],
+      ['1234 guess: int32', 'not UTF-8 M\uFFFDller'],
     ])
 })
 

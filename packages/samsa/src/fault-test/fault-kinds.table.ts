@@ -172,7 +172,7 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
     isFirst: true,
   },
   'send-fails': {
-    about: 'the broker rejects a batch with TOPIC_AUTHORIZATION_FAILED, which clients do not retry',
+    about: 'the broker rejects a batch with an error that clients do not retry',
     on: ['Produce'],
     isDisruptive: true,
     isFirst: true,

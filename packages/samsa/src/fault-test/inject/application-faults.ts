@@ -7,7 +7,7 @@ import { duringRequest } from './cluster-faults.ts'
 import type { FaultContext, FaultEffect } from './fault-context.ts'
 import { rejectBatches, rejectCommit } from './request-faults.ts'
 
-const DENIED = { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }
+const LIBRDKAFKA = /rdkafka|confluent-kafka/i
 const POLL_MS = 10
 /** How long the application's own retries of a rejected record fail too. */
 const REJECTION_MS = 1000
@@ -25,6 +25,17 @@ async function waitAtMost(
     await sleep(clock, POLL_MS)
 }
 
+/**
+ * After an authorization error, librdkafka throws on every later send. That would stop an application that ignores
+ * delivery reports before it commits the lost record.
+ */
+function chooseError({ observer }: FaultContext): { errorCode: number } {
+  const isLibrdkafka = [...observer.clients].some((name) => LIBRDKAFKA.test(name))
+  return {
+    errorCode: isLibrdkafka ? ErrorCode.INVALID_RECORD : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  }
+}
+
 /** A commit that covers the held records ends the seed. A correct application sends none, so the wait has a limit. */
 export const holdUntilCommit: FaultEffect = async (context) => {
   const { commitsOnTimer } = context.observer
@@ -36,7 +47,7 @@ export const holdUntilCommit: FaultEffect = async (context) => {
  * Rejects the sends of one record, and its first dead letter, whose error is just as easy to ignore.
  *
  * Stopping is a correct response to an error that cannot be retried. Unless the application has dealt with the record,
- * the test therefore restarts it, as an operator would after repairing the ACL.
+ * the test therefore restarts it, as an operator would after removing the cause.
  */
 export const failSend: FaultEffect = (context) => {
   const { include, instances, interceptLater, observer, request, settings, workload } = context
@@ -44,7 +55,8 @@ export const failSend: FaultEffect = (context) => {
   let [rejectsOutput, rejectsDeadLetter] = [true, true]
   const reject = (later: FaultContext): ReturnType<FaultEffect> | undefined => {
     const batches = later.request.batches.filter((it) => observer.recordsOf(it).includes(record))
-    if (rejectsOutput && batches.length > 0) return rejectBatches(later, batches, () => DENIED)
+    if (rejectsOutput && batches.length > 0)
+      return rejectBatches(later, batches, () => chooseError(later))
     const letter = later.request.deadLetters.find(({ records }) => records.includes(record))
     if (!rejectsDeadLetter || letter === undefined) return undefined
     rejectsDeadLetter = false
@@ -78,7 +90,7 @@ function rejectDeadLetter(context: FaultContext, letter: DeadLetterBatch): Retur
   request.deadLetters = request.deadLetters.filter((it) => it !== letter)
   // With a copy of the request, its batches for the real output stay as they are.
   const asOutput = { request: { ...request }, topics: { ...topics, isOutput: letter.isTopic } }
-  return rejectBatches({ ...context, ...asOutput }, [letter.batch], () => DENIED)
+  return rejectBatches({ ...context, ...asOutput }, [letter.batch], () => chooseError(context))
 }
 
 export const restartApplication: FaultEffect = duringRequest(({ instances }) =>
