@@ -311,10 +311,10 @@ test('a live tail keeps a bounded number of rows, and pausing keeps them', async
   await using tab = await open('flood?live=true')
   const { page } = tab
   await page.getByText('Waiting for records').waitFor()
-  for (let round = 0; round < 5; round++) {
+  for (let round = 0; round < 10; round++) {
     await kafka.produce(
       'flood',
-      Array.from({ length: 10_000 }, (_, index) => `${round}-${index}`),
+      Array.from({ length: 2000 }, (_, index) => `${round}-${index}`),
     )
     await kafka.produce('flood', { value: `end of ${round}`, timestamp: Date.now() + 1 })
     await page.getByText(`end of ${round}`).waitFor()
@@ -422,7 +422,7 @@ test('change events are listed by their fields, compared with the earlier row, a
   await page.getByText('München').waitFor()
   await tab.check('record-key-search')
   await page.getByRole('link', { name: 'shop.parcels' }).click()
-  await pollNewest().toEqual(['701', 'München'])
+  await pollNewest().toEqual(['701', '{"city":"München"}'])
 })
 
 test('committed offsets are decoded and searched', async () => {

@@ -16,6 +16,8 @@ const SEARCH_BYTES_MAX = 8 * 1024 ** 3
 const BEFORE_TAIL_MS_MAX = 2000
 /** More rows than this in each event could not be read by anyone, and would only slow the page. */
 const TAIL_ROWS_MAX = 50
+/** An event that has to leave out most records is only a sample, and a small one keeps the page's frames short. */
+const TAIL_SAMPLE_ROWS = 10
 const TAIL_PENDING_BYTES_MAX = 4 * 1024 * 1024
 const METADATA_MS = 10_000
 /** The interval for metadata while a partition cannot be read, and the time after which a warning says so. */
@@ -135,7 +137,7 @@ class TailBuffer implements ScanVisitor<TailSpan> {
   #trim(): void {
     this.#entries = this.#entries
       .toSorted((one, other) => one.rank - other.rank)
-      .slice(-TAIL_ROWS_MAX)
+      .slice(this.matched > 2 * TAIL_ROWS_MAX ? -TAIL_SAMPLE_ROWS : -TAIL_ROWS_MAX)
   }
 
   async #copyRows(): Promise<void> {

@@ -44,8 +44,15 @@ export function chooseColumns(
   const count = rows.filter(
     ({ kind, value }) => value && !/^(commit|abort|control)$/.test(kind),
   ).length
+  const byName = groupFields(rows)
+  // Short values with a single field are as easy to read whole.
+  if (
+    byName.size === 1 &&
+    rows.every(({ value }) => (value?.text.length ?? 0) <= COLUMN_LENGTH_MAX)
+  )
+    return []
   const searched = texts.map((text) => text.toLowerCase())
-  const candidates = [...groupFields(rows)]
+  const candidates = [...byName]
     .filter(([, fields]) => 2 * fields.length >= count)
     .map(([name, fields]) => {
       const length = measureColumn(name, fields)
