@@ -433,5 +433,5 @@ test('committed offsets are decoded and searched', async () => {
     .finally(() => admin.close())
   await using tab = await open('__consumer_offsets?q=value.offset=4711&columns=offset')
   await expectColumn(tab, 'key').toEqual(['billing · committed · 0 · OffsetCommit'])
-  await expectColumn(tab, 'value').toEqual(['4711'])
+  expect((await tab.readTable('Records'))[0]![4]).toBe('4711')
 })
