@@ -72,6 +72,7 @@ beforeEach(() => {
     'packages/cli/src/container/choose-command.ts': 'export const chooseCommand = () => []\n',
     'packages/cli/src/scripts/node.ts': '',
     'packages/cli/src/scripts/service.ts': '',
+    'packages/cli/src/scripts/tier.ts': '',
     'packages/cli/src/scripts/connectors.ts': '',
     'packages/console/package.json': '{"type": "module"}',
     'packages/console/src/node/search-worker.ts': '',
