@@ -2,7 +2,11 @@ export { apiRows } from '@samsa/protocol'
 export { ClientConnection, type ClientConnectionOptions } from './connection/client-connection.ts'
 export { Traffic } from './connection/traffic.ts'
 export { ClientError, type ClientFailure } from './errors.ts'
-export type { ClientObserver, ClusterOptions } from './cluster/options.ts'
+export {
+  type ClientObserver,
+  type ClusterOptions,
+  OPERATION_MS_DEFAULT,
+} from './cluster/options.ts'
 export type { Stall } from './cluster/stall-monitor.ts'
 export type { KnownPartition, KnownTopic } from './cluster/cluster-metadata.ts'
 export * from './admin/index.ts'
@@ -37,6 +41,7 @@ export { BatchReader, type FetchedBatches, type FetchStop } from './consumer/bat
 export {
   BatchRestorer,
   type BatchToRestore,
+  isBeingRestored,
   RESTORE_CONFIGS,
   type RestoreTarget,
 } from './admin/restore-batches.ts'

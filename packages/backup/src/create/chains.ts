@@ -1,5 +1,6 @@
 import { forEachLimited, sleep, type Uuid } from '@samsa/base'
 import { isStoreError } from '@samsa/object-store/core'
+import { OPERATION_MS_DEFAULT } from '@samsa/client'
 import { writeCheckpoint } from '../format/backup-store.ts'
 import type { Chain, Checkpoint, Manifest } from '../format/manifest.ts'
 import { chainFolder, listChainFolder, resolveChain } from '../format/record-objects.ts'
@@ -8,7 +9,6 @@ import type { BackupOptions } from './options.ts'
 const CHECK_MS_MAX = 500
 const PARALLEL_CHECKS = 8
 const PUT_RETRY_MS = 1000
-export const STALL_MS_DEFAULT = 60_000
 
 type Entry = Checkpoint['chains'][number]
 
@@ -63,7 +63,7 @@ export class StoredChains {
   /** Outlasts a longer outage than the store's own retries do, because a run can take hours. */
   async putObject(key: string, bytes: Uint8Array): Promise<void> {
     const { store, client, signal } = this.#options
-    const deadlineMs = client.clock.monotonicMs() + (client.operationMsMax ?? STALL_MS_DEFAULT)
+    const deadlineMs = client.clock.monotonicMs() + (client.operationMsMax ?? OPERATION_MS_DEFAULT)
     for (;;) {
       try {
         await store.objects.put(key, bytes, signal)

@@ -12,10 +12,17 @@ import {
   partitionNameOf,
   Wakeup,
 } from '@samsa/base'
-import { isRetriable, PartitionReader, type ReadResult, ResponsePool } from '@samsa/client'
+import {
+  OPERATION_MS_DEFAULT,
+  isRetriable,
+  PartitionReader,
+  type ReadResult,
+  ResponsePool,
+} from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import { STALL_MS_DEFAULT, type StoredChains } from './chains.ts'
-import { errorCodeIn, isUnauthorized } from './gaps.ts'
+import { errorCodeIn } from '../errors.ts'
+import type { StoredChains } from './chains.ts'
+import { isUnauthorized } from './gaps.ts'
 import { type BackupOptions, TRANSACTION_WAIT_MS_DEFAULT } from './options.ts'
 import type { Fetched, PartitionCopy } from './partition-copy.ts'
 
@@ -281,7 +288,7 @@ export class Copier {
   #retry(task: Task, cause: unknown): void {
     const nowMs = this.#clock.monotonicMs()
     if (task.failures++ === 0) task.failingSinceMs = nowMs
-    const { operationMsMax = STALL_MS_DEFAULT } = this.#options.client
+    const { operationMsMax = OPERATION_MS_DEFAULT } = this.#options.client
     if (nowMs - task.failingSinceMs > operationMsMax) return this.#fail(task, cause)
     task.retryAtMs = nowMs + backoffMs(task.failures, POLL_MS, 1000)
     this.#staleTopics.add(task.copy.range.topic)

@@ -2,14 +2,15 @@
  * One run: read the cluster's state, copy the records up to it, and write the manifest. Nothing else makes a backup
  * visible, and no object that a manifest needs is ever replaced with other bytes, so a run can be killed at any point.
  */
-import { formatCount, isoTime, sleep } from '@samsa/base'
+import { formatCount, sleep } from '@samsa/base'
 import { Admin } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import { BackupError, isDamage } from '../errors.ts'
+import { errorCodeIn, BackupError, isDamage } from '../errors.ts'
 import {
   checkpointKey,
   claimStore,
   describeStore,
+  formatBackupId,
   listBackupIds,
   readCheckpoint,
   readManifest,
@@ -27,14 +28,7 @@ import {
 import { matchesAny } from '../name-patterns.ts'
 import { StoredChains } from './chains.ts'
 import { Copier } from './copier.ts'
-import {
-  compareTopics,
-  describeDoubts,
-  errorCodeIn,
-  listNames,
-  namePartitions,
-  unreadable,
-} from './gaps.ts'
+import { compareTopics, describeDoubts, listNames, namePartitions, unreadable } from './gaps.ts'
 import type { BackupOptions, BackupResult } from './options.ts'
 import { PartitionCopy } from './partition-copy.ts'
 import { readGroups } from './read-groups.ts'
@@ -88,7 +82,7 @@ async function runBackup(options: BackupOptions, admin: Admin): Promise<BackupRe
   const newestId = ids.at(-1) ?? null
   const previous = await readNewestIntact(options, ids, notes)
   requireSameCluster(store, previous?.summary.clusterId ?? clusterId, clusterId)
-  if (previous !== undefined) requireSameTopics(options, previous)
+  if (previous !== undefined) checkSelection(options, previous)
   await claimStore(store, clusterId)
   const chains = new StoredChains(
     options,
@@ -165,7 +159,7 @@ async function readNewestIntact(
  * Pruning and restoring take the newest backup for the store's state, so a backup of other topics would displace the
  * real ones. Only `--exclude` ends a topic's backups.
  */
-function requireSameTopics(options: BackupOptions, { selection, topics }: Manifest): void {
+function checkSelection(options: BackupOptions, { selection, topics }: Manifest): void {
   const { topics: patterns = [], excludedTopics = [] } = options
   const wasWhole = selection.topics.length === 0
   const dropsTopic = topics.some(
@@ -180,13 +174,12 @@ function requireSameTopics(options: BackupOptions, { selection, topics }: Manife
 }
 
 function chooseId(timeMs: number, newestId: string | null): string {
-  const format = (ms: number): string => isoTime(ms).replaceAll(/[-:]|\.\d+/g, '')
-  if (newestId === null || format(timeMs) > newestId) return format(timeMs)
+  if (newestId === null || formatBackupId(timeMs) > newestId) return formatBackupId(timeMs)
   // Searches the next free second, which needs no parser for dates.
   let takenMs = timeMs
   for (let stepMs = 2 ** 42; stepMs >= 1; stepMs /= 2)
-    if (format(takenMs + stepMs) <= newestId) takenMs += stepMs
-  return format(takenMs + 1)
+    if (formatBackupId(takenMs + stepMs) <= newestId) takenMs += stepMs
+  return formatBackupId(takenMs + 1)
 }
 
 async function copyCluster(run: Run): Promise<Pass> {

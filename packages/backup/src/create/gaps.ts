@@ -1,7 +1,7 @@
 /** The sentences with which a backup says what it lacks. */
 import { formatCount, messageOf } from '@samsa/base'
-import { ClientError } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
+import { errorCodeIn } from '../errors.ts'
 import type { Gap, Manifest, TopicBackup } from '../format/manifest.ts'
 import { isPurgedAfterUse } from './topic-roles.ts'
 
@@ -21,9 +21,6 @@ const ACL_ADVICE: Readonly<Record<Gap['part'], string>> = {
   quotas: 'Grant DESCRIBE_CONFIGS on the cluster, or add --skip quotas.',
   users: 'Grant DESCRIBE on the cluster, or add --skip users.',
 }
-
-export const errorCodeIn = (error: unknown): number =>
-  error instanceof ClientError ? error.errorCode : ErrorCode.NONE
 
 export const isUnauthorized = (error: unknown): boolean =>
   AUTHORIZATION_ERRORS.includes(errorCodeIn(error))

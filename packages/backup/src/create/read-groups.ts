@@ -3,7 +3,7 @@ import { type Admin, ClientError, type CommittedOffset, type ShareGroupOffset } 
 import { ErrorCode } from '@samsa/protocol'
 import type { Gap, GroupBackup, GroupOffset } from '../format/manifest.ts'
 import { matchesAny } from '../name-patterns.ts'
-import { errorCodeIn, isUnauthorized, listNames, unreadable } from './gaps.ts'
+import { isUnauthorized, listNames, unreadable } from './gaps.ts'
 import type { BackupOptions } from './options.ts'
 import { orAll, probeNameOf } from './read-topics.ts'
 
@@ -105,7 +105,7 @@ async function readOffsets(
     : admin.listGroupOffsets(groupIds))
   for (const [groupId, outcome] of outcomes) {
     if (!outcome.ok) {
-      if (errorCodeIn(outcome.failure) !== ErrorCode.GROUP_ID_NOT_FOUND)
+      if (outcome.failure.errorCode !== ErrorCode.GROUP_ID_NOT_FOUND)
         failures.set(groupId, outcome.failure)
       continue
     }

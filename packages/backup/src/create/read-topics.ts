@@ -3,7 +3,7 @@ import {
   type Acl,
   type Admin,
   type ConfigEntry,
-  RESTORE_CONFIGS,
+  isBeingRestored,
   type TopicDescription,
 } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
@@ -62,10 +62,13 @@ export async function readTopics(
     const outcomes = await admin.describeConfigs(some.map(({ name }) => ({ type: 'topic', name })))
     for (const [index, outcome] of outcomes.entries()) {
       const topic = some[index]!
-      if (outcome.ok && isBeingRestored(outcome.value))
-        gaps.push(unreadable('topics', `topic ${topic.name}`, BEING_RESTORED, topic.name))
-      else if (outcome.ok) topics.push(toSourceTopic(topic, outcome.value))
-      else if (isUnauthorized(outcome.failure))
+      if (outcome.ok) {
+        const source = toSourceTopic(topic, outcome.value)
+        // A backup of an unfinished restore would have a part of the records, and the configs that lock the topic.
+        if (isBeingRestored(new Map(Object.entries(source.configs))))
+          gaps.push(unreadable('topics', `topic ${topic.name}`, BEING_RESTORED, topic.name))
+        else topics.push(source)
+      } else if (isUnauthorized(outcome.failure))
         gaps.push(unreadable('topics', `topic ${topic.name}`, outcome.failure, topic.name))
       else if (outcome.failure.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
         throw outcome.failure
@@ -73,15 +76,6 @@ export async function readTopics(
   }
   return topics
 }
-
-/** A backup of such a topic would have a part of its records, and the configs that lock it. */
-const isBeingRestored = (entries: readonly ConfigEntry[]): boolean =>
-  Object.entries(RESTORE_CONFIGS).every(([key, text]) =>
-    entries.some(
-      ({ name, value, source }) =>
-        name === key && value === text && source === 'DYNAMIC_TOPIC_CONFIG',
-    ),
-  )
 
 function toSourceTopic(
   { name, topicId, partitions }: TopicDescription,

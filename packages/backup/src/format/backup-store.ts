@@ -1,6 +1,6 @@
 /** The objects that describe a store's backups: its owner, the manifests and the checkpoint. */
 import { constants, gunzipSync, gzipSync } from 'node:zlib'
-import { messageOf } from '@samsa/base'
+import { isoTime, messageOf } from '@samsa/base'
 import {
   createOnce,
   listObjects,
@@ -52,6 +52,9 @@ export function requireSameCluster(store: BackupStore, storedId: string, cluster
     `${describeStore(store)} has the backups of cluster ${storedId}, but this is cluster ${clusterId}. Use another folder or prefix, also for a cluster that was restored from these backups.`,
   )
 }
+
+export const formatBackupId = (timeMs: number): string =>
+  isoTime(timeMs).replaceAll(/[-:]|\.\d+/g, '')
 
 /** Lists the IDs of the backups, oldest first. */
 export async function listBackupIds(store: BackupStore): Promise<string[]> {

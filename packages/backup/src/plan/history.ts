@@ -1,9 +1,9 @@
 /** Finds backups by time or by topic, without reading all manifests. */
-import { isoTime } from '@samsa/base'
 import { BackupError, isDamage } from '../errors.ts'
 import {
   type BackupStore,
   describeStore,
+  formatBackupId,
   listBackupIds,
   readManifest,
   readSummary,
@@ -74,7 +74,7 @@ async function isTakenBy(store: BackupStore, id: string, atMs: number): Promise<
     return (await readSummary(store, id)).timeMs <= atMs
   } catch (error) {
     if (!isDamage(error)) throw error
-    return id <= isoTime(atMs).replaceAll(/[-:]|\.\d+/g, '')
+    return id <= formatBackupId(atMs)
   }
 }
 

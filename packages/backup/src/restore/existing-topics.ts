@@ -1,6 +1,7 @@
 /** Reads what the target cluster has, with one request for many topics. */
 import { backoffMs, sleep, success, type TopicPartition, type Uuid } from '@samsa/base'
 import {
+  OPERATION_MS_DEFAULT,
   type Admin,
   ClientError,
   isRetriable,
@@ -14,7 +15,6 @@ import type { OffsetRange } from '../format/record-objects.ts'
 import { RestoreError, START_OVER } from './errors.ts'
 import type { TargetCluster, TopicToRestore } from './plan.ts'
 
-export const STALL_MS_DEFAULT = 60_000
 export const TIERED = 'remote.storage.enable'
 /** Those of `RESTORE_CONFIGS` that every release has set. */
 const LOCK_KEYS = ['max.message.bytes', 'retention.bytes', 'retention.ms']
@@ -57,7 +57,7 @@ export function splitForRequests<Topic extends { readonly source: TopicToRestore
 
 /** Retries while brokers have not yet learned of a change that the controller has confirmed. */
 export async function untilKnown<Result>(
-  { client: { clock, operationMsMax = STALL_MS_DEFAULT } }: TargetCluster,
+  { client: { clock, operationMsMax = OPERATION_MS_DEFAULT } }: TargetCluster,
   attempt: () => Promise<Result>,
   staleCode?: number,
 ): Promise<Result> {

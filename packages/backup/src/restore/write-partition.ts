@@ -8,18 +8,19 @@
  */
 import { backoffMs, partitionNameOf, sleep } from '@samsa/base'
 import {
+  OPERATION_MS_DEFAULT,
   type BatchRestorer,
-  ClientError,
   isRetriable,
   type RestoreTarget,
   valueOf,
 } from '@samsa/client'
 import { type BatchTools, type BatchView, ErrorCode } from '@samsa/protocol'
+import { errorCodeIn } from '../errors.ts'
 import type { OffsetRange } from '../format/record-objects.ts'
 import { compareRange } from './compare-log.ts'
 import { BatchQueue, cutBatch, intersect } from './convert.ts'
 import { RestoreError, START_OVER } from './errors.ts'
-import { readRanges, requireSameTopics, STALL_MS_DEFAULT } from './existing-topics.ts'
+import { readRanges, requireSameTopics } from './existing-topics.ts'
 import type { PartitionToRestore, TargetCluster } from './plan.ts'
 import { UploadBacklog } from './upload-backlog.ts'
 
@@ -152,7 +153,7 @@ export class PartitionWriter {
 
   async #retry(buffers: WriteBuffers, attempt: (isRetry: boolean) => Promise<void>): Promise<void> {
     const { admin, client } = this.#context
-    const { clock, operationMsMax = STALL_MS_DEFAULT } = client
+    const { clock, operationMsMax = OPERATION_MS_DEFAULT } = client
     let [furthest, failures, stalledSinceMs] = [-1, 0, 0]
     for (;;) {
       try {
@@ -204,10 +205,7 @@ export class PartitionWriter {
 const isTransient = (error: unknown): boolean =>
   errorCodeIn(error) === ErrorCode.OFFSET_OUT_OF_RANGE || isRetriable(error)
 
-const errorCodeIn = (error: unknown): number | undefined =>
-  error instanceof ClientError ? error.errorCode : undefined
-
-const advice: ReadonlyMap<number | undefined, string> = new Map([
+const advice: ReadonlyMap<number, string> = new Map([
   [ErrorCode.MESSAGE_TOO_LARGE, 'Only brokers of this release of Samsa can restore a topic.'],
   [ErrorCode.RECORD_LIST_TOO_LARGE, 'Run the restore again with a larger --config segment.bytes.'],
   [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'A restore needs ALL operations on the topic.'],

@@ -43,6 +43,10 @@ export const RESTORE_CONFIGS: Readonly<Record<string, string>> = {
   'retention.ms': '-1',
 }
 
+/** `configs` are those that are set on the topic itself. */
+export const isBeingRestored = (configs: ReadonlyMap<string, string | null>): boolean =>
+  Object.entries(RESTORE_CONFIGS).every(([key, value]) => configs.get(key) === value)
+
 export interface BatchToRestore extends RestoredBatch {
   /** One batch with base offset 0 and CreateTime; null for a gap. */
   readonly bytes: Uint8Array | null

@@ -7,6 +7,8 @@ import { ClientError } from '../errors.ts'
 import { ClientTimers } from './client-timers.ts'
 import { type Stall, StallMonitor } from './stall-monitor.ts'
 
+export const OPERATION_MS_DEFAULT = 60_000
+
 /** Receives a client's network events, for metrics. */
 export interface ClientObserver {
   /** A connection to a broker became ready (1) or was closed (-1). */
@@ -88,7 +90,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     retryBackoffMsMax: options.retryBackoffMsMax ?? 1000,
     reconnectBackoffMs: options.reconnectBackoffMs ?? 50,
     reconnectBackoffMsMax: options.reconnectBackoffMsMax ?? 1000,
-    operationMsMax: options.operationMsMax ?? 60_000,
+    operationMsMax: options.operationMsMax ?? OPERATION_MS_DEFAULT,
     metadataMsMax: options.metadataMsMax ?? 300_000,
     allowsTopicCreation: options.allowsTopicCreation ?? true,
     followsRestores: options.followsRestores ?? false,

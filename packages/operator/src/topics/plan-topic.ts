@@ -3,7 +3,7 @@ import {
   type ConfigChange,
   type MorePartitions,
   type NewTopic,
-  RESTORE_CONFIGS,
+  isBeingRestored,
 } from '@samsa/client'
 import type { Warning } from '../runtime/conditions.ts'
 import { configText } from '../resources/config-text.ts'
@@ -114,17 +114,14 @@ export function changesOf(
   const change = { type: 'topic', name, set: Object.fromEntries(set), remove } as const
   return {
     partitions: partitions > live.replicaCounts.length ? { name, partitions } : undefined,
-    configs: set.length + remove.length > 0 && !isBeingRestored(live) ? change : undefined,
+    // Reverting a restore's configs would let producers and retention into a topic that lacks some of its records.
+    configs: set.length + remove.length > 0 && !isBeingRestored(live.configs) ? change : undefined,
     problems: unsupportedOf(resource, live, changesReplicas).map((message) => ({
       reason: 'NotSupported',
       message,
     })),
   }
 }
-
-/** Reverting these configs would let producers and retention into a topic that lacks some of its records. */
-const isBeingRestored = ({ configs }: LiveTopic): boolean =>
-  Object.entries(RESTORE_CONFIGS).every(([key, value]) => configs.get(key) === value)
 
 function addThrottledReplicas(present: string, given: string): string {
   const split = (list: string): readonly string[] => list.match(/[^,\s]+/g) ?? []
