@@ -29,6 +29,10 @@ test('status, topic describe and the metrics name an unfinished restore, until t
       partitions: [{ endOffset: 0 }],
     },
   ])
+  expect(await node.samsa('consume t --from start --exit')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('The topic is being restored'),
+  })
   const file = join(node.folder, 'bundle.tar.gz')
   await node.samsa(`debug bundle --file ${file}`)
   expect(execFileSync('tar', ['-xzOf', file], { encoding: 'utf8' })).toContain(

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@samsa/base'
-import { listOffsets, listOffsetsForAdmin, type OffsetAt } from '../admin/offsets.ts'
+import { listOffsetsForAdmin, type OffsetAt } from '../admin/offsets.ts'
 import { valueOf } from '../admin/outcome.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { IsolationLevel } from './options.ts'
@@ -9,7 +9,7 @@ export const EARLIEST: OffsetAt = 'earliest'
 
 /**
  * Looks up one offset (earliest, latest or by timestamp) in each partition; -1 if no record is at or after the
- * timestamp. Rejects with the first error.
+ * timestamp. Rejects with the first error, and at once if a topic is being restored, which outlasts any timeout.
  */
 export async function offsetsFor(
   cluster: Cluster,
@@ -18,19 +18,16 @@ export async function offsetsFor(
   isolationLevel?: IsolationLevel,
 ): Promise<readonly number[]> {
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }))
-  return (await listOffsets(cluster, queries, isolationLevel)).map((outcome) => {
-    if (!outcome.ok) throw outcome.failure
-    return outcome.value.offset
-  })
+  return (await listOffsetsForAdmin(cluster, queries, isolationLevel)).map(
+    (it) => valueOf(it).offset,
+  )
 }
 
-/** Rejects at once with a retriable error if the topic is being restored, which outlasts any timeout. */
 export async function offsetFor(
   cluster: Cluster,
-  { topic, partition }: TopicPartition,
+  partition: TopicPartition,
   at: OffsetAt,
   isolationLevel?: IsolationLevel,
 ): Promise<number> {
-  const [found] = await listOffsetsForAdmin(cluster, [{ topic, partition, at }], isolationLevel)
-  return valueOf(found!).offset
+  return (await offsetsFor(cluster, [partition], at, isolationLevel))[0]!
 }

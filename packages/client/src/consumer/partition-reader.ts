@@ -12,14 +12,15 @@ import {
   type FetchResponseTopicPartition,
   openRecords,
 } from '@samsa/protocol'
-import { listOffsets, type OffsetAt } from '../admin/offsets.ts'
-import { type Outcomes, valueOf } from '../admin/outcome.ts'
+import type { OffsetAt } from '../admin/offsets.ts'
+import type { Outcomes } from '../admin/outcome.ts'
 import { describeTopics, type TopicDescription } from '../admin/topics.ts'
 import { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, errorFromCode } from '../cluster/retry.ts'
 import type { ClientError } from '../errors.ts'
 import { AbortedBatches } from './aborted-batches.ts'
 import { type ConsumedRecord, ensureModern } from './fetched-records.ts'
+import { offsetsFor } from './list-offsets.ts'
 import { type ConsumerOptions, isolationCode, type IsolationLevel } from './options.ts'
 
 const PARTITION_BYTES_MAX = 256 * 1024
@@ -100,15 +101,12 @@ export class PartitionReader {
   }
 
   /** Returns one offset for each partition; -1 if no record is at or after a timestamp. */
-  async offsets(
+  offsets(
     partitions: readonly TopicPartition[],
     at: OffsetAt,
     isolationLevel: IsolationLevel = this.#isolationLevel,
   ): Promise<readonly number[]> {
-    const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }))
-    return (await listOffsets(this.#cluster, queries, isolationLevel)).map(
-      (it) => valueOf(it).offset,
-    )
+    return offsetsFor(this.#cluster, partitions, at, isolationLevel)
   }
 
   /**
