@@ -19,9 +19,8 @@ import {
   type ReadResult,
   ResponsePool,
 } from '@samsa/client'
-import { ErrorCode } from '@samsa/protocol'
+import { CONSUMER_OFFSETS, ErrorCode } from '@samsa/protocol'
 import { errorCodeIn } from '../errors.ts'
-import { OFFSETS_TOPIC } from '../format/manifest.ts'
 import type { StoredChains } from './chains.ts'
 import { isUnauthorized } from './gaps.ts'
 import { type BackupOptions, TRANSACTION_WAIT_MS_DEFAULT } from './options.ts'
@@ -247,7 +246,7 @@ export class Copier {
     const { range, position } = task.copy
     const transactionWaitMsMax = Math.min(
       this.#options.transactionWaitMsMax ?? TRANSACTION_WAIT_MS_DEFAULT,
-      range.topic === OFFSETS_TOPIC ? COMMITS_WAIT_MS_MAX : Infinity,
+      range.topic === CONSUMER_OFFSETS ? COMMITS_WAIT_MS_MAX : Infinity,
     )
     if (stableOffset < range.stableOffset) return this.#abandon(task)
     if (task.hiddenOffset < position) {

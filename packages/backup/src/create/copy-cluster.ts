@@ -1,13 +1,12 @@
 /** Reads a cut of the cluster and copies the records up to it, again if the logs have changed meanwhile. */
 import { sleep } from '@samsa/base'
 import { type Admin, PartitionReader } from '@samsa/client'
-import { ErrorCode } from '@samsa/protocol'
+import { CONSUMER_OFFSETS, ErrorCode } from '@samsa/protocol'
 import { errorCodeIn } from '../errors.ts'
 import {
   type Gap,
   isCompacted,
   type Manifest,
-  OFFSETS_TOPIC,
   type OffsetsBackup,
   type TopicBackup,
 } from '../format/manifest.ts'
@@ -85,7 +84,7 @@ function rank(topic: SourceTopic): number {
 }
 
 const needsAnotherPass = ({ range, isOutdated }: PartitionCopy): boolean =>
-  range.topic !== OFFSETS_TOPIC &&
+  range.topic !== CONSUMER_OFFSETS &&
   (isOutdated || errorCodeIn(range.failure) === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
 
 const isIncomplete = (copy: PartitionCopy): boolean => copy.failure !== undefined || copy.isOutdated
@@ -95,7 +94,7 @@ function describeCut(cut: Cut, all: readonly PartitionCopy[]): CopiedCluster {
   const topics: TopicBackup[] = []
   let offsetsTopic: OffsetsBackup | undefined
   for (const [source, copies] of Map.groupBy(all, ({ range }) => range.source)) {
-    if (source.name !== OFFSETS_TOPIC) topics.push(describeTopic(source, copies, gaps))
+    if (source.name !== CONSUMER_OFFSETS) topics.push(describeTopic(source, copies, gaps))
     // Only a restore to a time between two backups needs the commits, and its plan says if they are missing.
     else if (!copies.some(({ failure }) => isUnauthorized(failure)))
       offsetsTopic = { topicId: source.topicId, partitions: copies.map(describeCommits) }

@@ -1,14 +1,9 @@
 /** Reads the topics, their ranges and the groups' offsets as of one moment, and tries again if they may not match. */
 import { partitionNameOf, sleep, type Uuid } from '@samsa/base'
 import { type Admin, OPERATION_MS_DEFAULT, type TopicDescription } from '@samsa/client'
-import type { OffsetCommit } from '../cut/group-offsets.ts'
-import {
-  type Gap,
-  type GroupBackup,
-  type Manifest,
-  OFFSETS_TOPIC,
-  type TopicRole,
-} from '../format/manifest.ts'
+import { CONSUMER_OFFSETS } from '@samsa/protocol'
+import { findChangedGroups, type OffsetCommit } from '../cut/group-offsets.ts'
+import { type Gap, type GroupBackup, type Manifest, type TopicRole } from '../format/manifest.ts'
 import { matchesAny } from '../name-patterns.ts'
 import type { BackupOptions } from './options.ts'
 import { type BatchQuery, readBatches } from './read-batches.ts'
@@ -84,7 +79,7 @@ export class CutReader {
     let fetched: GroupBackup[] = []
     const { ranges, commits, ...found } = await readRanges(
       this.#readers,
-      [...sources, ...listed.filter(({ name }) => name === OFFSETS_TOPIC).map(toOffsetsSource)],
+      [...sources, ...listed.filter(({ name }) => name === CONSUMER_OFFSETS).map(toOffsetsSource)],
       async () => void (fetched = await readGroups(query, gaps)),
     )
     const hasGrown = await hasNewRecords(admin, listed, await this.#listTopics())
@@ -94,7 +89,7 @@ export class CutReader {
       commits.filter((it) => topics.has(it.topic) && isWanted(it.groupId)),
     )
 
-    const offsetsRanges = ranges.filter(({ topic }) => topic === OFFSETS_TOPIC)
+    const offsetsRanges = ranges.filter(({ topic }) => topic === CONSUMER_OFFSETS)
     const hasCommits = offsetsRanges.length > 0 && offsetsRanges.every((it) => !it.failure)
     const inexact = new Set(found.inexactGroups.filter(isWanted))
     if (found.hasCommitted && !hasCommits)
@@ -119,9 +114,9 @@ export class CutReader {
 
   async #listTopics(): Promise<TopicDescription[]> {
     const { skipped = [], excludedTopics = [] } = this.#options
-    const readsCommits = !skipped.includes('groups') && !excludedTopics.includes(OFFSETS_TOPIC)
+    const readsCommits = !skipped.includes('groups') && !excludedTopics.includes(CONSUMER_OFFSETS)
     return (await this.#readers.admin.listTopics()).filter(({ name, isInternal }) =>
-      name === OFFSETS_TOPIC ? readsCommits : !isInternal && isChosen(this.#options, name),
+      name === CONSUMER_OFFSETS ? readsCommits : !isInternal && isChosen(this.#options, name),
     )
   }
 
@@ -203,20 +198,4 @@ function addCommits(
     byId.set(groupId, { groupId, type: 'consumer', topics })
   }
   return [...byId.values()]
-}
-
-/** Returns the consumer groups that have committed other offsets. */
-export function findChangedGroups(
-  before: readonly GroupBackup[],
-  after: readonly GroupBackup[],
-): string[] {
-  const describe = ({ topics }: GroupBackup): string =>
-    topics
-      .flatMap(({ name, offsets }) => offsets.map((it) => `${name} ${it[0]} ${it[1]}`))
-      .sort()
-      .join()
-  const earlier = new Map(before.map((group) => [group.groupId, describe(group)]))
-  return after
-    .filter((group) => group.type === 'consumer' && earlier.get(group.groupId) !== describe(group))
-    .map(({ groupId }) => groupId)
 }

@@ -22,11 +22,11 @@ import {
   type TransactionFilter,
   type TransactionListing,
 } from '@samsa/client'
-import type { BatchTools, BatchView } from '@samsa/protocol'
+import { type BatchTools, type BatchView, CONSUMER_OFFSETS } from '@samsa/protocol'
 import { chooseTransactions } from '../cut/choose-transactions.ts'
 import { ReplayedOffsets, type OffsetCommit } from '../cut/group-offsets.ts'
 import { applyChoice, include, PartCollector } from '../cut/transaction-parts.ts'
-import { OFFSETS_TOPIC, type OpenTransaction } from '../format/manifest.ts'
+import { type OpenTransaction } from '../format/manifest.ts'
 import { type BatchQuery, readBatches } from './read-batches.ts'
 import { isUnsupported } from './read-settings.ts'
 import { type SourceTopic, storesProgress } from './topic-roles.ts'
@@ -90,7 +90,7 @@ export async function readRanges(
   await awaitCommitMarkers(readers, stalled)
   // Schemas must not be behind the records that use them. A later offset commit shows that a new transaction has begun.
   const isLast = ({ source }: PartitionRange): boolean =>
-    source.role === 'schemas' || source.name === OFFSETS_TOPIC
+    source.role === 'schemas' || source.name === CONSUMER_OFFSETS
   await fillOffsets(
     admin,
     ranges.filter((it) => !isLast(it)),
@@ -202,7 +202,7 @@ function planScan(
       (it) => it.producerId === producerId && it.startOffset === startOffset,
     )
     // Only offset commits have to be read. Of other batches, and of a hanging transaction, the start is enough.
-    if (range.topic === OFFSETS_TOPIC && !isOpen) reread.set(producerId, startOffset)
+    if (range.topic === CONSUMER_OFFSETS && !isOpen) reread.set(producerId, startOffset)
     else collector.addOpen({ producerId, firstOffset: startOffset }, producerEpoch)
   }
   return {

@@ -1,4 +1,4 @@
-/** Replays the offset commits of `__consumer_offsets`. */
+/** Replays the offset commits of `__consumer_offsets`, and compares groups' offsets. */
 import type { TopicPartition } from '@samsa/base'
 import {
   type BatchTools,
@@ -8,7 +8,7 @@ import {
   type OffsetCommitValue,
   openRecords,
 } from '@samsa/protocol'
-import type { GroupOffset } from '../format/manifest.ts'
+import type { GroupBackup, GroupOffset } from '../format/manifest.ts'
 
 /** Types 0 and 1 are offset commits. The other records describe groups and their members. */
 const COMMIT_TYPE_MAX = 1
@@ -81,4 +81,20 @@ export class ReplayedOffsets {
   groupsOf(producerIds: Iterable<number>): string[] {
     return [...producerIds].flatMap((it) => [...(this.#groupsByProducer.get(it) ?? [])])
   }
+}
+
+/** Returns the consumer groups that have committed other offsets. */
+export function findChangedGroups(
+  before: readonly GroupBackup[],
+  after: readonly GroupBackup[],
+): string[] {
+  const describe = ({ topics }: GroupBackup): string =>
+    topics
+      .flatMap(({ name, offsets }) => offsets.map((it) => `${name} ${it[0]} ${it[1]}`))
+      .sort()
+      .join()
+  const earlier = new Map(before.map((group) => [group.groupId, describe(group)]))
+  return after
+    .filter((group) => group.type === 'consumer' && earlier.get(group.groupId) !== describe(group))
+    .map(({ groupId }) => groupId)
 }

@@ -3,11 +3,12 @@ import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import {
   type BatchTools,
   type BatchView,
+  CONSUMER_OFFSETS,
   CONTROL_COMMIT,
   controlTypeOf,
   openRecords,
 } from '@samsa/protocol'
-import { OFFSETS_TOPIC, type OpenTransaction } from '../format/manifest.ts'
+import { type OpenTransaction } from '../format/manifest.ts'
 import { decodeCommits, type ReplayedOffsets, type OffsetCommit } from './group-offsets.ts'
 
 export interface CommitMarker {
@@ -53,7 +54,7 @@ export class PartCollector {
   constructor(partition: TopicPartition, query: PartsQuery) {
     this.#query = query
     this.#partitionName = partitionNameOf(partition)
-    this.#hasOffsets = partition.topic === OFFSETS_TOPIC
+    this.#hasOffsets = partition.topic === CONSUMER_OFFSETS
   }
 
   get parts(): TransactionPart[] {

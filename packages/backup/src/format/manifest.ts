@@ -1,6 +1,7 @@
 /** The contents of a manifest, which describes one backup. These types are stored as JSON, so fields can only be added. */
 import type { Uuid } from '@samsa/base'
 import type { Acl, EntityQuotas } from '@samsa/client'
+import { CONSUMER_OFFSETS } from '@samsa/protocol'
 
 /** Version 2 only adds to version 1. Its number keeps a release that knows no holds from pruning the store. */
 export const FORMAT_VERSION = 2
@@ -109,9 +110,9 @@ export const listStoredTopics = ({
   TopicBackup,
   'name' | 'topicId' | 'partitions'
 >[] =>
-  offsetsTopic === undefined ? [...topics] : [...topics, { ...offsetsTopic, name: OFFSETS_TOPIC }]
-
-export const OFFSETS_TOPIC = '__consumer_offsets'
+  offsetsTopic === undefined
+    ? [...topics]
+    : [...topics, { ...offsetsTopic, name: CONSUMER_OFFSETS }]
 
 /** The configs that decide which records a topic accepts and keeps. Another cluster's defaults could lose records. */
 export const INHERITED_KEYS: readonly string[] = [

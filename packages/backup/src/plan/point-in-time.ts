@@ -6,17 +6,15 @@
  * transaction's markers, so the partition is extended to the transactions that had committed, and to all they had read.
  */
 import { forEachLimited, partitionName, partitionNameOf } from '@samsa/base'
-import { partitionForGroup } from '@samsa/protocol'
-import { findChangedGroups } from '../create/read-cut.ts'
+import { CONSUMER_OFFSETS, partitionForGroup } from '@samsa/protocol'
 import { orAll } from '../create/read-topics.ts'
 import { chooseTransactions } from '../cut/choose-transactions.ts'
-import { ReplayedOffsets, type ReplayedCommit } from '../cut/group-offsets.ts'
+import { findChangedGroups, ReplayedOffsets, type ReplayedCommit } from '../cut/group-offsets.ts'
 import { applyChoice, type TransactionPart } from '../cut/transaction-parts.ts'
 import type { BackupStore } from '../format/backup-store.ts'
 import {
   isCompacted,
   type Manifest,
-  OFFSETS_TOPIC,
   type PartitionBackup,
   type TopicBackup,
 } from '../format/manifest.ts'
@@ -168,7 +166,7 @@ async function replayCommits(
   const earlier = base?.offsetsTopic?.topicId === stored?.topicId ? base?.offsetsTopic : undefined
   const topic = stored && {
     ...stored,
-    name: OFFSETS_TOPIC,
+    name: CONSUMER_OFFSETS,
     replicationFactor: 1,
     configs: {},
     inheritedConfigs: {},

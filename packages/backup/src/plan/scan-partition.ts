@@ -1,10 +1,10 @@
 /** Reads what the next backup adds to one partition, and finds where a point in time falls in it. */
-import { type BatchTools, type BatchView, openRecords } from '@samsa/protocol'
+import { type BatchTools, type BatchView, CONSUMER_OFFSETS, openRecords } from '@samsa/protocol'
 import { detectRole, showsRole, type SourceTopic, storesProgress } from '../create/topic-roles.ts'
 import { decodeCommits, type ReplayedOffsets } from '../cut/group-offsets.ts'
 import { PartCollector, type TransactionPart } from '../cut/transaction-parts.ts'
 import type { BackupStore } from '../format/backup-store.ts'
-import { OFFSETS_TOPIC, type PartitionBackup, type TopicBackup } from '../format/manifest.ts'
+import { type PartitionBackup, type TopicBackup } from '../format/manifest.ts'
 import type { Findings } from './findings.ts'
 import {
   isInTransactions,
@@ -90,7 +90,7 @@ export async function scanCommits(
   source: PartitionSource,
   before: PartitionBackup | undefined,
 ): Promise<readonly TransactionPart[] | undefined> {
-  const collector = createCollector(point, OFFSETS_TOPIC, source.partition, before)
+  const collector = createCollector(point, CONSUMER_OFFSETS, source.partition, before)
   let isLater = false
   for (const range of await listRanges(point.store, source)) {
     const batches = await readRange(point.store, source, range)

@@ -145,10 +145,13 @@ export function formatPrune(verb: 'Deleted' | 'Would delete', result: PruneResul
     formatHolds('Held', result.holds)
   if (!deletesAnything(result)) return `Nothing to delete; ${kept}.\n${holds}`
   const named = ids.length > 3 ? `between ${ids[0]} and ${ids.at(-1)}` : ids.join(', ')
-  const backups = ids.length === 0 ? '' : `${formatCount(ids.length, 'backup')} (${named}) and `
+  const deleted = [
+    ...(ids.length > 0 ? [`${formatCount(ids.length, 'backup')} (${named})`] : []),
+    ...(deletedBytes > 0 || ids.length === 0 ? [`${formatSize(deletedBytes)} of records`] : []),
+  ]
   const parts = reduced.map(({ id }) => `of backup ${id}, only the held topics remain.`)
   const lost = lostTopics.map(
     ({ name, topicId }) => `topic ${name} (ID ${topicId}) is in no remaining backup.`,
   )
-  return `${verb} ${backups}${formatSize(deletedBytes)} of records; ${kept}.\n${holds}${formatFindings('Note', parts)}${formatFindings('Warning', lost)}`
+  return `${verb} ${deleted.join(' and ')}; ${kept}.\n${holds}${formatFindings('Note', parts)}${formatFindings('Warning', lost)}`
 }

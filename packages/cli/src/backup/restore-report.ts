@@ -37,7 +37,10 @@ export const backupRestoreShape: JsonShape<BackupRestoreReport> = object(
         replicationFactor: number('', 3),
         configs: map('', 'retention.ms', string('', '691200000')),
         originalRetentionMs: nullable(number('null unless retention.ms is raised', 604_800_000)),
-        sizeBytes: number('', 83_021),
+        sizeBytes: number(
+          'the size of the stored objects that are read; --at may restore less',
+          83_021,
+        ),
         partitions: list(
           '',
           object('', {
