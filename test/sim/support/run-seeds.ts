@@ -81,7 +81,8 @@ async function play(
   try {
     const result = await campaign.run(seed, say, scenario)
     if (!isRepeated || result.failure !== undefined || result.hash === undefined) return result
-    const { hash } = await campaign.run(seed, undefined, scenario)
+    // A node that logs also reads its clock, which changes the hash.
+    const { hash } = await campaign.run(seed, say && (() => undefined), scenario)
     return hash === result.hash ? result : { ...result, failure: 'the run is not deterministic' }
   } catch (error) {
     if (error instanceof Error) say?.(String(error.stack))
