@@ -4,8 +4,10 @@ import { installKafka, installKafkaWithConnectors } from './kafka.ts'
 import { installTieredKafka } from './kafka-tier.ts'
 import { installKubernetes } from './kubernetes/install.ts'
 import { installPeer, type ReleaseName, releases } from './releases.ts'
+import { installZooKeeperKafka, zooKeeperReleases } from './zookeeper-kafka.ts'
 
-const names = ['kafka', 'kafka-tier', ...Object.keys(releases)]
+const oldKafkas = new Map(zooKeeperReleases.map((release) => [`kafka-${release}`, release]))
+const names = ['kafka', 'kafka-tier', ...oldKafkas.keys(), ...Object.keys(releases)]
 /** These need root, so they are installed only by name. */
 const rootNames = ['docker', 'kubernetes']
 
@@ -22,6 +24,7 @@ function reportFailure(error: Error): void {
 async function install(name: string): Promise<void> {
   if (name === 'kafka') await installKafka()
   else if (name === 'kafka-tier') await installTieredKafka()
+  else if (oldKafkas.has(name)) await installZooKeeperKafka(oldKafkas.get(name)!)
   else if (name === 'docker') await installDocker()
   else if (name === 'kubernetes') await installKubernetes()
   else await installPeer(name as ReleaseName)

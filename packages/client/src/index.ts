@@ -1,5 +1,11 @@
 export { apiRows } from '@samsa/protocol'
 export { ClientConnection, type ClientConnectionOptions } from './connection/client-connection.ts'
+export {
+  compareReleases,
+  estimateRelease,
+  KAFKA_RELEASE_MIN,
+  releaseOf,
+} from './connection/releases.ts'
 export { Traffic } from './connection/traffic.ts'
 export { ClientError, type ClientFailure } from './errors.ts'
 export {

@@ -33,10 +33,23 @@ export function describeTopicOperations(
   })
 }
 
-/** Returns the operations that this client may perform on the cluster. The set is empty without Describe on it. */
+/**
+ * Returns the operations that this client may perform on the cluster. The set is empty without Describe on it, and if
+ * the broker is older than Kafka 2.3.
+ */
 export function describeClusterOperations(cluster: Cluster): Promise<ReadonlySet<AclOperation>> {
   return withRetries('DescribeCluster', cluster.settings, async () => {
     const connection = await cluster.anyBroker()
+    if (!connection.serves(describeClusterApi)) {
+      // Before Kafka 2.8, Metadata has the operations (KIP-700).
+      const version = connection.versionOf(metadataApi, 10)
+      const request = metadataRequest({
+        topics: [],
+        includeClusterAuthorizedOperations: version >= 8,
+      })
+      const response = await connection.send(metadataApi, version, request)
+      return readOperations(response.clusterAuthorizedOperations)
+    }
     const version = connection.versionOf(describeClusterApi, 1)
     const request = describeClusterRequest({ includeClusterAuthorizedOperations: true })
     const response = await connection.send(describeClusterApi, version, request)

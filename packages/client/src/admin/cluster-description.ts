@@ -14,10 +14,12 @@ import {
   type DegradedBroker,
   degradedBrokersTag,
   metadataLossTag,
+  type MetadataResponseBroker,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, withRetries } from '../cluster/retry.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
+import { fetchMetadata } from './metadata.ts'
 
 export interface ClusterDescription {
   readonly clusterId: string
@@ -50,6 +52,11 @@ export function describeCluster(
 ): Promise<ClusterDescription> {
   return withRetries('DescribeCluster', cluster.settings, async () => {
     const connection = await cluster.anyBroker()
+    if (!listsControllers && !connection.serves(describeClusterApi)) {
+      // Before Kafka 2.8, Metadata has the same facts (KIP-700).
+      const { clusterId, controllerId, brokers } = await fetchMetadata(cluster, [])
+      return { clusterId: clusterId ?? '', controllerId, brokers: toBrokerDescriptions(brokers) }
+    }
     const version = connection.versionOf(describeClusterApi, includesFenced ? 2 : 1)
     const request = describeClusterRequest({
       includeFencedBrokers: version >= 2,
@@ -58,19 +65,23 @@ export function describeCluster(
     const response = await connection.send(describeClusterApi, version, request)
     ensureNoError('DescribeCluster', response.errorCode)
     const { clusterId, controllerId } = response
-    const brokers = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
-      nodeId: brokerId,
+    const brokers = response.brokers.map((broker) => ({ ...broker, nodeId: broker.brokerId }))
+    return { clusterId, controllerId, brokers: toBrokerDescriptions(brokers) }
+  })
+}
+
+function toBrokerDescriptions(
+  brokers: readonly (MetadataResponseBroker & { readonly isFenced?: boolean })[],
+): BrokerDescription[] {
+  return brokers
+    .map(({ nodeId, host, port, rack, isFenced }) => ({
+      nodeId,
       host,
       port,
       ...(rack === null ? {} : { rack }),
-      ...(isFenced && { isFenced }),
+      ...(isFenced === true && { isFenced }),
     }))
-    return {
-      clusterId,
-      controllerId,
-      brokers: brokers.sort((one, other) => one.nodeId - other.nodeId),
-    }
-  })
+    .sort((one, other) => one.nodeId - other.nodeId)
 }
 
 /** A voter or observer of the KRaft quorum, with its replication progress. */

@@ -62,6 +62,8 @@ export interface LogDirsQuery {
   readonly includesTruncations?: boolean
 }
 
+const FIRST_VERSION_WITH_TAGS = 2
+
 /** Describes the brokers' log directories. Outcomes are keyed by broker ID. */
 export async function describeLogDirs(
   cluster: Cluster,
@@ -87,7 +89,11 @@ export async function describeLogDirs(
       what: 'DescribeLogDirs',
       locate: atBrokers(cluster, (nodeId) => nodeId),
       send: async (connection) => {
-        const request = describeLogDirsRequest({ topics, unknownTaggedFields })
+        const hasTags = connection.versionOf(describeLogDirsApi) >= FIRST_VERSION_WITH_TAGS
+        const request = describeLogDirsRequest({
+          topics,
+          unknownTaggedFields: hasTags ? unknownTaggedFields : null,
+        })
         const response = await connection.call(describeLogDirsApi, request)
         const metadataLoss = metadataLossTag.decode(response.unknownTaggedFields)
         const directories = response.results.map((result) => ({

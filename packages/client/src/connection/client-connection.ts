@@ -19,6 +19,7 @@ import {
   fetchApi,
   type FetchRequest,
   type FetchResponse,
+  metadataApi,
   produceApi,
   Reader,
   saslAuthenticateApi,
@@ -28,6 +29,7 @@ import {
 import type { ClientSecurity, SaslLogin } from '@samsa/security'
 import { ClientError } from '../errors.ts'
 import { logIn } from './log-in.ts'
+import { describeNeededRelease } from './releases.ts'
 import { ResponseFrames, type TakeBuffer } from './response-frames.ts'
 import { setResponseTimer } from './response-timer.ts'
 import { ThrottledWrites } from './throttled-writes.ts'
@@ -210,14 +212,18 @@ export class ClientConnection {
   ): number {
     const [min, max] = this.#ranges.get(api.key) ?? [0, -1]
     const version = Math.min(max, versionMax, api.versionMaxStable)
-    if (version < Math.max(min, api.versionMin)) {
-      const served =
-        max < 0
-          ? 'does not support this API; the address may be a controller listener'
-          : `supports only v${min} to v${max}`
-      throw new ClientError('CLIENT_UNSUPPORTED', `${api.name}: ${this.#name} ${served}.`)
-    }
-    return version
+    if (version >= Math.max(min, api.versionMin)) return version
+    const served = max < 0 ? 'does not support this API' : `supports only v${min} to v${max}`
+    const needed =
+      max < api.versionMin ? describeNeededRelease(api.name, api.versionMin) : undefined
+    // Every broker listener serves Metadata, and no controller listener does.
+    const reason = this.serves(metadataApi)
+      ? needed && `; the request needs ${needed}`
+      : '; the address may be a controller listener'
+    throw new ClientError(
+      'CLIENT_UNSUPPORTED',
+      `${api.name}: ${this.#name} ${served}${reason ?? ''}.`,
+    )
   }
 
   /** Like `send`, in the highest version that both sides support. */
@@ -417,7 +423,10 @@ export class ClientConnection {
 
   #decode<Response>(api: Api<unknown, Response>, version: number, reader: Reader): Response {
     if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
-    const response = api.response.decode(reader, version)
+    // A broker rejects an ApiVersions version with a response in version 0 (KIP-511).
+    const isRejection =
+      api.key === apiVersionsApi.key && peekInt16(reader) === ErrorCode.UNSUPPORTED_VERSION
+    const response = api.response.decode(reader, isRejection ? 0 : version)
     this.#throttle(response)
     return response
   }
@@ -523,6 +532,13 @@ export class ClientConnection {
 }
 
 const ignore = (): void => {}
+
+function peekInt16(reader: Reader): number {
+  const { position, elementsLeft } = reader
+  const value = reader.int16()
+  reader.seek(position, elementsLeft)
+  return value
+}
 
 function copyOf(bytes: Uint8Array): Buffer {
   const copy = Buffer.allocUnsafeSlow(bytes.length)
