@@ -8,10 +8,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { NodeClock, NodeRandom } from '@samsa/base/node'
+import { findProxy, NodeClock, NodeRandom } from '@samsa/base/node'
 import { startHttpServer } from '@samsa/connectors/sink-testing'
 import { S3Store } from '@samsa/object-store'
 import { openSegmentStore, readStoreConfig, storePropertiesOf } from '@samsa/remote/node'
+import { resolveToLoopback } from './support/proxy.ts'
 import { issueNodeCertificate, trustedCa } from './support/tls-nodes.ts'
 
 type Settings = Record<string, string>
@@ -127,19 +128,33 @@ test('AWS_ENDPOINT_URL_S3 comes before AWS_ENDPOINT_URL, and the config before b
 
 test.for([
   ['', true],
-  ['27.0.0.1, 127.0.0.1:1, 10.0.0.0/8, 127.0.0.0/99', true],
+  ['92.0.2.1, 192.0.2.1:1, 10.0.0.0/8, 192.0.2.0/99', true],
   ['*', false],
-  ['.example.test, 127.0.0.1', false],
-  ['127.0.0.0/8', false],
-] as const)('with NO_PROXY="%s", the use of HTTP_PROXY is %s', async ([NO_PROXY, isUsed]) => {
-  const [proxy, { url }] = [await startHttpServer(), await startHttpServer()]
-  await open(`s3://b?endpoint=${url}`, { HTTP_PROXY: proxy.url, NO_PROXY }).put('k', ONE)
-  expect(proxy.requests.map(({ path }) => path)).toEqual(isUsed ? [`${url}/b/k`] : [])
+  ['.example.test, 192.0.2.1', false],
+  ['192.0.2.0/24', false],
+] as const)('with NO_PROXY="%s", the use of HTTP_PROXY is %s', ([NO_PROXY, isUsed]) => {
+  const proxy = findProxy(new URL('http://192.0.2.1:9000'), { HTTP_PROXY: 'proxy:1', NO_PROXY })
+  expect(proxy !== undefined).toBe(isUsed)
+})
+
+test('a store uses HTTP_PROXY, except for loopback and for the names in NO_PROXY', async () => {
+  resolveToLoopback('far.test', 'near.test')
+  const [proxy, { url, requests }] = [await startHttpServer(), await startHttpServer()]
+  const [far, near] = ['far.test', 'near.test'].map((name) => url.replace('127.0.0.1', name))
+  for (const endpoint of [far, near, url])
+    await open(`s3://b?endpoint=${endpoint}`, { HTTP_PROXY: proxy.url, NO_PROXY: 'near.test' }).put(
+      'k',
+      ONE,
+    )
+  expect(proxy.requests.map(({ path }) => path)).toEqual([`${far}/b/k`])
+  expect(requests).toHaveLength(2)
 })
 
 test("HTTPS_PROXY opens one tunnel with its login, in which the store's certificate is checked", async () => {
   const { key, chain } = issueNodeCertificate()
-  const { url, requests } = await startHttpServer(undefined, { key, cert: chain.join('') })
+  resolveToLoopback()
+  const { requests, ...server } = await startHttpServer(undefined, { key, cert: chain.join('') })
+  const url = server.url.replace('127.0.0.1', 'far.test')
   const tunnels: unknown[] = []
   const proxy = createServer().on('connect', (request: IncomingMessage, socket) => {
     if (request.headers['proxy-authorization'] !== `Basic ${btoa('me:p@ss')}`)
@@ -158,7 +173,7 @@ test("HTTPS_PROXY opens one tunnel with its login, in which the store's certific
   expect([tunnels, requests[0]!.body.length]).toEqual([[new URL(url).host], MIB])
   await expect(openAs('me:p%40ss').check()).rejects.toThrow('certificate')
   await expect(openAs('me:wrong').check()).rejects.toThrow(
-    `the proxy ${host} opened no tunnel (HTTP 407)`,
+    `the proxy ${host} (HTTPS_PROXY) did not connect to ${new URL(url).host}: HTTP 407`,
   )
 })
 

@@ -415,6 +415,14 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy: 'Upgrade the client or the broker, whichever is older.',
   },
 
+  PROXY_FAILED: {
+    meaning: 'A proxy was unreachable, rejected its login, or did not pass on an HTTP request.',
+    remedy: 'Check the proxy. If the server is reachable without it, add the server to NO_PROXY.',
+  },
+  PROXY_SETTING: {
+    meaning: 'The URL of a proxy is invalid.',
+    remedy: 'Correct the variable that the message names.',
+  },
   QUEUE_COMPACTED: {
     meaning: "A queue's topic is compacted, which deletes jobs that have not run.",
     remedy: 'Use a topic with `cleanup.policy=delete`.',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { isLinkLocal } from '../src/doors/node-https.ts'
+import { isLinkLocal } from '../src/doors/node-http-transport.ts'
 
 test('link-local addresses are recognized in every notation', () => {
   const linkLocal = ['169.254.7.7', '::ffff:169.254.7.7', '::ffff:a9fe:707', 'fe80::7']

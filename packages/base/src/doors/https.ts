@@ -1,3 +1,4 @@
+import { BrokerError } from '../errors.ts'
 import type { TlsSettings } from './tls.ts'
 
 export interface HttpsRequest {
@@ -9,6 +10,8 @@ export interface HttpsRequest {
   /** Timeout for the whole request, from the DNS lookup to the last byte of the response. */
   readonly timeMsMax: number
   readonly responseBytesMax: number
+  /** `none` for a request within the cluster. Otherwise `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` decide. */
+  readonly proxy?: 'none'
 }
 
 export interface HttpsResponse {
@@ -21,3 +24,14 @@ export interface HttpsResponse {
  * response arrives.
  */
 export type FetchHttps = (request: HttpsRequest) => Promise<HttpsResponse>
+
+/** A request has failed at the proxy. The message has its own advice, and no final period. */
+export class ProxyError extends BrokerError {
+  override readonly name = 'ProxyError'
+  readonly code: 'PROXY_FAILED' | 'PROXY_SETTING'
+
+  constructor(code: ProxyError['code'], message: string) {
+    super(message)
+    this.code = code
+  }
+}

@@ -1,39 +1,7 @@
-import { lookup } from 'node:dns'
-import type { Agent, IncomingHttpHeaders, IncomingMessage } from 'node:http'
-import { BlockList, isIP, type LookupFunction } from 'node:net'
-import type { TLSSocket } from 'node:tls'
+import type { IncomingHttpHeaders } from 'node:http'
 import type { HttpsRequest, HttpsResponse } from './https.ts'
 import { NetError } from './net.ts'
-import { tlsClientOptions } from './node-tls-context.ts'
-import { applyServerRules } from './node-tls-peer.ts'
-
-/** Whether an IP address is link-local. Cloud providers serve instance credentials at such addresses. */
-export function isLinkLocal(address: string): boolean {
-  const ranges = new BlockList()
-  ranges.addSubnet('169.254.0.0', 16, 'ipv4')
-  ranges.addSubnet('fe80::', 10, 'ipv6')
-  return ranges.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4')
-}
-
-const linkLocalError = (host: string): NetError =>
-  new NetError('NET_PERMISSION', `${host} is a link-local address`)
-
-/** Throws if the URL's host is a link-local IP address, for which no lookup would run. */
-export function rejectLinkLocal({ hostname }: URL): void {
-  if (isLinkLocal(hostname.replaceAll(/[[\]]/g, ''))) throw linkLocalError(hostname)
-}
-
-/**
- * A DNS lookup that rejects link-local addresses. The check runs on the addresses actually used, because a separate
- * lookup could return different ones.
- */
-export const checkedLookup: LookupFunction = (host, options, done) => {
-  lookup(host, options, (error, found, family) => {
-    if (error !== null) return done(error, found, family)
-    const addresses = typeof found === 'string' ? [found] : found.map(({ address }) => address)
-    done(addresses.some(isLinkLocal) ? linkLocalError(host) : null, found, family)
-  })
-}
+import { HttpTransport, timedOut } from './node-http-transport.ts'
 
 /** The production implementation of `FetchHttps`, which sends one HTTPS request. */
 export function fetchHttps(request: HttpsRequest): Promise<HttpsResponse> {
@@ -53,11 +21,8 @@ export interface HttpRequest extends Omit<HttpsRequest, 'tls' | 'body'> {
   readonly body?: string | Uint8Array | undefined
   /** Without settings, an `https:` URL has the defaults of Node.js. */
   readonly tls?: HttpsRequest['tls'] | undefined
-  /**
-   * Keeps connections open between requests. With `tls`, create the agent with `tlsClientOptions`: Node.js does not
-   * reuse the connection of a request that has such options itself.
-   */
-  readonly agent?: Agent | undefined
+  /** Keeps connections open between requests. Its options replace `tls` and `proxy`. */
+  readonly transport?: HttpTransport | undefined
   readonly signal?: AbortSignal | undefined
   /** Whether a response above `responseBytesMax` is truncated instead of being an error. */
   readonly truncatesResponse?: boolean
@@ -69,44 +34,30 @@ export interface HttpResponse extends HttpsResponse {
 
 /** Sends one request. Does not follow redirects or connect to link-local addresses. */
 export async function sendHttp(request: HttpRequest): Promise<HttpResponse> {
-  const { body, timeMsMax, tls } = request
+  const { body, headers, proxy, timeMsMax, tls } = request
+  const { method = body === undefined ? 'GET' : 'POST' } = request
   const url = new URL(request.url)
-  rejectLinkLocal(url)
-  const client =
-    tls || url.protocol === 'https:'
-      ? process.getBuiltinModule('node:https')
-      : process.getBuiltinModule('node:http')
-  const outgoing = client.request(url, {
-    method: request.method ?? (body === undefined ? 'GET' : 'POST'),
-    headers: request.headers,
-    signal: request.signal,
-    agent: request.agent ?? false,
-    lookup: checkedLookup,
-    ...(tls && request.agent === undefined && tlsClientOptions(tls)),
-  })
-  let isTimedOut = false
-  const timer = setTimeout(() => {
-    isTimedOut = true
-    outgoing.destroy()
-  }, timeMsMax)
-  outgoing.once('socket', (socket) => {
-    if (tls && !outgoing.reusedSocket) applyServerRules(socket as TLSSocket, tls)
-  })
+  if (tls && url.protocol !== 'https:') throw new NetError('NET_TLS', 'TLS needs an https:// URL')
+  const transport = request.transport ?? new HttpTransport({ proxy, tls })
+  const ending = new AbortController()
+  const abort = (): void => ending.abort()
+  request.signal?.throwIfAborted()
+  request.signal?.addEventListener('abort', abort)
+  const timer = setTimeout(() => ending.abort(timedOut(timeMsMax)), timeMsMax)
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      // After a status of 101, Node.js closes the request with neither a response nor an error.
-      outgoing.on('close', () => reject(new NetError('NET_IO', 'closed without a response')))
-      outgoing.on('response', resolve).on('error', reject).end(body)
-    })
-    const text = await readText(response, request)
-    if (isTimedOut) throw new Error('timed out')
-    if (request.agent === undefined || !outgoing.writableFinished) outgoing.destroy()
-    return { status: response.statusCode ?? 0, headers: response.headers, text }
+    const { outgoing, response } = transport.open(url, { method, headers, signal: ending.signal })
+    outgoing.end(body)
+    const incoming = await response
+    const text = await readText(incoming, request)
+    ending.signal.throwIfAborted()
+    if (request.transport === undefined || !outgoing.writableFinished) outgoing.destroy()
+    return { status: incoming.statusCode ?? 0, headers: incoming.headers, text }
   } catch (error) {
-    outgoing.destroy()
-    throw isTimedOut ? new NetError('NET_TIMED_OUT', `no response within ${timeMsMax} ms`) : error
+    ending.abort(error)
+    throw error
   } finally {
     clearTimeout(timer)
+    request.signal?.removeEventListener('abort', abort)
   }
 }
 

@@ -1,7 +1,5 @@
-import { Agent as HttpAgent } from 'node:http'
-import { Agent as HttpsAgent } from 'node:https'
 import { tryParseObject } from '@samsa/base'
-import { type HttpResponse, sendHttp, tlsClientOptions } from '@samsa/base/node'
+import { type HttpResponse, HttpTransport, sendHttp } from '@samsa/base/node'
 import { RetriableError } from '@samsa/connect/api'
 import type { Headers, HttpSettings, TokenRequest } from './settings.ts'
 
@@ -25,16 +23,16 @@ export function isUnavailable(status: number): boolean {
 export class Sender {
   readonly #settings: HttpSettings
   readonly #signal: AbortSignal
-  readonly #httpAgent = new HttpAgent({ keepAlive: true })
-  readonly #httpsAgent: HttpsAgent
+  readonly #transport: HttpTransport
   #token: { readonly text: string; readonly renewAtMs: number } | undefined
 
   constructor(settings: HttpSettings, signal: AbortSignal) {
     this.#settings = settings
     this.#signal = signal
-    // TLS sessions are not cached, because a resumed session would have no certificate chain to check.
-    const pooling = { keepAlive: true, maxCachedSessions: 0 }
-    this.#httpsAgent = new HttpsAgent({ ...tlsClientOptions(settings.tls), ...pooling })
+    this.#transport = new HttpTransport({
+      tls: settings.tls,
+      agentOptions: () => ({ keepAlive: true }),
+    })
   }
 
   /** Sends a request, and redacts credentials in the response body. Throws `RetriableError` if no response arrives. */
@@ -56,8 +54,7 @@ export class Sender {
   }
 
   close(): void {
-    this.#httpAgent.destroy()
-    this.#httpsAgent.destroy()
+    this.#transport.close()
   }
 
   /** Follows only HTTP 307 and 308, because after other redirects a client would send a GET without the records. */
@@ -88,14 +85,13 @@ export class Sender {
   ): Promise<HttpResponse> {
     const { tls, requestMsMax } = this.#settings
     const isHttps = request.url.startsWith('https:')
-    const agent = isHttps ? this.#httpsAgent : this.#httpAgent
     try {
       return await sendHttp({
         ...request,
         headers,
         // After a redirect to another origin, neither the client certificate nor a pooled connection with it is used.
-        tls: !isHttps ? undefined : isTrusted ? tls : { ...tls, identity: undefined },
-        agent: isTrusted ? agent : undefined,
+        tls: isHttps ? { ...tls, identity: undefined } : undefined,
+        transport: isTrusted ? this.#transport : undefined,
         signal: this.#signal,
         timeMsMax: requestMsMax,
         responseBytesMax: RESPONSE_BYTES_MAX,

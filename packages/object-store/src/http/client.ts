@@ -1,16 +1,9 @@
-import {
-  Agent,
-  type ClientRequest,
-  type IncomingHttpHeaders,
-  type IncomingMessage,
-  request as requestHttp,
-} from 'node:http'
-import { Agent as HttpsAgent, request as requestHttps } from 'node:https'
+import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import tls from 'node:tls'
-import { checkedLookup, rejectLinkLocal } from '@samsa/base/node'
+import { ProxyError } from '@samsa/base'
+import { type Environment, HttpTransport, timedOut } from '@samsa/base/node'
 import { cancelledError, ObjectStoreError, type ReadRange } from '../object-store.ts'
 import { errorOfNetwork, type FailedRequest } from './errors.ts'
-import { type Environment, findProxy, requestProxy, TunnelAgent } from './proxy.ts'
 import { readRange } from './read-range.ts'
 import { readXmlElement } from './xml.ts'
 
@@ -71,13 +64,26 @@ const SECRET_LENGTH_MIN = 8
 /** Sends requests to a store or to a service for credentials. It follows no redirect. */
 export class HttpClient {
   readonly #options: HttpOptions
-  readonly #agents = new Map<string, Agent>()
+  readonly #transport: HttpTransport
   /** How far the server's clock is ahead of this machine's. */
   #skewMs = 0
   #isClosed = false
 
   constructor(options: HttpOptions) {
+    const { env = {}, isForMetadata = false, checksCertificate, readCas } = options
     this.#options = options
+    this.#transport = new HttpTransport({
+      env,
+      ...(isForMetadata && { proxy: 'none', allowsLinkLocal: true }),
+      agentOptions({ protocol }) {
+        const cas = protocol === 'https:' && readCas?.(env)
+        return {
+          ...(cas && { secureContext: trustAlso(cas) }),
+          ...(!isForMetadata && { keepAlive: true, timeout: IDLE_MS_MAX }),
+          ...(checksCertificate === false && { rejectUnauthorized: false }),
+        }
+      },
+    })
   }
 
   /** Resolves with a response of any status. Rejects with `ObjectStoreError`. */
@@ -86,26 +92,31 @@ export class HttpClient {
     const subject = `${request.method} ${url.origin}${url.pathname}`
     const signal = request.signal ?? this.#options.signal
     if (signal?.aborted || this.#isClosed) throw cancelledError(url.origin)
-    const failure = Promise.withResolvers<never>()
-    const cancel = (): void => failure.reject(cancelledError(url.origin))
-    const watchdog = startWatchdog(this.#options, failure.reject)
+    const ending = new AbortController()
+    const cancel = (): void => ending.abort(cancelledError(url.origin))
+    const watchdog = startWatchdog(this.#options, (error) => ending.abort(error))
     signal?.addEventListener('abort', cancel)
-    let outgoing: ClientRequest | undefined
-    let reading: Promise<HttpResponse> | undefined
     try {
+      const { method } = request
       const pieces = splitBody(request.body)
-      outgoing = this.#open(url, request, pieces)
-      const incoming = await Promise.race([exchange(outgoing, pieces, watchdog), failure.promise])
+      const headers = { ...request.headers }
+      if (method === 'PUT' || method === 'POST')
+        headers['content-length'] = String(pieces.reduce((sum, { length }) => sum + length, 0))
+      const exchange = this.#transport.open(url, { method, headers, signal: ending.signal })
+      writeBody(exchange.outgoing, pieces, watchdog)
+      const incoming = await exchange.response
       watchdog.recordProgress(0)
-      reading = readResponse(incoming, request, subject)
+      // An abort ends the reading, so nothing is written to the caller's memory after the call has ended.
+      const reading = readResponse(incoming, request, subject)
       incoming.on('data', () => watchdog.recordProgress(0))
-      const response = await Promise.race([reading, failure.promise])
-      if (!outgoing.writableFinished) outgoing.destroy()
+      const response = await reading
+      ending.signal.throwIfAborted()
+      if (!exchange.outgoing.writableFinished) exchange.outgoing.destroy()
       return response
     } catch (error) {
-      outgoing?.destroy()
-      // Nothing may be written to the caller's memory after the call has ended.
-      await reading?.catch(() => undefined)
+      ending.abort(error)
+      if (error instanceof ProxyError && error.code === 'PROXY_SETTING')
+        throw new ObjectStoreError('STORE_REFUSED', `${error.message}.`)
       throw error instanceof ObjectStoreError ? error : errorOfNetwork(subject, error)
     } finally {
       watchdog.stop()
@@ -126,43 +137,7 @@ export class HttpClient {
 
   close(): void {
     this.#isClosed = true
-    for (const agent of this.#agents.values()) agent.destroy()
-  }
-
-  #open(
-    url: URL,
-    { method, ...request }: HttpRequest,
-    pieces: readonly Uint8Array[],
-  ): ClientRequest {
-    const { env = {}, isForMetadata } = this.#options
-    const headers = { ...request.headers }
-    if (method === 'PUT' || method === 'POST')
-      headers['content-length'] = String(pieces.reduce((sum, { length }) => sum + length, 0))
-    const send = url.protocol === 'https:' ? requestHttps : requestHttp
-    if (isForMetadata) return send(url, { method, headers, agent: false })
-    rejectLinkLocal(url)
-    const proxy = findProxy(url, env)
-    if (proxy === undefined || url.protocol === 'https:')
-      return send(url, { method, headers, agent: this.#agentOf(url, proxy), lookup: checkedLookup })
-    headers['host'] = url.host
-    return requestProxy(proxy, { method, headers, path: url.href, agent: this.#agentOf(proxy) })
-  }
-
-  #agentOf({ protocol }: URL, tunnel?: URL): Agent {
-    const name = tunnel === undefined ? protocol : 'tunnel'
-    const known = this.#agents.get(name)
-    if (known !== undefined) return known
-    const cas = protocol === 'https:' && this.#options.readCas?.(this.#options.env ?? {})
-    const options = {
-      ...(cas && { secureContext: trustAlso(cas) }),
-      keepAlive: true,
-      timeout: IDLE_MS_MAX,
-      ...(this.#options.checksCertificate === false && { rejectUnauthorized: false }),
-    }
-    const Direct = protocol === 'https:' ? HttpsAgent : Agent
-    const agent = tunnel ? new TunnelAgent(tunnel, options) : new Direct(options)
-    this.#agents.set(name, agent)
-    return agent
+    this.#transport.close()
   }
 }
 
@@ -209,7 +184,7 @@ interface Watchdog {
 function startWatchdog({ requestMsMax }: HttpOptions, fail: (error: Error) => void): Watchdog {
   const problem = requestMsMax === undefined ? 'no progress for' : 'no response within'
   let limitMs = requestMsMax ?? STALL_MS_MAX
-  const expire = (): void => fail(new Error(`${problem} ${limitMs} ms`))
+  const expire = (): void => fail(timedOut(limitMs, problem))
   let timer: NodeJS.Timeout | undefined = setTimeout(expire, limitMs)
   return {
     recordProgress(unconfirmedBytes) {
@@ -235,11 +210,11 @@ function splitBody(body: HttpRequest['body'] = []): Uint8Array[] {
 }
 
 /** Writes one piece at a time, because only the end of a write shows progress. */
-function exchange(
+function writeBody(
   outgoing: ClientRequest,
   pieces: readonly Uint8Array[],
   watchdog: Watchdog,
-): Promise<IncomingMessage> {
+): void {
   let sentBytes = 0
   const write = (index: number): void => {
     const piece = pieces[index]
@@ -247,11 +222,7 @@ function exchange(
     if (index >= pieces.length - 1) outgoing.end(piece)
     else outgoing.write(piece, (error) => error ?? write(index + 1))
   }
-  return new Promise((resolve, reject) => {
-    outgoing.on('close', () => reject(new Error('closed without a response')))
-    outgoing.on('response', resolve).on('error', reject)
-    write(0)
-  })
+  write(0)
 }
 
 async function readResponse(

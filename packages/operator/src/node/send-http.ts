@@ -1,12 +1,11 @@
-import { Agent } from 'node:https'
-import { sendHttp } from '@samsa/base/node'
+import { HttpTransport, sendHttp } from '@samsa/base/node'
 import type { SendHttp } from '../runtime/send-http.ts'
 
 /** Longer than the 30 seconds for which a Connect worker may validate a config. */
 const REQUEST_MS_MAX = 45_000
 const RESPONSE_BYTES_MAX = 8 * 1024 * 1024
 
-/** Calls the REST API of Kafka Connect or of the balancer. */
+/** Calls the REST API of Kafka Connect or of the balancer. They are the operator's own pods, so no proxy is used. */
 export const sendRestRequest: SendHttp = async (method, url, body, options = {}) => {
   const { headers, trusted, responseBytesMax = RESPONSE_BYTES_MAX } = options
   const response = await sendHttp({
@@ -14,7 +13,7 @@ export const sendRestRequest: SendHttp = async (method, url, body, options = {})
     url,
     body,
     headers: { ...headers, ...(body !== undefined && { 'content-type': 'application/json' }) },
-    agent: url.startsWith('https:') ? new Agent({ ca: trusted }) : undefined,
+    transport: new HttpTransport({ proxy: 'none', agentOptions: () => ({ ca: trusted }) }),
     timeMsMax: REQUEST_MS_MAX,
     // One byte more than the limit shows that a response is too large.
     responseBytesMax: responseBytesMax + 1,
