@@ -357,6 +357,16 @@ test('ACLs are created, listed and deleted with the same arguments', async () =>
   )
 })
 
+test('creating an ACL for a group warns if no listener supplies groups', async () => {
+  const warning = 'warning: Group: ACLs match no user'
+  const created = await samsa('acl create Group:interns read --topic salaries --deny')
+  expect(created).toMatchObject({ code: 0, stderr: expect.stringContaining(warning) as string })
+  expect((await samsa('acl create erin read --topic salaries')).stderr).toBe('')
+  const tool = `kafka-acls --bootstrap-server ${node.environment['SAMSA_BOOTSTRAP_SERVERS']} --topic salaries`
+  expect((await samsa(`${tool} --add --deny-principal Group:temps`)).stderr).toContain(warning)
+  expect(await samsa(`${tool} --remove --force`)).toMatchObject({ code: 0, stderr: '' })
+})
+
 test('an ACL can have a network as its host', async () => {
   const words = 'dave read --topic orders --deny --host 2001:db8::/32'
   await samsa(`acl create ${words}`)
@@ -424,6 +434,7 @@ test.each([
   ['alice', 'User:alice'],
   ['user:alice', 'User:alice'],
   ['Group:ops', 'Group:ops'],
+  ['group:ops', 'Group:ops'],
   ['CN=a:b', 'User:CN=a:b'],
 ])('the ACL principal %s is normalised to %s', (given, principal) => {
   expect(normalizePrincipal(given)).toBe(principal)

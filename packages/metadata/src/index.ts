@@ -125,6 +125,7 @@ export {
   KRAFT_VERSION,
   METADATA_VERSION,
   FAST_FAILOVER,
+  LOGIN_GROUPS,
   registeredFeatures,
   supportedFeatures,
   TRANSACTION_VERSION,

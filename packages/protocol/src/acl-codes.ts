@@ -44,3 +44,6 @@ export function aclCodeName<Name extends string>(
 ): Name | undefined {
   return (Object.keys(codes) as Name[]).find((name) => codes[name] === code)
 }
+
+/** Starts a principal that names a group of users, as in Redpanda and Confluent Platform. Apache Kafka has none. */
+export const ACL_GROUP_PREFIX = 'Group:'

@@ -127,8 +127,8 @@ const LEADERLESS_LOG_BYTES = 24 + LOG_END_BYTES
 const TRUNCATION_BYTES_MIN = 26
 
 /**
- * Tagged field in a ListOffsets, DescribeLogDirs, DescribeQuorum, DescribeShareGroupOffsets or ReadShareGroupStateSummary
- * request that says the client understands Samsa's tagged fields in the response.
+ * Tagged field in a ListOffsets, DescribeAcls, DescribeLogDirs, DescribeQuorum, DescribeShareGroupOffsets or
+ * ReadShareGroupStateSummary request that says the client understands Samsa's tagged fields in the response.
  */
 export const detailsRequestTag: SamsaTag<true> = samsaTag<true>(
   () => {},
@@ -326,6 +326,19 @@ export function decodeShareLogEpochs(fields: TaggedFields): Required<ShareLogEpo
   const earlierEpochs = logEpoch === undefined ? undefined : shareEarlierEpochsTag.decode(fields)
   return { logEpoch, earlierEpochs }
 }
+
+/** Tagged field in the principal of an Envelope: the user's groups. */
+export const principalGroupsTag: SamsaTag<readonly string[]> = samsaListTag<string>(
+  1,
+  (writer, group) => writer.compactString(group),
+  (reader) => reader.compactString(),
+)
+
+/** Tagged field at the top level of a DescribeAcls response: whether any listener in the cluster supplies groups. */
+export const loginGroupsTag: SamsaTag<boolean> = samsaTag<boolean>(
+  (writer, hasGroups) => writer.bool(hasGroups),
+  (reader) => reader.bool(),
+)
 
 /** Part of a problem in `logProblemsTag`. It tells a restore that the broker uploads nothing until a repair. */
 export const TIER_CONFLICT_TEXT = 'another copy of this cluster has used'

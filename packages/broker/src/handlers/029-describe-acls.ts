@@ -14,7 +14,9 @@ import {
   describeAclsResponseResource,
   type DescribeAclsResponseResource,
   describeAclsResponseResourceAcl,
+  detailsRequestTag,
   ErrorCode,
+  loginGroupsTag,
 } from '@samsa/protocol'
 import { admitInSlices } from '../handler-support/admit-in-slices.ts'
 import { isMalformedAclFilter } from '../handler-support/acl-requests.ts'
@@ -69,6 +71,10 @@ export const describeAclsHandler: SharedHandler<DescribeAclsRequest, DescribeAcl
         )
     }
     const resources = [...byPattern.values()]
-    return respondWith(describeAclsResponse({ errorMessage: '', resources }))
+    const wantsDetails = detailsRequestTag.decode(filter.unknownTaggedFields) === true
+    const unknownTaggedFields = wantsDetails
+      ? loginGroupsTag.encode(authorizer.hasLoginGroups)
+      : null
+    return respondWith(describeAclsResponse({ errorMessage: '', resources, unknownTaggedFields }))
   }),
 }

@@ -1,7 +1,13 @@
-import { type Address, type Uuid } from '@samsa/base'
+import { type Address, LogThrottle, type Uuid } from '@samsa/base'
 import { failoverTimesOf, TIERING_KEY } from '@samsa/config'
 import type { LogDirectory, LogManager } from '@samsa/log'
-import { createDial, FAST_FAILOVER, LONG_STALL_MS, UNCOMMITTED_ACKS } from '@samsa/metadata'
+import {
+  createDial,
+  FAST_FAILOVER,
+  LOGIN_GROUPS,
+  LONG_STALL_MS,
+  UNCOMMITTED_ACKS,
+} from '@samsa/metadata'
 import type { DegradedBroker } from '@samsa/protocol'
 import { LeaderlessReplicas, type ReplicaManager } from '@samsa/replica'
 import type { WatchedNode } from '../metrics/watched-node.ts'
@@ -36,6 +42,9 @@ export interface BrokerPartOptions {
 const FORWARDING_MS_MAX = 30_000
 /** Timeout for AlterPartition requests. After a timeout, a new request is built from the partitions' current state. */
 const PARTITIONS_MS_MAX = 5000
+const REJECTION_LOG_INTERVAL_MS = 60_000
+const PRINCIPAL_REJECTED =
+  'the active controller rejected a forwarded request with PRINCIPAL_DESERIALIZATION_FAILURE. If a deny ACL for a group applies to the user, the controller must know groups, which Apache Kafka and Samsa 0.3.0 do not: upgrade the controllers'
 
 /** The broker role of a node: its logs, its client-facing services, and its registration with the controller. */
 export class BrokerPart {
@@ -102,7 +111,7 @@ export class BrokerPart {
       tiering: this.#tiering,
       brokerEpoch: () => this.#lifecycle.brokerEpoch,
       isStarting: () => watched.stage !== 'serving' && watched.stage !== 'stopping',
-      toController: this.#options.openChannel(FORWARDING_MS_MAX),
+      toController: this.#openForwardingChannel(),
       partitionsToController: this.#options.openChannel(PARTITIONS_MS_MAX),
     })
     this.#serving = serving
@@ -140,6 +149,16 @@ export class BrokerPart {
     await serving.replicas.whenSettled()
     this.#tiering?.start(serving.replicas, this.addresses)
     this.#checkReach()
+  }
+
+  #openForwardingChannel(): LeaderChannel {
+    const { doors, loggers } = this.#parts
+    const channel = this.#options.openChannel(FORWARDING_MS_MAX)
+    const throttle = new LogThrottle(doors.clock, REJECTION_LOG_INTERVAL_MS)
+    channel.onPrincipalRejected = () => {
+      if (throttle.take()) loggers.get('kafka.server').log('warn', PRINCIPAL_REJECTED)
+    }
+    return channel
   }
 
   async #listen({ listeners }: BrokerServing): Promise<void> {
@@ -219,6 +238,7 @@ export class BrokerPart {
     const failover = failoverTimesOf(nodeConfig)
     const listFeatures = (): string[] => [
       ...(nodeConfig.flag(TIERING_KEY) ? [TIERING_FEATURE] : []),
+      ...(this.#parts.dynamicListeners.suppliesGroups() ? [LOGIN_GROUPS] : []),
       ...(failover.isFast ? [FAST_FAILOVER] : []),
       ...(this.#lease?.isDeclared === true ? [UNCOMMITTED_ACKS] : []),
     ]

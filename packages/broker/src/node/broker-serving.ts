@@ -300,13 +300,13 @@ export class BrokerServing {
 
   #createListeners(): Listeners {
     const parts = this.#parts
-    const { intercept, metadata, nodeConfig, quotas, requests } = parts
+    const { intercept, metadata, quotas, requests } = parts
     const { config } = parts.dynamicListeners
     const omitted = this.#telemetry.isEnabled ? [] : telemetryHandlers
     const handlers = brokerHandlers.filter((handler) => !omitted.includes(handler))
     const { apiVersions, table } = servedBy(handlers, parts)
     const services = { ...this.#services(), apiVersions }
-    const forwarder = new EnvelopeForwarder(nodeConfig, metadata.raft, this.#options.toController)
+    const forwarder = new EnvelopeForwarder(services, metadata.raft, this.#options.toController)
     const dispatcher = new Dispatcher(table, services, {
       metrics: requests,
       clients: parts.diagnostics.clients,

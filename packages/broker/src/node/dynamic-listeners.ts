@@ -16,6 +16,8 @@ import { NodeSecurity, type NodeSecurityOptions } from './node-security.ts'
 
 export interface DynamicListenersOptions extends Omit<NodeSecurityOptions, 'listener'> {
   readonly image: () => MetadataImage
+  /** The TLS and SASL setup of the static listeners. */
+  readonly security: Pick<NodeSecurity, 'sasl'>
   /** The sources of the TLS and SASL metrics, which follow the listeners. */
   readonly watched: { certificates: readonly ListenerCertificates[]; logins: readonly LoginTally[] }
 }
@@ -51,6 +53,8 @@ export class DynamicListeners implements MetadataPublisher {
   #current: StaticConfig
   #broker: ListeningBroker | undefined = undefined
   #isRegistered = true
+  /** The broker's registration says whether it supplies groups, so a change needs a new one. */
+  #suppliedGroups: boolean
   #updating: Promise<void> = Promise.resolve()
   #timer: Timer | undefined = undefined
 
@@ -59,11 +63,20 @@ export class DynamicListeners implements MetadataPublisher {
     this.#logger = options.loggers.get('kafka.network')
     this.#throttle = new LogThrottle(options.doors.clock, LOG_INTERVAL_MS)
     this.#current = options.config.startup
+    this.#suppliedGroups = this.suppliesGroups()
   }
 
   /** The static configuration, with the listeners that the node has now. */
   get config(): StaticConfig {
     return this.#current
+  }
+
+  /** Whether a login at one of the node's listeners, static or dynamic, yields the user's groups. */
+  suppliesGroups(): boolean {
+    return this.#current.listeners.some(
+      ({ name }) =>
+        (this.#added.get(name) ?? this.#options.security).sasl?.suppliesGroups(name) === true,
+    )
   }
 
   /** Drops the static listeners that the dynamic config removes or changes. Call before the broker binds its ports. */
@@ -201,6 +214,8 @@ export class DynamicListeners implements MetadataPublisher {
       const wanted = this.#wanted() ?? this.#current.listeners
       await this.#closeUnwanted(broker, wanted)
       const areAllOpen = await this.#openMissing(broker, wanted, layers)
+      if (this.#suppliedGroups !== this.suppliesGroups()) this.#isRegistered = false
+      this.#suppliedGroups = this.suppliesGroups()
       if (!this.#isRegistered) this.#register(broker)
       if (!areAllOpen) this.#retryLater()
     })

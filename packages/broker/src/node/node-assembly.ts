@@ -239,7 +239,10 @@ export class NodeAssembly implements RunningNode {
     throwIfAborted()
     metadata.reader.subscribe(this.#config)
     metadata.reader.subscribe(parts.quotas)
-    metadata.reader.subscribe(aclPublisher(this.#authorizer, this.#loggers.get('kafka.server')))
+    const suppliesGroups = (): boolean => parts.dynamicListeners.suppliesGroups()
+    metadata.reader.subscribe(
+      aclPublisher(this.#authorizer, suppliesGroups, this.#loggers.get('kafka.server')),
+    )
     const incarnationId = doors.random.uuid()
     if (config.isController) this.#registerController(parts, controller, incarnationId)
     if (config.isBroker) {
@@ -334,6 +337,7 @@ export class NodeAssembly implements RunningNode {
       loggers: this.#loggers,
       credentials: image,
       image,
+      security: this.#security,
       watched: this.#watched,
     })
     return {

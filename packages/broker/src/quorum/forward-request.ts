@@ -1,13 +1,23 @@
 import { Completion } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
 import type { ControllerChannel } from '@samsa/metadata'
-import { type ConnectionInfo, readResponse, type RequestContext } from '@samsa/network'
+import {
+  type Authorizer,
+  type ConnectionInfo,
+  readResponse,
+  type RequestContext,
+} from '@samsa/network'
 import { type Api, DecodeError, envelopeApi, envelopeRequest, Writer } from '@samsa/protocol'
 import { hostBytes } from '../security/host-bytes.ts'
 import { principalBytes } from '../security/principal-format.ts'
 
 /** Upper bound on an Envelope's overhead: header, lengths and client address. */
 const ENVELOPE_BYTES = 128
+
+export interface ForwardingServices {
+  readonly config: Pick<NodeConfig, 'number'>
+  readonly authorizer: Pick<Authorizer, 'hasGroupDeny'>
+}
 
 /**
  * Forwards a copy of a request frame to the controller with the client's identity (KIP-590). Resolves with
@@ -16,10 +26,11 @@ const ENVELOPE_BYTES = 128
 export function sendInEnvelope(
   channel: ControllerChannel,
   frame: Uint8Array,
-  { principal, remote }: ConnectionInfo,
-  config: Pick<NodeConfig, 'number'>,
+  connection: ConnectionInfo,
+  { authorizer, config }: ForwardingServices,
 ): Completion<Uint8Array | undefined> {
-  const requestPrincipal = principalBytes(principal)
+  const { principal, remote } = connection
+  const requestPrincipal = principalBytes(principal, authorizer.hasGroupDeny(connection))
   // Do not send an oversized Envelope. On every retry, the controller would close the connection, which carries all
   // clients' forwarded requests.
   const sizeBytes = frame.length + requestPrincipal.length + ENVELOPE_BYTES
@@ -37,12 +48,7 @@ export function sendInEnvelope(
 /** Sends a request built by this broker in an Envelope on a client's behalf, so the client's ACLs and quotas apply. */
 export function sendForClient<Request, Response>(
   channel: ControllerChannel,
-  {
-    clientId,
-    connection,
-    correlationId,
-    services,
-  }: RequestContext<{ readonly config: NodeConfig }>,
+  { clientId, connection, correlationId, services }: RequestContext<ForwardingServices>,
   api: Api<Request, Response>,
   version: number,
   request: Request,
@@ -54,7 +60,7 @@ export function sendForClient<Request, Response>(
   writer.nullableString(clientId)
   if (api.requestHeaderVersion(version) === 2) writer.onlyUnknownTags(null)
   api.request.encode(writer, request, version)
-  return sendInEnvelope(channel, writer.finishBytes(), connection, services.config).map(
+  return sendInEnvelope(channel, writer.finishBytes(), connection, services).map(
     (responseBytes) => {
       try {
         return responseBytes && readResponse(api, version, responseBytes)

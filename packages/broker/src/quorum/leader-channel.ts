@@ -46,6 +46,8 @@ export class LeaderChannel implements ControllerChannel {
   #isClosed = false
   /** Called when the connection to the active controller closes, unless this channel closed it. */
   onDisconnected: () => void
+  /** Called when the active controller cannot read the principal of an Envelope. */
+  onPrincipalRejected: () => void = () => {}
 
   constructor(options: LeaderChannelOptions) {
     this.#options = options
@@ -84,7 +86,9 @@ export class LeaderChannel implements ControllerChannel {
       const response = isLocal
         ? await local.send(api, request).toPromise()
         : await this.#sendToLeader(api, request, untilMs)
-      if (response !== undefined && !isNotControllerError(response)) return response
+      const errorCode = (response as { readonly errorCode?: number } | undefined)?.errorCode
+      if (errorCode === ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE) this.onPrincipalRejected()
+      if (response !== undefined && errorCode !== ErrorCode.NOT_CONTROLLER) return response
       const leftMs = untilMs - clock.monotonicMs()
       if (leftMs <= 0) return undefined
       await this.#pause(Math.min(RETRY_MS, leftMs))
@@ -183,7 +187,3 @@ export class LeaderChannel implements ControllerChannel {
 
 const isSame = (one: Address, other: Address): boolean =>
   one.host === other.host && one.port === other.port
-
-function isNotControllerError(response: unknown): boolean {
-  return (response as { readonly errorCode?: number }).errorCode === ErrorCode.NOT_CONTROLLER
-}

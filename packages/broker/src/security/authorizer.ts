@@ -16,6 +16,8 @@ export const transactionalIdResource = (name: string): Resource => ({
 export const allowEverything: Authorizer = {
   isEnabled: false,
   isReady: true,
+  hasLoginGroups: false,
+  hasGroupDeny: () => false,
   rightsOf: () => undefined,
   allows: () => true,
   allowsAny: () => true,

@@ -3,6 +3,7 @@ import {
   DecodeError,
   defaultPrincipalData,
   defaultPrincipalDataSchema,
+  principalGroupsTag,
   Reader,
   Writer,
 } from '@samsa/protocol'
@@ -16,15 +17,27 @@ export function principalOfText(text: string): Principal {
 }
 
 const VERSION = 0
+/**
+ * The same layout under a version that Apache Kafka and Samsa 0.3.0 reject. With version 0 they skip the groups, and
+ * with them any deny ACL for a group.
+ */
+const GROUP_DENY_VERSION = 10_000
 
-/** Serializes a principal like Kafka's default principal builder: a version, then the principal data. */
-export function principalBytes({ type, name, isTokenAuthenticated }: Principal): Uint8Array {
+/**
+ * Serializes a principal like Kafka's default principal builder: a version, then the principal data. With
+ * `hasGroupDeny`, only a controller that knows groups accepts the result.
+ */
+export function principalBytes(
+  { type, name, groups = [], isTokenAuthenticated }: Principal,
+  hasGroupDeny = false,
+): Uint8Array {
   const writer = new Writer()
-  writer.int16(VERSION)
+  writer.int16(hasGroupDeny ? GROUP_DENY_VERSION : VERSION)
   const data = defaultPrincipalData({
     type,
     name,
     tokenAuthenticated: isTokenAuthenticated === true,
+    unknownTaggedFields: groups.length === 0 ? null : principalGroupsTag.encode(groups),
   })
   defaultPrincipalDataSchema.codec.encode(writer, data, VERSION)
   return writer.finishBytes()
@@ -36,12 +49,11 @@ export function principalOf(bytes: Uint8Array | null): Principal | undefined {
   try {
     const reader = new Reader(bytes)
     const version = reader.int16()
-    if (version !== VERSION) return undefined
-    const { type, name, tokenAuthenticated } = defaultPrincipalDataSchema.codec.decode(
-      reader,
-      version,
-    )
-    return { type, name, isTokenAuthenticated: tokenAuthenticated }
+    if (version !== VERSION && version !== GROUP_DENY_VERSION) return undefined
+    const data = defaultPrincipalDataSchema.codec.decode(reader, VERSION)
+    const { type, name, tokenAuthenticated, unknownTaggedFields } = data
+    const groups = principalGroupsTag.decode(unknownTaggedFields)
+    return { type, name, groups, isTokenAuthenticated: tokenAuthenticated }
   } catch (error) {
     if (error instanceof DecodeError) return undefined
     throw error

@@ -28,6 +28,7 @@ function setUp(): {
     topics: { deleted: [] },
   } as unknown as MetadataDelta
   const listeners = new DynamicListeners({
+    security: { sasl: undefined },
     config,
     doors: createNodeDoors(),
     loggers: new NamedLoggers(logger, loggerNames),

@@ -72,10 +72,11 @@ const operationsOn = {
 type ResourceType = keyof typeof operationsOn
 
 /**
- * Normalises `alice` and `user:alice` to `User:alice`. A certificate subject such as `CN=a:b` also gets the `User:`
- * prefix.
+ * Normalises `alice` and `user:alice` to `User:alice`, and `group:ops` to `Group:ops`. A certificate subject such as
+ * `CN=a:b` also gets the `User:` prefix.
  */
 export function normalizePrincipal(given: string): string {
+  if (given.startsWith('group:')) return given.replace('group:', 'Group:')
   return /^[A-Z][A-Za-z]*:/.test(given) ? given : `User:${given.replace(/^user:/, '')}`
 }
 

@@ -2,6 +2,7 @@ import { escapeUnprintable } from '@samsa/base'
 import type { Acl } from '@samsa/client'
 import { aclOptions, buildAcls, ensureMatchable, normalizePrincipal } from '../admin/acl-options.ts'
 import { Failures } from '../admin/failures.ts'
+import { warnAboutGroupAcls } from '../admin/warn-about-group-acls.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -24,7 +25,7 @@ const json = list(
 )
 
 const words = {
-  principal: word('USER', "the principal: alice, User:alice, or '*' for all users"),
+  principal: word('USER', "the principal: alice, User:alice, Group:analysts, or '*' for all users"),
   operations: word(
     'OPERATIONS',
     'comma-separated operations: read, write, describe, create, delete, alter, all, …',
@@ -63,7 +64,12 @@ export const aclCreateCommand: Command = command({
   async run({ words: { principal, operations }, options: given, terminal }) {
     const acls = buildAcls(principal, operations, given)
     for (const acl of acls) ensureMatchable(acl)
-    const outcomes = await withAdmin(terminal, given, (admin) => admin.createAcls(acls))
+    const outcomes = await withAdmin(terminal, given, async (admin) => {
+      const results = await admin.createAcls(acls)
+      const stored = acls.filter((_, at) => results[at]!.ok)
+      await warnAboutGroupAcls(admin, stored, (line) => terminal.printMessage(line))
+      return results
+    })
     const failures = new Failures()
     const created = acls.filter(
       (acl, at) => failures.take(`cannot create "${aclText(acl)}"`, outcomes[at]!) !== undefined,

@@ -16,7 +16,9 @@ import {
   deleteAclsRequestFilter,
   type DeleteAclsResponseFilterResultMatchingAcl,
   describeAclsApi,
+  detailsRequestTag,
   ErrorCode,
+  loginGroupsTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
@@ -67,6 +69,30 @@ export async function describeAcls(cluster: Cluster, filter: AclFilter): Promise
   }
   const [outcome] = await sendToBrokers(cluster, batchOperation, [filter])
   return valueOf(outcome!)
+}
+
+/** Whether any listener supplies the groups that `Group:` ACLs match. Undefined if the broker does not say. */
+export async function hasLoginGroups(cluster: Cluster): Promise<boolean | undefined> {
+  // No ACL has an empty principal, so the response is small.
+  const filter = {
+    ...wireFilter({ principal: '' }),
+    unknownTaggedFields: detailsRequestTag.encode(true),
+  }
+  const batchOperation: BatchOperation<null, boolean | undefined> = {
+    what: 'DescribeAcls',
+    locate: atAnyBroker(cluster),
+    send: async (connection) => {
+      // Tagged fields need version 2.
+      if (connection.versionOf(describeAclsApi) < 2) return [success(undefined)]
+      const response = await connection.call(describeAclsApi, filter)
+      return [
+        toOutcome('DescribeAcls', response, () =>
+          loginGroupsTag.decode(response.unknownTaggedFields),
+        ),
+      ]
+    },
+  }
+  return valueOf((await sendToBrokers(cluster, batchOperation, [null]))[0]!)
 }
 
 /** The `metadata.version` from which an ACL's host may be a network (KIP-1276). */

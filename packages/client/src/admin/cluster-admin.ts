@@ -2,7 +2,14 @@ import type { Address, TopicPartition } from '@samsa/base'
 import type { ReplicaLogEnd } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/options.ts'
-import { type Acl, type AclFilter, createAcls, deleteAcls, describeAcls } from './acls.ts'
+import {
+  type Acl,
+  type AclFilter,
+  createAcls,
+  deleteAcls,
+  describeAcls,
+  hasLoginGroups,
+} from './acls.ts'
 import { describeClusterOperations, describeTopicOperations } from './authorized-operations.ts'
 import {
   type ElectionResult,
@@ -34,6 +41,7 @@ import {
   type ConfigResource,
   describeConfigs,
   listConfigResources,
+  type ChangeOptions,
 } from './configs.ts'
 import {
   createDelegationToken,
@@ -74,7 +82,6 @@ import {
   type ScramChange,
   type ScramCredentialInfo,
 } from './scram-users.ts'
-import type { ChangeOptions } from './topic-changes.ts'
 import { addRaftVoter, type NewVoter, removeRaftVoter, type VoterKey } from './voters.ts'
 
 /** The part of `Admin` for the cluster itself: its connections, configs, access control, nodes and replicas. */
@@ -143,6 +150,11 @@ export abstract class ClusterAdmin {
   /** Returns one broker's view of the ACLs. A change takes a moment to reach all brokers. */
   describeAcls(filter: AclFilter = {}): Promise<readonly Acl[]> {
     return describeAcls(this.cluster, filter)
+  }
+
+  /** Whether any listener supplies the groups that `Group:` ACLs match. Undefined if the broker does not say. */
+  hasLoginGroups(): Promise<boolean | undefined> {
+    return hasLoginGroups(this.cluster)
   }
 
   /** Creating an ACL that already exists succeeds. Outcomes are in input order. */

@@ -2,6 +2,8 @@
 export interface Principal {
   readonly type: string
   readonly name: string
+  /** The user's groups, if the login supplied them. `Group:NAME` ACLs match them. */
+  readonly groups?: readonly string[] | undefined
   /** Whether the client authenticated with a delegation token, in which case it may not request tokens. */
   readonly isTokenAuthenticated?: boolean
 }

@@ -26,6 +26,10 @@ export interface Authorizer {
   readonly isEnabled: boolean
   /** False until the ACLs are loaded. Until then only super users are allowed. */
   readonly isReady: boolean
+  /** Whether any listener in the cluster supplies the groups of its users. */
+  readonly hasLoginGroups: boolean
+  /** Whether a deny ACL for a group, on any resource, applies to the connection's principal. */
+  hasGroupDeny(connection: ConnectionInfo): boolean
   /** Returns an opaque value that stays the same as long as the connection's permissions do not change. */
   rightsOf(connection: ConnectionInfo): unknown
   allows(

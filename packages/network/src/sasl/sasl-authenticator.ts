@@ -210,7 +210,7 @@ class SaslAuthenticator implements Authenticator {
   }
 
   #complete(round: Round, identity: SaslIdentity, message: Uint8Array): void {
-    const { expiresAtMs = Infinity, isTokenAuthenticated = false, name } = identity
+    const { expiresAtMs = Infinity, groups, isTokenAuthenticated = false, name } = identity
     const { mechanism, sessionMsMax } = round.exchange
     const { clock } = this.#host
     const connection = this.#connection
@@ -232,7 +232,7 @@ class SaslAuthenticator implements Authenticator {
     this.#timer?.cancel()
     this.#exchange = undefined
     this.#session = { mechanism, endsAtMs: nowMs + lifetimeMs }
-    connection.principal = { type: 'User', name, isTokenAuthenticated }
+    connection.principal = { type: 'User', name, groups, isTokenAuthenticated }
     connection.limitFrames(Infinity)
     this.#sendToken(round, message, Number.isSafeInteger(lifetimeMs) ? lifetimeMs : 0)
   }

@@ -12,6 +12,7 @@ import {
 } from './mechanism-config.ts'
 import { oauthServer } from './oauth/oauth-server.ts'
 import { readValidator } from './oauth/read-validator.ts'
+import { readGroupsClaim } from './oauth/token-groups.ts'
 import { plainServer } from './plain.ts'
 import type { SaslEnvironment } from './sasl-environment.ts'
 import type { SaslServer } from './sasl-server.ts'
@@ -28,6 +29,8 @@ export interface EnabledMechanism {
   readonly name: MechanismName
   /** Time after which a SASL client must re-authenticate (`connections.max.reauth.ms`); 0 or less for no limit. */
   readonly sessionMsMax: number
+  /** Whether a login yields the user's groups. */
+  readonly suppliesGroups: boolean
   /** Returns a factory that creates the server side of each SASL exchange. */
   readonly serve: (environment: SaslServerEnvironment) => () => SaslServer
 }
@@ -45,10 +48,12 @@ export function readEnabledMechanisms(
   const names = new Set(given.map((name) => mechanismNamed(name, listener.nameOf(key))))
   return [...names].map((name) => {
     const properties = mechanismProperties(listener, name)
+    const config = readMechanismConfig(name, properties, readSection)
     return {
       name,
       sessionMsMax: numberOf(properties, 'connections.max.reauth.ms', 0),
-      serve: servingOf(readMechanismConfig(name, properties, readSection)),
+      suppliesGroups: name === 'OAUTHBEARER' && readGroupsClaim(config.jaas) !== undefined,
+      serve: servingOf(config),
     }
   })
 }

@@ -1,6 +1,8 @@
 /** The identity of an authenticated client. */
 export interface SaslIdentity {
   readonly name: string
+  /** The user's groups, if the listener supplies them. */
+  readonly groups?: readonly string[]
   readonly isTokenAuthenticated?: boolean
   /** Wall-clock time at which the client's credential expires, if it does. */
   readonly expiresAtMs?: number | undefined

@@ -39,6 +39,7 @@ const PROBE_NAME = 'hardcode'
 export class StandardAuthorizer implements Authorizer {
   readonly isEnabled = true
   isReady = false
+  hasLoginGroups = false
   /** Counts of authorization decisions since the node started. */
   allowedCount = 0
   deniedCount = 0
@@ -59,21 +60,36 @@ export class StandardAuthorizer implements Authorizer {
     return this.#index.size
   }
 
+  get groupAclCount(): number {
+    return this.#index.groupAclCount
+  }
+
   /**
    * Loads the ACLs. Call only after the node has caught up with the quorum, because an older image may lack a deny
    * ACL.
    */
-  follow(acls: MetadataImage['acls']): void {
-    if (this.#index.follow(acls)) this.#rights = new WeakMap()
+  follow(acls: MetadataImage['acls'], hasLoginGroups = false): void {
+    if (this.#index.follow(acls) || hasLoginGroups !== this.hasLoginGroups)
+      this.#rights = new WeakMap()
+    this.hasLoginGroups = hasLoginGroups
     this.isReady = true
   }
 
   rightsOf(connection: ConnectionInfo): ClientRights {
     const known = this.#rights.get(connection)
     if (known?.principal === connection.principal) return known
-    const rights = new ClientRights(connection, this.#index, this.#settings.superUsers)
+    const rights = new ClientRights(
+      connection,
+      this.#index,
+      this.#settings.superUsers,
+      this.hasLoginGroups,
+    )
     this.#rights.set(connection, rights)
     return rights
+  }
+
+  hasGroupDeny(connection: ConnectionInfo): boolean {
+    return this.rightsOf(connection).hasGroupDeny
   }
 
   allows(

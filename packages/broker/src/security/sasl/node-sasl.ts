@@ -32,6 +32,8 @@ export interface NodeSaslOptions extends SaslEnvironment {
 interface Mechanisms {
   readonly offers: ReadonlyMap<string, ReadonlyMap<string, SaslOffer>>
   readonly logins: ReadonlyMap<string, SaslLogin>
+  /** The listeners at which a login yields the user's groups. */
+  readonly withGroups: ReadonlySet<string>
   /** Ends the background fetching of OAuth keys for these mechanisms. */
   readonly stop: () => void
 }
@@ -93,6 +95,10 @@ export class NodeSasl {
     }
   }
 
+  suppliesGroups(listenerName: string): boolean {
+    return this.#current().withGroups.has(listenerName)
+  }
+
   /** The login for connecting to the named listener on other nodes; undefined if it does not use SASL. */
   loginAt(name: string): SaslLogin | undefined {
     if (!this.#built.logins.has(name)) return undefined
@@ -101,7 +107,7 @@ export class NodeSasl {
       get mechanism() {
         return current().mechanism
       },
-      begin: () => current().begin(),
+      begin: (host) => current().begin(host),
     }
   }
 
@@ -181,7 +187,9 @@ export class NodeSasl {
     const environment = { ...this.#environment, signal }
     const { listeners, logins } = readSaslConfig(config.startup, layers, jaasFile)
     const offers = new Map<string, Map<string, SaslOffer>>()
+    const withGroups = new Set<string>()
     for (const [listenerName, enabled] of listeners) {
+      if (enabled.some(({ suppliesGroups }) => suppliesGroups)) withGroups.add(listenerName)
       const offered = enabled.map(
         ({ name, serve, sessionMsMax }) =>
           [name, { sessionMsMax, begin: serve(environment) }] as const,
@@ -190,6 +198,7 @@ export class NodeSasl {
     }
     return {
       offers,
+      withGroups,
       logins: new Map([...logins].map(([name, login]) => [name, this.#loginOf(login)])),
     }
   }

@@ -7,6 +7,8 @@ import type { Authorizer } from '@samsa/network'
 export const denyEverything: Authorizer = {
   isEnabled: true,
   isReady: true,
+  hasLoginGroups: false,
+  hasGroupDeny: () => false,
   rightsOf: () => ({}),
   allows: () => false,
   allowsAny: () => false,

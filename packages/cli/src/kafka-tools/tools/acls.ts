@@ -1,6 +1,7 @@
 import { BrokerError } from '@samsa/base'
 import { type Acl, type Admin, deniesNetwork, valueOf } from '@samsa/client'
 import { CommandError } from '../../frame/command-error.ts'
+import { warnAboutGroupAcls } from '../../admin/warn-about-group-acls.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import {
@@ -158,7 +159,7 @@ async function listAcls({ args, print }: ToolContext, admin: Admin): Promise<voi
   }
 }
 
-async function addAcls({ args, print }: ToolContext, admin: Admin): Promise<void> {
+async function addAcls({ args, print, warn }: ToolContext, admin: Admin): Promise<void> {
   const patternType = parsePatternType(args)
   if (patternType === undefined || patternType === 'match') {
     throw new UsageError(
@@ -198,6 +199,11 @@ async function addAcls({ args, print }: ToolContext, admin: Admin): Promise<void
     for (const outcome of await admin.createAcls(acls)) valueOf(outcome)
     await waitUntilVisible(async () => (await findMissing()).length === 0)
   }
+  await warnAboutGroupAcls(
+    admin,
+    wanted.flatMap(({ entries }) => entries),
+    warn,
+  )
 }
 
 async function removeAcls(context: ToolContext, admin: Admin): Promise<void> {

@@ -28,6 +28,12 @@ export function parseClaimPath(text: string): string[] | undefined {
   return text.replaceAll(STEP, '') === '' ? stepsOf(text) : undefined
 }
 
+/** Parses a JSONPath to one claim, such as `$.a.b` or `$['a']['b'][*]`. Undefined if it has any other syntax. */
+export function parseJsonPath(text: string): string[] | undefined {
+  const path = text.replace(/^[$@]/, '').replace(/(\.?\[\*\]|\.\*)$/, '')
+  return path !== '' && path.replaceAll(STEP, '') === '' ? stepsOf(path) : undefined
+}
+
 function stepsOf(path: string): string[] {
   return [...path.matchAll(STEP)].map(([, quoted, bare]) => (quoted ?? bare)!)
 }

@@ -19,6 +19,9 @@ const TEXTS = [
   // Used for tokens in which the claim with the user name is missing or empty.
   'fallback.username.claim',
   'fallback.username.prefix',
+  // The claim with the user's groups, and their separator if it is one string. `readGroupsClaim` reads both.
+  'groups.claim',
+  'groups.claim.delimiter',
   // A file with a JWT to send when fetching the signing keys.
   'jwks.bearer.token.location',
   // All tokens are rejected once the last successful fetch of the signing keys is this old.

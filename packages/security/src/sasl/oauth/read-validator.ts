@@ -20,6 +20,7 @@ import { invalidOption, readOwnOptions } from './own-options.ts'
 import { ProviderKeys } from './provider-keys.ts'
 import { JWKS_URL_KEY, oauthAccess, providerAt, readProviderUrl } from './provider.ts'
 import { type ClaimRules, type NameClaim, validateClaims } from './token-claims.ts'
+import { readGroupsClaim } from './token-groups.ts'
 
 type CreateValidator = (environment: SaslEnvironment, logger: Pick<Logger, 'log'>) => TokenValidator
 
@@ -55,6 +56,7 @@ function rulesOf({ jaas, properties }: MechanismConfig): ClaimRules {
   const text = (key: string): string | undefined => properties.get(key)?.trim() || undefined
   return {
     nameClaims: [{ path: [text('sasl.oauthbearer.sub.claim.name') ?? 'sub'], prefix: '' }],
+    groupsClaim: readGroupsClaim(jaas),
     skewMs: numberOf(properties, 'sasl.oauthbearer.clock.skew.seconds', 30) * 1000,
     issuer: text(ISSUER_KEY),
     audiences: text(AUDIENCE_KEY)?.split(/\s*,\s*/),

@@ -2,6 +2,7 @@ import { failure, type Result, success } from '@samsa/base'
 import type { SaslIdentity } from '../sasl-server.ts'
 import { claimAt, type ClaimCheck } from './claim-query.ts'
 import { type JsonObject, timeClaim } from './jwt.ts'
+import { findGroups, type GroupsClaim } from './token-groups.ts'
 
 /**
  * The identity in a valid OAuth token, or the reason for rejecting the token. The reason is logged but not sent to
@@ -20,6 +21,7 @@ export interface NameClaim {
 export interface ClaimRules {
   /** The first of these claims that the token has gives the user name. */
   readonly nameClaims: readonly NameClaim[]
+  readonly groupsClaim?: GroupsClaim | undefined
   readonly skewMs: number
   /** If true, the clock skew does not extend a token's lifetime. */
   readonly hasExactExpiry?: boolean | undefined
@@ -72,7 +74,10 @@ export function validateClaims(
   const scopes = listed(rules.scopeClaim)
   if (!rules.requiredScopes.every((scope) => scopes.includes(scope)))
     return failure('the token lacks a required scope')
-  return success({ name, expiresAtMs: endMs > nowMs ? endMs : endMs + skewMs })
+  const identity = { name, expiresAtMs: endMs > nowMs ? endMs : endMs + skewMs }
+  if (rules.groupsClaim === undefined) return success(identity)
+  const groups = findGroups(claims, rules.groupsClaim)
+  return groups.ok ? success({ ...identity, groups: groups.value }) : groups
 }
 
 /**
