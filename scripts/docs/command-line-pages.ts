@@ -28,7 +28,7 @@ const groups: readonly (readonly [page: string, title: string, firstWords: reado
   [
     'cluster',
     'Nodes and clusters',
-    ['status', 'debug', 'cluster', 'broker', 'controller', 'container'],
+    ['status', 'debug', 'cluster', 'migrate', 'broker', 'controller', 'container'],
   ],
   ['partitions', 'Partitions and balancing', ['partition', 'balance']],
   ['storage', 'Storage', ['storage', 'dump', 'log', 'tier', 'backup']],

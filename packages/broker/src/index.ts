@@ -8,6 +8,7 @@ export {
   describedKeys,
   fastRebalanceProperties,
   findBrokerKey,
+  findUnsupportedConfigs,
   type KeyDescription,
   type KeyScope,
   listenerOnlyKeys,

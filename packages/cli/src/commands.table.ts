@@ -390,6 +390,12 @@ export const commands: readonly CommandEntry[] = [
     module: './commands/cluster-levels.ts',
   },
   {
+    words: ['migrate', 'check'],
+    summary: 'show how a running Kafka cluster can move to Samsa',
+    script: 'tier',
+    module: './commands/migrate-check.ts',
+  },
+  {
     words: ['broker', 'start'],
     summary: 'run a node from a properties file',
     elsewhere: ['start', 'server'],

@@ -78,6 +78,7 @@ export {
 export { valueOrDefault } from './static/read-values.ts'
 export { selectsByRack } from './static/replica-selector.ts'
 export { type ConfigReport, reportConfig, type ReportedValue } from './static/report-config.ts'
+export { findUnsupportedConfigs } from './static/running-broker.ts'
 export { securityProtocolCode } from './static/security-protocol.ts'
 export { advertisedAddress, type Endpoint, type StaticConfig } from './static/static-config.ts'
 export { type InitialController, parseInitialControllers } from './values/initial-controllers.ts'

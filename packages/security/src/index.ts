@@ -27,6 +27,7 @@ export {
   parseJaasValue,
 } from './sasl/jaas/parse-jaas.ts'
 export {
+  checkClasses,
   checkLoginModule,
   loginModules,
   type MechanismName,

@@ -4,6 +4,7 @@ import { failedWith } from '@samsa/client/checks'
 import { duration } from '../frame/duration.ts'
 import type { Option } from '../frame/option.ts'
 import { type JsonShape, nullable, number, object, string } from '../frame/shape.ts'
+import { quoteShellWord } from '../frame/text.ts'
 import { type Failures } from './failures.ts'
 
 /** The transaction states in which a transaction has begun but its commit or abort markers are not all written yet. */
@@ -56,9 +57,7 @@ export const hangingShape: JsonShape<HangingTransaction> = object('', {
  * shell, because it may contain any character.
  */
 export function formatFenceCommand(transactionalId: string): string {
-  const quoted = /^[\w.:@/-]+$/.test(transactionalId)
-    ? transactionalId
-    : `'${escapeUnprintable(transactionalId).replaceAll("'", String.raw`'\''`)}'`
+  const quoted = quoteShellWord(escapeUnprintable(transactionalId))
   return `samsa transaction abort ${transactionalId.startsWith('-') ? '-- ' : ''}${quoted}`
 }
 

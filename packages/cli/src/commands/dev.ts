@@ -17,6 +17,7 @@ import { areFormatted, formatNewDirectories, createDataDirectory } from '../node
 import { CommandError } from '../frame/command-error.ts'
 import { command, type Command } from '../frame/command.ts'
 import { flag, integer, port, text, texts } from '../frame/option.ts'
+import { quoteShellWord } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { DEFAULT_DIRECTORY, DevDirectory } from '../local/dev-directory.ts'
 import type { DevSecurity, SecurityArgs } from '../local/dev-security.ts'
@@ -382,7 +383,7 @@ function connectionOption(
   const path = security.commandConfig
   // cmd.exe supports only double quotes, and a Windows path cannot contain one.
   if (process.platform === 'win32') return `--command-config "${path}"`
-  return `--command-config ${/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`}`
+  return `--command-config ${quoteShellWord(path)}`
 }
 
 /**

@@ -28,15 +28,16 @@ export function authorizerSettingsOf({
   }
 }
 
+export function checkAuthorizerClass(className: string): ConfigError[] {
+  if (className === '' || className === STANDARD_AUTHORIZER) return []
+  const message = `${CLASS_KEY}=${className}: Samsa does not load Java classes. To use Kafka's ACLs, set it to ${STANDARD_AUTHORIZER}.`
+  return [new ConfigError('CONFIG_UNSUPPORTED', CLASS_KEY, message)]
+}
+
 export function checkAuthorizer(config: StaticConfig): ConfigError[] {
   const settings = authorizerSettingsOf(config)
   if (settings === undefined) return []
-  const errors: ConfigError[] = []
-  const className = config.parsed.get(CLASS_KEY)?.text
-  if (className !== STANDARD_AUTHORIZER) {
-    const message = `${CLASS_KEY}=${className}: Samsa does not load Java classes. To use Kafka's ACLs, set it to ${STANDARD_AUTHORIZER}.`
-    errors.push(new ConfigError('CONFIG_UNSUPPORTED', CLASS_KEY, message))
-  }
+  const errors = checkAuthorizerClass(config.parsed.get(CLASS_KEY)!.text)
   for (const user of settings.superUsers) {
     if (user.includes(':')) continue
     const message = `super.users contains "${user}", which is not a principal: write User:${user}, with semicolons between principals.`

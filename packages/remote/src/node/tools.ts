@@ -5,7 +5,12 @@ export {
   probeStore,
   withRetryGuard,
 } from '@samsa/object-store'
-export { readStoreConfig, storePropertiesOf } from '@samsa/object-store/config'
+export {
+  MANAGER_CLASS,
+  MANAGER_KEY,
+  readStoreConfig,
+  storePropertiesOf,
+} from '@samsa/object-store/config'
 export { checkStore, type CheckResult } from '../check/check-store.ts'
 export {
   listStoredTopics,

@@ -1,0 +1,176 @@
+/** Decides which ways to Samsa a cluster can take. It does no I/O. */
+import { formatCount, formatList, KAFKA_VERSION } from '@samsa/base'
+import { findUnsupportedConfigs } from '@samsa/broker'
+import { supportedFeatures } from '@samsa/broker/server'
+import { compareReleases } from '@samsa/client'
+import { MANAGER_CLASS, MANAGER_KEY } from '@samsa/remote/tools'
+import { quoteShellWord } from '../frame/text.ts'
+import type { SourceIdentity } from './identify-source.ts'
+import type { Source, SourceTopic } from './read-source.ts'
+
+/** The oldest release that is tested in one cluster with Samsa. */
+const MIXED_RELEASE_MIN = '4.3'
+/** A backup recognizes a recreated topic by its ID. */
+const TOPIC_IDS_RELEASE = '2.8'
+const BUILT_IN_ASSIGNOR = /^(uniform|range|org\.apache\.kafka\..*)$/
+const NAMES_MAX = 3
+
+export interface Way {
+  readonly name: 'node-by-node' | 'mirror' | 'backup'
+  /** What rules this way out until it is changed. */
+  readonly blockers: readonly string[]
+  /** What users must prepare for. */
+  readonly warnings: readonly string[]
+  /** Empty if the way is blocked. Words in capitals are for the user to replace. */
+  readonly commands: readonly string[]
+}
+
+/** How the suggested commands reach the source. */
+export interface SourceAccess {
+  readonly bootstrap: string
+  readonly configFile: string | undefined
+}
+
+type Cluster = Source & SourceIdentity
+
+/** Returns the ways in the order of how little applications notice them. */
+export function assessWays(cluster: Cluster, access: SourceAccess): readonly Way[] {
+  const connect = (brokersFlag: string, fileFlag: string): string =>
+    `${brokersFlag} ${quoteShellWord(access.bootstrap)}${access.configFile === undefined ? '' : ` ${fileFlag} ${quoteShellWord(access.configFile)}`}`
+  return [
+    assessNodeByNode(cluster),
+    assessMirror(cluster, connect('--from', '--from-config')),
+    assessBackup(cluster, connect('-b', '--command-config')),
+  ].map((way) => (way.blockers.length > 0 ? { ...way, commands: [] } : way))
+}
+
+/** Lists what the brokers are configured to do and Samsa cannot, whichever way the cluster takes. */
+export function listUnsupported({ brokers }: Pick<Source, 'brokers'>): readonly string[] {
+  const errors = brokers.flatMap(({ configs }) => (configs ? findUnsupportedConfigs(configs) : []))
+  return [...new Set(errors.map(({ message }) => message))]
+}
+
+function assessNodeByNode(cluster: Cluster): Way {
+  const name = 'node-by-node'
+  const obstacle = explainNoMixedCluster(cluster)
+  if (obstacle !== undefined) return { name, blockers: [obstacle], warnings: [], commands: [] }
+  const managers = listConfigValues(cluster, MANAGER_KEY)
+  const isTiered = listConfigValues(cluster, 'remote.log.storage.system.enable').includes('true')
+  const assignors = listConfigValues(cluster, 'group.consumer.assignors')
+    .flatMap((list) => list.split(','))
+    .filter((it) => !BUILT_IN_ASSIGNOR.test(it.trim()))
+  const fragile = cluster.topics.filter(
+    (it) => it.replicaCountMin <= Number(it.configs?.get('min.insync.replicas') ?? 1),
+  )
+  return {
+    name,
+    blockers: sentences(
+      compareReleases(cluster.release, MIXED_RELEASE_MIN) < 0 &&
+        `Upgrade all nodes to Apache Kafka ${MIXED_RELEASE_MIN} or ${KAFKA_VERSION} first.`,
+      ...listUnsupportedLevels(cluster),
+      listUnsupported(cluster).length > 0 &&
+        'A node does not start with the unsupported settings. Replace them first.',
+      isTiered &&
+        managers.some((it) => it !== MANAGER_CLASS) &&
+        `Samsa cannot read the tiered segments of ${managers.join(', ')}. Do not turn off tiering, which deletes them.`,
+      ...cluster.problems.map((it) => `Repair this before any node restarts: ${it}`),
+    ),
+    warnings: sentences(
+      fragile.length > 0 &&
+        `While a broker restarts, topics with no more replicas than min.insync.replicas reject writes: ${formatTopics(fragile)}.`,
+      assignors.length > 0 &&
+        `Groups that use the assignor ${assignors.join(' or ')} must switch to uniform or range.`,
+      isTiered && 'Set flush.messages=1 on the topic __remote_log_metadata.',
+    ),
+    commands: [
+      ...(isTiered ? ['samsa tier check STORE --records'] : []),
+      ...(cluster.isStrimzi
+        ? ['samsa operator render RESOURCES.yaml', 'samsa docs operator/strimzi']
+        : ['samsa config check SERVER.properties', 'samsa docs migrating']),
+    ],
+  }
+}
+
+function explainNoMixedCluster({ metadata, service }: Cluster): string | undefined {
+  if (service !== undefined) return `The nodes of ${service} cannot be replaced.`
+  if (metadata === 'zookeeper')
+    return `Samsa has no ZooKeeper mode. The cluster must first move to KRaft and to Apache Kafka ${MIXED_RELEASE_MIN}.`
+  return metadata === 'other'
+    ? 'The brokers report no KRaft quorum that Samsa could join.'
+    : undefined
+}
+
+function listUnsupportedLevels({ brokers }: Cluster): string[] {
+  return (brokers[0]?.versions.features ?? []).flatMap(({ name, level }) => {
+    const levelMax = supportedFeatures.find((it) => it.name === name)?.max ?? 0
+    return level > levelMax ? `Samsa does not support level ${level} of the feature ${name}.` : []
+  })
+}
+
+function assessMirror(cluster: Cluster, connection: string): Way {
+  const { aclCount, quotaCount, shareGroupIds, topics, userCount } = cluster
+  const appendTimed = topics.filter(
+    ({ configs }) => configs?.get('message.timestamp.type') === 'LogAppendTime',
+  )
+  const missing = sentences(
+    Boolean(userCount) && formatCount(userCount!, 'SCRAM user'),
+    Boolean(quotaCount) && formatCount(quotaCount!, 'quota'),
+    Boolean(aclCount) &&
+      `those of its ${formatCount(aclCount!, 'ACL')} that do not just allow reading a topic`,
+  )
+  return {
+    name: 'mirror',
+    blockers: listUnreadable(cluster),
+    warnings: sentences(
+      'Records get new offsets. Those of consumer groups are translated, but not those that applications store elsewhere.',
+      missing.length > 0 && `Create on the new cluster what is not copied: ${missing.join(', ')}.`,
+      shareGroupIds.length > 0 &&
+        `Share groups are not mirrored, so let them finish first: ${formatList(shareGroupIds, NAMES_MAX)}.`,
+      appendTimed.length > 0 &&
+        `Set message.timestamp.type=LogAppendTime on the new cluster only when producers move: ${formatTopics(appendTimed)}.`,
+    ),
+    commands: [
+      `samsa mirror ${connection} --to NEW`,
+      `samsa mirror status ${connection} --to NEW --check`,
+      'samsa docs mirroring#migrating-from-apache-kafka',
+    ],
+  }
+}
+
+function assessBackup(cluster: Cluster, connection: string): Way {
+  const { release, userCount } = cluster
+  return {
+    name: 'backup',
+    blockers: sentences(
+      compareReleases(release, TOPIC_IDS_RELEASE) < 0 &&
+        `Backups need the topic IDs of Apache Kafka ${TOPIC_IDS_RELEASE} or later.`,
+      ...listUnreadable(cluster),
+    ),
+    warnings: sentences(
+      'Records keep their offsets, but applications are down from the last backup until the restore has finished.',
+      Boolean(userCount) && `Create the ${formatCount(userCount!, 'SCRAM user')} again.`,
+    ),
+    commands: [
+      `samsa backup create STORE ${connection}`,
+      'samsa backup restore STORE -b NEW',
+      'samsa docs backups#moving-from-apache-kafka',
+    ],
+  }
+}
+
+function listUnreadable({ topics }: Cluster): string[] {
+  const denied = topics.filter((it) => !it.isInternal && (it.mayRead === false || !it.configs))
+  return sentences(
+    denied.length > 0 && `This user needs Read and DescribeConfigs on ${formatTopics(denied)}.`,
+  )
+}
+
+const listConfigValues = ({ brokers }: Cluster, key: string): string[] => [
+  ...new Set(brokers.flatMap(({ configs }) => configs?.get(key) ?? [])),
+]
+
+const formatTopics = (topics: readonly SourceTopic[]): string =>
+  formatList(topics, NAMES_MAX, ({ name }) => name)
+
+const sentences = (...all: readonly (string | false)[]): string[] =>
+  all.filter((it) => it !== false)

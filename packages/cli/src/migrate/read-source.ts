@@ -1,0 +1,138 @@
+/** Reads what decides how a cluster can move to Samsa. It sends no request that changes anything. */
+import { BrokerError, escapeUnprintable } from '@samsa/base'
+import {
+  type Admin,
+  type BrokerDescription,
+  type ClientError,
+  type ConfigEntry,
+  type NodeVersions,
+  type Outcome,
+} from '@samsa/client'
+import { failedWith, listProblems } from '@samsa/client/checks'
+import { fetchHealthReport } from '@samsa/client/health'
+
+const TOPIC_KEYS: readonly string[] = [
+  'message.timestamp.type',
+  'min.insync.replicas',
+  'remote.storage.enable',
+]
+const SET_SOURCES: readonly ConfigEntry['source'][] = [
+  'DYNAMIC_BROKER_CONFIG',
+  'DYNAMIC_DEFAULT_BROKER_CONFIG',
+  'STATIC_BROKER_CONFIG',
+]
+
+export interface SourceBroker extends BrokerDescription {
+  readonly versions: NodeVersions
+  /** The configs that are set and not secret. Undefined if the broker does not describe them. */
+  readonly configs: ReadonlyMap<string, string> | undefined
+}
+
+export interface SourceTopic {
+  readonly name: string
+  readonly isInternal: boolean
+  readonly partitionCount: number
+  readonly replicaCountMin: number
+  /** The values of `TOPIC_KEYS`. Undefined if the user may not describe them. */
+  readonly configs: ReadonlyMap<string, string> | undefined
+  /** Undefined before Kafka 2.3, which does not report a user's rights. */
+  readonly mayRead: boolean | undefined
+}
+
+/** A count or size that could not be read is undefined, and `unchecked` says why. */
+export interface Source {
+  readonly clusterId: string
+  readonly brokers: readonly SourceBroker[]
+  readonly topics: readonly SourceTopic[]
+  /** What `samsa status` reports. */
+  readonly problems: readonly string[]
+  /** The size of all replicas on the brokers' disks. */
+  readonly usedBytes: number | undefined
+  readonly shareGroupIds: readonly string[]
+  readonly aclCount: number | undefined
+  readonly quotaCount: number | undefined
+  readonly userCount: number | undefined
+  readonly unchecked: readonly string[]
+}
+
+export async function readSource(admin: Admin, nowMs: number): Promise<Source> {
+  const unchecked: string[] = []
+  const orUnchecked = <Value>(what: string, request: Promise<Value>): Promise<Value | undefined> =>
+    request.catch((error: unknown) => {
+      if (!(error instanceof BrokerError)) throw error
+      unchecked.push(`${what}: ${escapeUnprintable(error.message)}`)
+      return undefined
+    })
+  const { clusterId, brokers } = await admin.describeCluster()
+  const [described, topics] = await Promise.all([
+    Promise.all(brokers.map((it) => readBroker(admin, it))),
+    readTopics(admin),
+  ])
+  const hidden = described.filter(({ configs }) => configs === undefined)
+  if (hidden.length > 0)
+    unchecked.push(
+      `the configs of broker ${hidden.map(({ nodeId }) => nodeId).join(', ')}: that needs DescribeConfigs on the cluster, and some services refuse it.`,
+    )
+  const acls = await orUnchecked('ACLs', admin.describeAcls().catch(noneWithoutAuthorizer))
+  const quotas = await orUnchecked('quotas', admin.describeClientQuotas())
+  const credentials = await orUnchecked('SCRAM users', admin.describeScramCredentials())
+  // The report comes last, because its DescribeQuorum blocks the connection if no controller responds.
+  const report = await orUnchecked("the cluster's health", fetchHealthReport(admin, nowMs))
+  return {
+    clusterId,
+    brokers: described,
+    topics,
+    problems: report === undefined ? [] : listProblems(report, nowMs),
+    usedBytes: report?.directories.reduce((sum, { usedBytes }) => sum + usedBytes, 0),
+    shareGroupIds: (report?.groups ?? []).flatMap((it) => (it.type === 'share' ? it.groupId : [])),
+    aclCount: acls?.length,
+    quotaCount: quotas?.length,
+    userCount: credentials && new Set(credentials.map(({ user }) => user)).size,
+    unchecked,
+  }
+}
+
+function noneWithoutAuthorizer(failure: ClientError): [] {
+  if (failedWith('SECURITY_DISABLED', { ok: false, failure })) return []
+  throw failure
+}
+
+async function readBroker(admin: Admin, broker: BrokerDescription): Promise<SourceBroker> {
+  const [versions, [outcome]] = await Promise.all([
+    admin.describeVersions(broker),
+    admin.describeConfigs([{ type: 'broker', name: String(broker.nodeId) }]),
+  ])
+  const configs = toConfigs(outcome!, ({ source }) => SET_SOURCES.includes(source))
+  return { ...broker, versions, configs }
+}
+
+async function readTopics(admin: Admin): Promise<SourceTopic[]> {
+  const topics = await admin.listTopics()
+  const names = topics.map(({ name }) => name)
+  const [outcomes, operations] = await Promise.all([
+    admin.describeConfigs(names.map((name) => ({ type: 'topic', name, keys: TOPIC_KEYS }))),
+    admin.describeTopicOperations(names),
+  ])
+  return topics.flatMap(({ name, isInternal, partitions }, index) => {
+    const [outcome, allowed] = [outcomes[index]!, operations.get(name)!]
+    if (failedWith('UNKNOWN_TOPIC_OR_PARTITION', outcome)) return []
+    return {
+      name,
+      isInternal,
+      partitionCount: partitions.length,
+      replicaCountMin: partitions.reduce((min, it) => Math.min(min, it.replicas.length), Infinity),
+      configs: toConfigs(outcome, () => true),
+      // The user may describe every listed topic, so an empty set means that the broker reports no rights.
+      mayRead: allowed.size === 0 ? undefined : allowed.has('read'),
+    }
+  })
+}
+
+function toConfigs(
+  outcome: Outcome<readonly ConfigEntry[]>,
+  isWanted: (entry: ConfigEntry) => boolean,
+): ReadonlyMap<string, string> | undefined {
+  if (!outcome.ok) return undefined
+  const entries = outcome.value.filter((it) => it.value !== null && isWanted(it))
+  return new Map(entries.map(({ name, value }) => [name, value!]))
+}
