@@ -122,6 +122,14 @@ export const importRows: readonly ImportRow[] = [
     files: /^packages\/manual\/src\//,
     may: only('base protocol', 'node:path marked minisearch stemmer'),
   },
+  // Each vendor's library is in the script of its own thread, and in no other.
+  {
+    files: /^packages\/object-store\/src\/libraries\/\w+-worker\.ts$/,
+    may: only(
+      'base',
+      'node:.+ @aws-sdk/credential-providers google-auth-library @azure/(identity|core-rest-pipeline)',
+    ),
+  },
   { files: /^packages\/object-store\/src\//, may: only('base', `node:.+ ${realDoors}`) },
 
   { files: /^packages\/monitor\/src\/node\//, may: only('base', `node:.+ ${realDoors}`) },
@@ -129,7 +137,7 @@ export const importRows: readonly ImportRow[] = [
 
   {
     files: /^packages\/client\/src\/node\//,
-    may: only('base protocol security', `node:.+ ${realDoors}`),
+    may: only('base protocol security', `node:.+ ${realDoors} @samsa/object-store/aws-identity`),
   },
   { files: /^packages\/client\/src\//, may: only('base protocol security') },
 
@@ -185,7 +193,7 @@ export const importRows: readonly ImportRow[] = [
   // Services reach a cluster only through the client, and never import each other.
   {
     files: /^packages\/service\/src\/http\//,
-    may: only('base security monitor', 'node:.+ find-my-way ajv'),
+    may: only('base security monitor', `node:.+ ${realDoors} find-my-way ajv`),
   },
   { files: /^packages\/service\/src\/node\//, may: only(ground, `node:.+ ${realDoors}`) },
   { files: /^packages\/service\/src\/login\//, may: only(ground, 'node:(buffer|crypto)') },

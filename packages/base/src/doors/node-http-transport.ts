@@ -31,6 +31,8 @@ export interface TransportOptions {
   readonly tls?: TlsSettings | undefined
   /** Called once for each protocol and proxy. Connections are reused only with `keepAlive`. */
   readonly agentOptions?: (target: URL) => AgentOptions
+  /** Replaces the way in which a direct connection is opened. */
+  readonly connect?: Agent['createConnection']
 }
 
 export interface HttpExchange {
@@ -112,7 +114,7 @@ export class HttpTransport {
     const name = `${target.protocol}${proxy?.url.href}`
     const known = this.#agents.get(name)
     if (known !== undefined) return known
-    const { agentOptions, allowsLinkLocal, proxyTls, tls } = this.#options
+    const { agentOptions, allowsLinkLocal, connect, proxyTls, tls } = this.#options
     const agent = new (moduleOf(target).Agent)({
       ...(!allowsLinkLocal && { lookup: checkedLookup }),
       // A resumed TLS session would have no certificate chain to check.
@@ -121,6 +123,7 @@ export class HttpTransport {
       ...agentOptions?.(target),
     })
     if (proxy !== undefined) routeThrough(agent, proxy, target, proxyTls)
+    else if (connect !== undefined) agent.createConnection = connect
     this.#agents.set(name, agent)
     return agent
   }
@@ -154,7 +157,8 @@ function isFromProxy(
   { statusCode = 0, headers }: IncomingMessage,
   { method }: ClientRequest,
 ): boolean {
-  if (statusCode === 407 || 'x-squid-error' in headers) return true
+  const isSigned = 'x-squid-error' in headers || String(headers['server']).startsWith('tinyproxy')
+  if (statusCode === 407 || isSigned) return true
   const isPage = method !== 'HEAD' && !/json|xml/.test(headers['content-type'] ?? '')
   return (statusCode === 403 || statusCode >= 500) && isPage && headers.via === undefined
 }

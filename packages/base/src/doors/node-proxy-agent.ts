@@ -33,8 +33,10 @@ export function proxyError(proxy: HttpProxy, host: string, problem: string): Pro
   return new ProxyError('PROXY_FAILED', message + adviseBypass(proxy, host))
 }
 
+/** Tinyproxy rejects a wrong password with 401 instead of 407. */
 export function describeStatus(status: number | undefined): string {
-  return status === 407 ? 'HTTP 407, it requires a valid user name and password' : `HTTP ${status}`
+  const isLogin = status === 401 || status === 407
+  return `HTTP ${status}${isLogin ? ', it requires a valid user name and password' : ''}`
 }
 
 /** Makes an agent for the target's protocol connect through the proxy. TLS is end to end, inside a tunnel. */

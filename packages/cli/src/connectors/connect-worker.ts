@@ -1,6 +1,13 @@
 /** How the `samsa connector` commands reach a Kafka Connect worker, and report its errors. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isObject, messageOf, nearestName, type TlsSettings, tryParseJson } from '@samsa/base'
+import {
+  isObject,
+  messageOf,
+  nearestName,
+  ProxyError,
+  type TlsSettings,
+  tryParseJson,
+} from '@samsa/base'
 import { readSmallFile, sendHttp } from '@samsa/base/node'
 import { readTlsSettings } from '@samsa/security'
 import { ConnectApi, type ConnectRequest } from '@samsa/service/connect-api'
@@ -142,6 +149,10 @@ async function sendOnce(
     timeMsMax: timeoutMs,
     responseBytesMax: RESPONSE_BYTES_MAX,
   }).catch((error: unknown) => {
+    if (error instanceof ProxyError)
+      throw new CommandError(`cannot reach Kafka Connect at ${url}: ${error.message}.`, {
+        cause: error,
+      })
     const reason =
       messageOf(error) || ((error as NodeJS.ErrnoException).code ?? 'the request failed')
     const advice = /certificate/.test(reason)

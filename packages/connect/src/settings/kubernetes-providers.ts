@@ -87,6 +87,7 @@ export class KubernetesProviders {
       throw new Error('the worker does not run in a Kubernetes pod')
     return this.#fetchHttps({
       url: `https://${addressText({ host, port: Number(port) })}${path}`,
+      proxy: 'none',
       // The kubelet replaces the token before it expires, so it is read for each request.
       headers: {
         authorization: `Bearer ${this.#readAccountFile('token').trim()}`,

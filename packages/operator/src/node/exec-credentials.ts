@@ -110,7 +110,7 @@ function infoOf({ server, trusted, serverName, skipsVerification, proxy }: Reach
     'certificate-authority-data': trusted && Buffer.from(trusted).toString('base64'),
     'tls-server-name': serverName,
     'insecure-skip-tls-verify': skipsVerification,
-    'proxy-url': proxy?.href,
+    'proxy-url': proxy?.url.href,
   }
 }
 

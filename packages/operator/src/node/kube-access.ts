@@ -1,3 +1,5 @@
+import type { HttpProxy } from '@samsa/base/node'
+
 /** Credentials for the API server: a token, a PEM certificate and key, or none. */
 export interface Credentials {
   readonly token?: string | undefined
@@ -22,7 +24,7 @@ export interface KubeAccess {
   readonly serverName?: string | undefined
   readonly skipsVerification?: boolean | undefined
   /** An http, https or socks5 proxy; undefined for direct connections. */
-  readonly proxy?: URL | undefined
+  readonly proxy?: HttpProxy | undefined
   readonly credentials: CredentialSource
   /** The default namespace, from the service account or the kubeconfig context. */
   readonly namespace: string

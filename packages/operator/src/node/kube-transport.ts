@@ -1,9 +1,9 @@
 import type { IncomingMessage } from 'node:http'
-import { Agent, request } from 'node:https'
-import { type Clock, sleep, type Timer } from '@samsa/base'
+import { rootCertificates } from 'node:tls'
+import { type Clock, NetError, sleep, type Timer } from '@samsa/base'
+import { HttpTransport, timedOut } from '@samsa/base/node'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { Credentials, KubeAccess } from './kube-access.ts'
-import { ProxyAgent, type TunnelOptions } from './proxy-agent.ts'
 
 export interface KubeRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE'
@@ -55,7 +55,7 @@ function retryDelayMsOf({ status, retryAfter = '' }: Response): number | undefin
 export class KubeTransport {
   readonly #access: KubeAccess
   readonly #clock: Clock
-  readonly #agent: Agent
+  readonly #transport: HttpTransport
   /** One `AbortController` for each request or retry delay in progress. */
   readonly #pending = new Set<AbortController>()
   #isClosed = false
@@ -63,8 +63,17 @@ export class KubeTransport {
   constructor(access: KubeAccess, clock: Clock) {
     this.#access = access
     this.#clock = clock
-    const options = { keepAlive: true, maxFreeSockets: 4, timeout: IDLE_MS_MAX }
-    this.#agent = access.proxy ? new ProxyAgent(access.proxy, options) : new Agent(options)
+    const { proxy = 'none', trusted, skipsVerification } = access
+    this.#transport = new HttpTransport({
+      proxy,
+      // As in kubectl, the cluster's CA may also have issued the proxy's certificate.
+      proxyTls: {
+        ca: trusted && [trusted, ...rootCertificates],
+        rejectUnauthorized: skipsVerification !== true,
+      },
+      allowsLinkLocal: true,
+      agentOptions: () => ({ keepAlive: true, maxFreeSockets: 4, timeout: IDLE_MS_MAX }),
+    })
   }
 
   /**
@@ -86,7 +95,7 @@ export class KubeTransport {
   close(): void {
     this.#isClosed = true
     for (const one of this.#pending) one.abort(new Error('the client is closed'))
-    this.#agent.destroy()
+    this.#transport.close()
   }
 
   async #sendWithRetries(
@@ -123,7 +132,9 @@ export class KubeTransport {
     try {
       return await work(ending)
     } catch (error) {
-      throw ending.signal.aborted ? ending.signal.reason : error
+      // At a time limit, the transport's error also says whether the proxy was the slow party.
+      const { aborted, reason } = ending.signal
+      throw aborted && !(reason instanceof NetError) ? reason : error
     } finally {
       this.#pending.delete(ending)
       stream?.signal.removeEventListener('abort', abort)
@@ -136,8 +147,7 @@ export class KubeTransport {
     ending: AbortController,
   ): Promise<Response> {
     const credentials = await this.#access.credentials.current()
-    const limit = (ms: number): Timer =>
-      this.#clock.setTimer(ms, () => ending.abort(new Error(`no response within ${ms} ms`)))
+    const limit = (ms: number): Timer => this.#clock.setTimer(ms, () => ending.abort(timedOut(ms)))
     let timer = limit(REQUEST_MS_MAX)
     try {
       const response = await this.#open(kubeRequest, credentials, ending.signal)
@@ -171,44 +181,27 @@ export class KubeTransport {
     const { server, trusted, serverName, skipsVerification } = this.#access
     const { method, path, body } = kubeRequest
     const { token, cert, key } = credentials
-    const tunnel: TunnelOptions = { tunnelSignal: signal }
-    signal.throwIfAborted()
-    return new Promise((resolve, reject) => {
-      let hasResponse = false
-      const sent = request(server.origin, {
-        method,
-        path: server.pathname.replace(/\/$/, '') + path,
-        headers: {
-          accept: 'application/json',
-          'user-agent': 'samsa-operator',
-          ...(token && { authorization: `Bearer ${token}` }),
-          ...(body && {
-            'content-type': body.type,
-            'content-length': Buffer.byteLength(body.text),
-          }),
-        },
-        agent: this.#agent,
-        signal,
-        ...tunnel,
-        ca: trusted,
-        cert,
-        key,
-        rejectUnauthorized: skipsVerification !== true,
-        ...(serverName && { servername: serverName }),
-      })
-      sent.on('response', (response) => {
-        hasResponse = true
-        resolve(response)
-      })
-      sent.on('error', (error: NodeJS.ErrnoException) => {
-        // The server may close a keep-alive connection just as it is reused. All methods except POST are safe to
-        // resend.
-        const isStale = !hasResponse && sent.reusedSocket && error.code === 'ECONNRESET'
-        if (isStale && method !== 'POST' && !signal.aborted) {
-          resolve(this.#open(kubeRequest, credentials, signal))
-        } else reject(error)
-      })
-      sent.end(body?.text)
+    const { outgoing, response } = this.#transport.open(new URL(server.origin), {
+      method,
+      path: server.pathname.replace(/\/$/, '') + path,
+      headers: {
+        accept: 'application/json',
+        'user-agent': 'samsa-operator',
+        ...(token && { authorization: `Bearer ${token}` }),
+        ...(body && { 'content-type': body.type, 'content-length': Buffer.byteLength(body.text) }),
+      },
+      signal,
+      ca: trusted,
+      cert,
+      key,
+      rejectUnauthorized: skipsVerification !== true,
+      ...(serverName && { servername: serverName }),
+    })
+    outgoing.end(body?.text)
+    return response.catch((error: NodeJS.ErrnoException) => {
+      // The server may close a keep-alive connection just as it is reused. All methods except POST are safe to resend.
+      if (!outgoing.reusedSocket || error.code !== 'ECONNRESET' || method === 'POST') throw error
+      return this.#open(kubeRequest, credentials, signal)
     })
   }
 }

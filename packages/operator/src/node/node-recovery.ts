@@ -1,17 +1,19 @@
-import { get } from 'node:http'
-import { text } from 'node:stream/consumers'
-import type { Address } from '@samsa/base'
+import { type Address, addressText } from '@samsa/base'
+import { sendHttp } from '@samsa/base/node'
 
 const REQUEST_TIMEOUT_MS = 3000
+const RESPONSE_BYTES_MAX = 64 * 1024
 
 /** Whether a node's `/readyz` reports that it is loading its logs. False if the node does not respond. */
-export function isNodeRecovering({ host, port }: Address): Promise<boolean> {
-  const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS)
-  return new Promise<string>((resolve, reject) => {
-    const options = { host, port, path: '/readyz', agent: false, signal }
-    get(options, (response) => resolve(text(response))).on('error', reject)
+export function isNodeRecovering(address: Address): Promise<boolean> {
+  return sendHttp({
+    url: `http://${addressText(address)}/readyz`,
+    headers: {},
+    proxy: 'none',
+    timeMsMax: REQUEST_TIMEOUT_MS,
+    responseBytesMax: RESPONSE_BYTES_MAX,
   }).then(
-    (body) => /"reason":"(loading logs|opening partitions)/.test(body),
+    ({ text }) => /"reason":"(loading logs|opening partitions)/.test(text),
     () => false,
   )
 }

@@ -84,14 +84,16 @@ test('a socks5 proxy-url gets the login and the address of the server', async ()
 })
 
 test.for([
-  ['http', ['HTTP/1.1 407 No\r\n\r\n'], 'rejected with status 407'],
+  ['http', ['HTTP/1.1 407 No\r\n\r\n'], 'HTTP 407, it requires a valid user name and password'],
   ['socks5', ['\x05\x02', '\x01\x01'], 'password was rejected'],
   ['socks5', [''], 'closed the connection'],
 ] as const)(
   'a failure of an %s proxy names it without its password (%#)',
   async ([protocol, replies, reason]) => {
     const { server, get } = await behindProxy(protocol, replies)
-    await expect(get()).rejects.toThrow(new RegExp(`failed: proxy 127.0.0.1:\\d+: .*${reason}$`))
+    await expect(get()).rejects.toThrow(
+      new RegExp(`failed: the proxy 127.0.0.1:\\d+ \\(proxy-url of .*${reason}$`),
+    )
     expect(server.received).toEqual([])
   },
 )
@@ -114,7 +116,7 @@ test.for(['http', 'socks5'])('close aborts a request whose %s proxy hangs', asyn
 test.for([
   ['api.example.com', '', true],
   ['api.example.com', 'other.com, Example.com', false],
-  ['example.com', '.example.com', true],
+  ['example.com', '.example.com', false],
   ['badexample.com', 'example.com', true],
   ['api.example.com:6443', 'example.com:443', true],
   ['api.example.com', '*', false],
@@ -128,5 +130,5 @@ test.for([
     https_proxy: 'proxy:1',
     NO_PROXY,
   })
-  expect(proxy?.href).toBe(isChosen ? 'http://proxy:1/' : undefined)
+  expect(proxy?.url.href).toBe(isChosen ? 'http://proxy:1/' : undefined)
 })

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { lookup } from 'node:dns/promises'
-import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http'
+import { once } from 'node:events'
+import type { IncomingHttpHeaders } from 'node:http'
 import { connect, type Socket } from 'node:net'
 import {
   checkServerIdentity,
@@ -9,7 +10,8 @@ import {
   type SecureContext,
   type TLSSocket,
 } from 'node:tls'
-import { type Address, type Clock, waitAtMost } from '@samsa/base'
+import { type Address, addressText, type Clock, waitAtMost } from '@samsa/base'
+import { HttpTransport, timedOut } from '@samsa/base/node'
 import type { HttpTls } from './options.ts'
 
 const CONNECT_MS_MAX = 2000
@@ -62,16 +64,21 @@ interface Trust {
 /** Sends HTTP requests to other replicas of a service, which have the same TLS settings as this one. */
 export class PeerClient {
   readonly #clock: Clock
-  readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_MS_MAX })
+  readonly #transport: HttpTransport
 
   constructor(clock: Clock, tls: HttpTls | undefined) {
     this.#clock = clock
     let trust: Trust | undefined
-    this.#agent.createConnection = ({ host, port }, done) => {
-      trust ??= tls && readTrust(tls)
-      this.#connect({ host: host!, port: Number(port) }, trust, done!)
-      return undefined
-    }
+    this.#transport = new HttpTransport({
+      proxy: 'none',
+      allowsLinkLocal: true,
+      agentOptions: () => ({ keepAlive: true, timeout: IDLE_MS_MAX }),
+      connect: ({ host, port }, done) => {
+        trust ??= tls && readTrust(tls)
+        this.#connect({ host: host!, port: Number(port) }, trust, done!)
+        return undefined
+      },
+    })
   }
 
   /** Resolves a host name to all its addresses: none if it does not exist, or undefined if the DNS look-up failed. */
@@ -92,32 +99,34 @@ export class PeerClient {
       ...options.headers,
       ...(confirmsDelivery && { 'transfer-encoding': 'chunked' }),
     }
-    const outgoing = request({ ...to, method, path, headers, agent: this.#agent })
-    const { promise, resolve, reject } = Promise.withResolvers<readonly [IncomingMessage, string]>()
-    const fail = (error: Error): void => {
-      reject(new PeerError(error))
-      outgoing.destroy()
-    }
-    const timer = this.#clock.setTimer(timeoutMs, () =>
-      fail(new Error(`no response within ${timeoutMs} ms`)),
+    const ending = new AbortController()
+    const timer = this.#clock.setTimer(timeoutMs, () => ending.abort(timedOut(timeoutMs)))
+    const stopWatching = options.onAbort?.(() =>
+      ending.abort(new Error('the client has gone away')),
     )
-    const stopWatching = options.onAbort?.(() => fail(new Error('the client has gone away')))
-    outgoing.on('error', fail).on('response', (incoming) => {
-      let body = ''
-      incoming.setEncoding('utf8').on('error', fail)
-      incoming.on('end', () => resolve([incoming, body]))
-      incoming.on('data', (text: string) => {
-        body += text
-        if (body.length > RESPONSE_BYTES_MAX) fail(new Error('the response is too large'))
-      })
-    })
-    if (confirmsDelivery) outgoing.flushHeaders()
-    else outgoing.end(options.body)
     try {
-      const [incoming, body] = await promise
+      // The scheme is the same with TLS, which `#connect` adds.
+      const url = new URL(`http://${addressText(to)}`)
+      const { outgoing, response } = this.#transport.open(url, {
+        method,
+        path,
+        headers,
+        signal: ending.signal,
+      })
+      if (confirmsDelivery) outgoing.flushHeaders()
+      else outgoing.end(options.body)
+      const incoming = await response
+      let body = ''
+      incoming.setEncoding('utf8').on('data', (text: string) => {
+        body += text
+        if (body.length > RESPONSE_BYTES_MAX) ending.abort(new Error('the response is too large'))
+      })
+      await once(incoming, 'end')
       const confirm = (isDelivered: boolean): void =>
         void (isDelivered ? outgoing.end() : outgoing.destroy())
       return { status: incoming.statusCode!, headers: incoming.headers, body, confirm }
+    } catch (error) {
+      throw new PeerError(error as Error)
     } finally {
       timer.cancel()
       stopWatching?.()
@@ -125,7 +134,7 @@ export class PeerClient {
   }
 
   close(): void {
-    this.#agent.destroy()
+    this.#transport.close()
   }
 
   /** Connects to a peer. With TLS, its certificate is verified before any request can send it credentials. */
