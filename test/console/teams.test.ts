@@ -81,7 +81,7 @@ test('single sign-on returns to the page, outlasts its tokens, obeys ACLs and ex
   for (const [id, advice] of Object.entries({
     ca: 'set samsa.console.oidc.ca.location',
     secret: 'samsa.console.oidc.client.secret',
-    opaque: 'which is not a JWT',
+    opaque: 'access token is opaque, and Kafka has rejected its ID token',
     audience: 'audience ("urn:other")',
   })) {
     await page.goto(urlOf(id))

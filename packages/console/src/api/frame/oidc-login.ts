@@ -1,6 +1,5 @@
 import { createHmac, randomBytes, randomUUID } from 'node:crypto'
-import { LogThrottle, messageOf } from '@samsa/base'
-import { jwtPart } from '@samsa/security'
+import { LogThrottle, messageOf, ProxyError } from '@samsa/base'
 import type { HttpRequest } from '@samsa/service/http'
 import * as oidc from 'openid-client'
 import { clusterPathOf, type OidcConfig } from '../../config.ts'
@@ -23,7 +22,10 @@ const adviceByError = new Map([
     'unauthorized_client',
     `Check ${OIDC_PREFIX}client.secret, and that the client may use the authorization code flow.`,
   ],
-  ['invalid_scope', `Check ${OIDC_PREFIX}scope.`],
+  [
+    'invalid_scope',
+    `Check ${OIDC_PREFIX}scope. Some providers, such as Google, refuse offline_access.`,
+  ],
   ['invalid_grant', 'Log in again.'],
   ['access_denied', 'Log in again, or ask for access to this application.'],
 ])
@@ -93,11 +95,12 @@ export class OidcLogin implements TokenProvider {
       this.#warn(
         `The provider sent no refresh token, so the session ends with its access token. Allow refresh tokens for the client, and request offline_access in ${OIDC_PREFIX}scope.`,
       )
-    const principal = jwtPart(response.access_token, 'claims').get(config.login!.subjectClaim)
+    const tokens = new OidcTokens(this, service.doors.clock, response)
+    const principal = tokens.claims.get(config.login!.subjectClaim)
     return {
       name: typeof principal === 'string' ? principal : response.claims()!.sub,
       authorization: randomUUID(),
-      tokens: new OidcTokens(this, service.doors.clock, response),
+      tokens,
     }
   }
 
@@ -197,6 +200,7 @@ function describeFailure(error: unknown): string {
     const detail = error.error_description === undefined ? '' : ` (${error.error_description})`
     return `responded with ${error.error}${detail}. ${adviceByError.get(error.error) ?? `Check the keys ${OIDC_PREFIX}*.`}`
   }
+  if (error instanceof ProxyError) return `cannot be reached: ${error.message}.`
   const { cause, code = '' } = error as { cause?: unknown; code?: string }
   if (error instanceof oidc.ClientError && cause instanceof Error) return describeFailure(cause)
   const text = code === 'ECONNREFUSED' ? 'connection refused' : messageOf(error) || code

@@ -78,7 +78,7 @@ export function providerAt(
   const timeMsMax =
     numberOf(properties, 'sasl.login.connect.timeout.ms', TIMEOUT_MS) +
     numberOf(properties, 'sasl.login.read.timeout.ms', TIMEOUT_MS)
-  const name = url.replace(/\?.*/, '')
+  const name = `the login provider at ${url.replace(/\?.*/, '')}`
   return async (request) => {
     const nowMs = environment.clock.wallMs()
     const { status, text } = await readTlsSettings(optionProperties(jaas), 'client', {
@@ -97,8 +97,11 @@ export function providerAt(
         throw new SaslLoginError(`${name}: ${reason}`, !(error instanceof SecurityConfigError))
       })
     if (status === 200) return jsonObjectOf(text)
+    // Only the error's code is shown (RFC 6749, 5.2), because its description may repeat a secret.
+    const code = jsonObjectOf(text).get('error')
+    const detail = typeof code === 'string' && /^[a-z_]{1,40}$/.test(code) ? ` (${code})` : ''
     throw new SaslLoginError(
-      `${name} returned HTTP status ${status}`,
+      `${name} returned HTTP status ${status}${detail}`,
       status >= 500 || status === 429,
     )
   }
