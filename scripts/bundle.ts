@@ -16,6 +16,7 @@ import { services } from '../packages/cli/src/services.table.ts'
 import {
   buildScript,
   type BuiltScripts,
+  credentialScripts,
   scriptNames,
   type ScriptsOptions,
 } from './bundle/build-scripts.ts'
@@ -79,7 +80,7 @@ function writeOutputs(results: readonly BuiltScripts[]): void {
 
 function withLoadedScripts(script: string): readonly string[] {
   // Any node's config can enable tiered storage, and `samsa dev` can start from a backup.
-  if (script === 'node') return [script, 'remote', 'remote-worker', 'tier']
+  if (script === 'node') return [script, 'remote', 'remote-worker', ...credentialScripts, 'tier']
   return [script, ...(services[script]?.loads ?? [])]
 }
 

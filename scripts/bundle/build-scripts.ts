@@ -12,6 +12,9 @@ const LAUNCHER = 'samsa'
 
 const commandsByScript = Map.groupBy([...commands, ...tools], ({ script = 'client' }) => script)
 
+/** The threads of the cloud vendors' libraries for credentials. */
+export const credentialScripts: readonly string[] = ['aws-worker', 'google-worker', 'azure-worker']
+
 /** The names of all scripts. The launcher's name also stands for the entry points of the worker threads. */
 export const scriptNames: readonly string[] = [
   ...commandsByScript.keys(),
@@ -22,6 +25,7 @@ export const scriptNames: readonly string[] = [
   'fault-test',
   'remote',
   'remote-worker',
+  ...credentialScripts,
   LAUNCHER,
 ]
 
@@ -36,6 +40,9 @@ const specialEntries: Readonly<Record<string, string>> = {
   'fault-test': 'packages/samsa/src/fault-test/index.ts',
   remote: 'packages/remote/src/node/index.ts',
   'remote-worker': 'packages/remote/src/node/remote-worker.ts',
+  ...Object.fromEntries(
+    credentialScripts.map((name) => [name, `packages/object-store/src/libraries/${name}.ts`]),
+  ),
 }
 
 const launcherEntries: Readonly<Record<string, string>> = {
@@ -90,11 +97,17 @@ export async function buildScript(
         ...(script === 'client' || script === 'node' ? [] : [omitAdminPlugin]),
         siblingScriptsPlugin,
         slimMysqlPlugin,
+        slimGooglePlugin,
         unnamedWrappersPlugin,
         manualPlugin(root),
         ...(options.plugins ?? []),
       ],
     })
+  if (credentialScripts.includes(script)) {
+    // Only the libraries' ES modules let esbuild leave out their unused code.
+    const own = { mainFields: ['module', 'main'], minify: true, keepNames: true }
+    return [await buildEntries({ [script]: entryOf(script) }, own)]
+  }
   if (script !== LAUNCHER) {
     const entry = (script === 'node' ? nodeEntry : undefined) ?? entryOf(script)
     const assets = script === 'console' ? [buildConsoleUi(root)] : []
@@ -212,6 +225,20 @@ const slimMysqlPlugin: Plugin = {
       /node_modules[\\/]mysql2[\\/]/.test(importer) ? { path, namespace } : undefined,
     )
     build.onLoad({ filter: /./, namespace }, ({ path }) => ({ contents: mysqlReplacements[path]! }))
+  },
+}
+
+/** Google's library sends its requests with Samsa's client, so it never loads its own. */
+const slimGooglePlugin: Plugin = {
+  name: 'unused parts of gaxios',
+  setup(build) {
+    const namespace = 'omitted'
+    build.onResolve({ filter: /^(node-fetch|https-proxy-agent)$/ }, ({ importer, path }) =>
+      /node_modules[\\/]gaxios[\\/]/.test(importer) ? { path, namespace } : undefined,
+    )
+    build.onLoad({ filter: /./, namespace }, ({ path }) => ({
+      contents: `throw new Error('${path} is not in the bundle')`,
+    }))
   },
 }
 

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { type CredentialsSource, findCredentials, listObjects, S3Store } from '@samsa/object-store'
+import { grantRole } from '@samsa/object-store/mock-sts'
 import { NodeClock, NodeRandom } from '@samsa/base/node'
 import { openSegmentStore, readStoreConfig, storePropertiesOf } from '@samsa/remote/node'
 import { startHttpServer } from '@samsa/connectors/sink-testing'
@@ -27,9 +28,7 @@ test("a web identity's session token is signed in every request of an upload", a
   const folder = await mkdtemp(join(tmpdir(), 'samsa-identity-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   await writeFile(join(folder, 'token'), 'jwt\n')
-  const sts = await startHttpServer(() => ({
-    body: '<AccessKeyId>id</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>session</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>',
-  }))
+  const sts = await startHttpServer((request) => grantRole(request, 'id'))
   const s3 = await startHttpServer((_, index) => ({ body: index < 2 ? STARTED : COMPLETED }))
   const env = {
     AWS_WEB_IDENTITY_TOKEN_FILE: join(folder, 'token'),

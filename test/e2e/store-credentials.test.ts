@@ -1,12 +1,15 @@
 /** Each vendor's credentials. Every store, token service and metadata service here is a mock on loopback. */
-import { generateKeyPairSync, verify } from 'node:crypto'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { generateKeyPairSync, hash, verify } from 'node:crypto'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { type Received, type Reply, startHttpServer } from '@samsa/connectors/sink-testing'
 import { NodeClock, NodeRandom } from '@samsa/base/node'
+import { denyRole, grantRole } from '@samsa/object-store/mock-sts'
 import { openSegmentStore, readStoreConfig, storePropertiesOf } from '@samsa/remote/node'
+import { listenOnLoopback, startProxy } from './support/proxy.ts'
 
 type Variables = Record<string, string>
 
@@ -19,17 +22,39 @@ function write(name: string, content: string | object): string {
   return join(folder, name)
 }
 
-const json = (value: object): Reply => ({ body: JSON.stringify(value) })
+const json = (value: object): Reply => ({
+  headers: { 'content-type': 'application/json', 'metadata-flavor': 'Google' },
+  body: JSON.stringify(value),
+})
 const formOf = ({ body }: Received) => Object.fromEntries(new URLSearchParams(body))
 const inAnHour = () => new Date(Date.now() + HOUR_MS).toISOString()
-const stsKeys = (id: string): Reply => ({
-  headers: { date: new Date().toUTCString() },
-  body: `<AccessKeyId>${id}</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken><Expiration>${inAnHour()}</Expiration>`,
-})
 const roleKeys = () =>
-  json({ AccessKeyId: 'role', SecretAccessKey: 's', Token: 't', Expiration: inAnHour() })
-const startTokenService = () =>
-  startHttpServer((_, index) => json({ access_token: `token-${index}`, expires_in: '3600' }))
+  json({
+    Version: 1,
+    AccessKeyId: 'role',
+    SecretAccessKey: 's',
+    Token: 't',
+    Expiration: inAnHour(),
+  })
+
+/** Serves Google's and Azure's tokens. `requests` omits the discovery with which Azure's library begins. */
+async function startTokenService(failure?: (request: Received) => Reply | undefined) {
+  const requests: Received[] = []
+  const { url } = await startHttpServer((request) => {
+    const base = `https://${request.headers.host}/t`
+    if (request.path.endsWith('/openid-configuration'))
+      return json({
+        issuer: `${base}/v2.0`,
+        authorization_endpoint: `${base}/oauth2/v2.0/authorize`,
+        token_endpoint: `${base}/oauth2/v2.0/token`,
+        jwks_uri: `${base}/keys`,
+      })
+    const token = { access_token: `token-${requests.push(request) - 1}`, token_type: 'Bearer' }
+    const times = { expires_in: 3600, expires_on: Math.floor((Date.now() + HOUR_MS) / 1000) }
+    return failure?.(request) ?? json({ ...token, ...times })
+  })
+  return { url, requests }
+}
 
 /** Returns a function that reads an object, and resolves with the key ID or token that the store received. */
 async function connect(scheme: string, env: Variables, firstReply?: Reply) {
@@ -53,6 +78,9 @@ async function connect(scheme: string, env: Variables, firstReply?: Reply) {
 
 const identify = async (...input: Parameters<typeof connect>) => (await connect(...input))()
 
+/** Only the proxy can reach this name. */
+const farUrlOf = ({ url }: { url: string }) => url.replace('127.0.0.1', 'far.test')
+
 const webIdentity = (url: string) => ({
   AWS_WEB_IDENTITY_TOKEN_FILE: write('jwt', 'secret-jwt\n'),
   AWS_ROLE_ARN: 'arn',
@@ -63,21 +91,21 @@ describe('AWS', () => {
   test('keys stay in use while their renewal fails, until they expire', async () => {
     vi.useFakeTimers({ toFake: ['Date'] })
     onTestFinished(() => void vi.useRealTimers())
-    const sts = await startHttpServer((_, index) =>
-      index === 0 ? stsKeys('first') : { status: 403 },
+    const sts = await startHttpServer((request, index) =>
+      index === 0 ? grantRole(request, 'first') : { status: 403 },
     )
     const read = await connect('s3', webIdentity(sts.url))
     await read()
     vi.setSystemTime(Date.now() + HOUR_MS - 60_000)
     expect(await read()).toBe('first')
-    while (sts.requests.length < 2) await read()
+    await expect.poll(() => sts.requests.length, { timeout: 30_000 }).toBe(2)
     expect(await read()).toBe('first')
     vi.setSystemTime(Date.now() + 120_000)
     await expect(read()).rejects.toThrow('HTTP 403')
   })
 
   test('ExpiredToken renews the keys and repeats the request', async () => {
-    const sts = await startHttpServer((_, index) => stsKeys(`key-${index}`))
+    const sts = await startHttpServer((request, index) => grantRole(request, `key-${index}`))
     const expired = { status: 400, body: '<Error><Code>ExpiredToken</Code></Error>' }
     expect(await identify('s3', webIdentity(sts.url), expired)).toBe('key-1')
   })
@@ -121,12 +149,14 @@ describe('AWS', () => {
   })
 
   test('a profile has keys, a role or a process', async () => {
-    const sts = await startHttpServer(() => stsKeys('assumed'))
+    const sts = await startHttpServer((request) => grantRole(request, 'assumed'))
     const config = [
       '[profile role]\nrole_arn = arn\nsource_profile = default',
       '[profile loop]\nrole_arn = arn\nsource_profile = loop',
       `[profile process]\ncredential_process = cat ${write('output', roleKeys().body!)}`,
-      '[profile sso]\nsso_session = x',
+      '[profile mfa]\nrole_arn = arn\nsource_profile = default\nmfa_serial = x',
+      '[profile machine]\nrole_arn = arn\ncredential_source = Ec2InstanceMetadata',
+      '[profile failing]\ncredential_process = false secret-argument',
     ]
     const env = {
       AWS_CONFIG_FILE: write('config', config.join('\n')),
@@ -135,13 +165,56 @@ describe('AWS', () => {
         '[default]\r\naws_access_key_id = own # mine\r\naws_secret_access_key=s',
       ),
       AWS_ENDPOINT_URL_STS: sts.url,
+      AWS_EC2_METADATA_DISABLED: 'true',
+      AWS_EC2_METADATA_SERVICE_ENDPOINT: sts.url,
     }
     const use = (AWS_PROFILE: string) => identify('s3', { ...env, AWS_PROFILE })
     expect(await Promise.all(['', 'role', 'process'].map(use))).toEqual(['own', 'assumed', 'role'])
     expect(sts.requests[0]!.headers.authorization).toContain('Credential=own/')
     await expect(use('loop')).rejects.toThrow('its own source_profile')
     await expect(use('typo')).rejects.toThrow('Check AWS_PROFILE')
-    await expect(use('sso')).rejects.toThrow('export-credentials')
+    await expect(use('mfa')).rejects.toThrow('export-credentials')
+    await expect(use('machine')).rejects.toThrow('credential_source that has credentials')
+    await expect(use('failing')).rejects.toThrow(/credential_process failed. Run it [\w ]+\.$/)
+    expect(sts.requests.map(formOf)).toMatchObject([{ RoleArn: 'arn', RoleSessionName: 'samsa' }])
+  })
+
+  test('a profile with single sign-on uses the token of `aws sso login`, through the proxy', async () => {
+    const proxy = await startProxy()
+    const roleCredentials = {
+      accessKeyId: 'sso',
+      secretAccessKey: 's',
+      sessionToken: 't',
+      expiration: Date.now() + HOUR_MS,
+    }
+    const portal = await startHttpServer(() => json({ roleCredentials }))
+    mkdirSync(join(folder, 'home/.aws/sso/cache'), { recursive: true })
+    write(
+      'home/.aws/config',
+      '[default]\nsso_start_url = start\nsso_region = eu-west-1\nsso_account_id = 1\nsso_role_name = r',
+    )
+    const env = {
+      HOME: join(folder, 'home'),
+      HTTP_PROXY: proxy.url,
+      AWS_ENDPOINT_URL_SSO: farUrlOf(portal),
+    }
+    await expect(identify('s3', env)).rejects.toThrow('aws sso login')
+    write(`home/.aws/sso/cache/${hash('sha1', 'start')}.json`, {
+      accessToken: 'login',
+      expiresAt: inAnHour(),
+    })
+    expect(await identify('s3', env)).toBe('sso')
+    expect(portal.requests).toMatchObject([{ headers: { 'x-amz-sso_bearer_token': 'login' } }])
+  })
+
+  test('a failure of STS is reported, and the next identity of the chain is not tried', async () => {
+    const sts = await startHttpServer(() => denyRole(403, 'AccessDenied'))
+    const agent = await startHttpServer(roleKeys)
+    const env = { ...webIdentity(sts.url), AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.url }
+    await expect(identify('s3', env)).rejects.toThrow(
+      `POST ${sts.url}/ failed: HTTP 403, AccessDenied`,
+    )
+    expect(agent.requests).toEqual([])
   })
 })
 
@@ -231,17 +304,17 @@ describe('Azure', () => {
     [
       'a client secret',
       () => ({ AZURE_CLIENT_SECRET: 's' }),
-      /^\/t\/oauth2\/v2.0\/token .*client_secret=s$/,
+      /^\/t\/oauth2\/v2.0\/token\b.*client_secret=s(&|$)/,
     ],
     [
       'workload identity',
       () => ({ AZURE_FEDERATED_TOKEN_FILE: write('aks', 'jwt') }),
-      /client_assertion=jwt$/,
+      /client_assertion=jwt(&|$)/,
     ],
     [
       "a machine's identity",
       (url) => ({ AZURE_POD_IDENTITY_AUTHORITY_HOST: url }),
-      /^\/metadata\/identity\/oauth2\/token\?.*client_id=c/,
+      /^\/metadata\/identity\/oauth2\/token\/?\?.*client_id=c/,
       { metadata: 'true' },
     ],
     [
@@ -271,11 +344,72 @@ describe('Azure', () => {
   })
 })
 
+const googleUser = (url: string) => ({
+  type: 'authorized_user',
+  token_uri: url,
+  client_id: 'c',
+  client_secret: 'secret-of-client',
+  refresh_token: 'secret-refresh',
+})
+
+test.for<[string, string, (url: string) => Variables]>([
+  ['a web identity', 's3', webIdentity],
+  ["a Google user's login", 'gs', (url) => googleFile(googleUser(url))],
+  [
+    "Google's impersonation",
+    'gs',
+    (url) =>
+      googleFile({
+        type: 'impersonated_service_account',
+        service_account_impersonation_url: `${url}/v1/projects/-/serviceAccounts/a:generateAccessToken`,
+        source_credentials: googleUser(url),
+      }),
+  ],
+  [
+    "Azure's client secret",
+    'az',
+    (url) => ({ ...azureApplication(url), AZURE_CLIENT_SECRET: 's' }),
+  ],
+])(
+  'the requests for %s use the proxy, and an error names it',
+  { tags: 'slow' },
+  async ([, scheme, variables]) => {
+    const proxy = await startProxy()
+    const service = await startTokenService((request) => {
+      if (scheme === 's3') return grantRole(request, 'token-0')
+      if (!request.path.endsWith('/serviceAccounts/a:generateAccessToken')) return undefined
+      return json({ accessToken: 'token-0', expireTime: inAnHour() })
+    })
+    const env = { ...variables(farUrlOf(service)), HTTP_PROXY: proxy.url }
+    expect(await identify(scheme, env)).toBe('token-0')
+    expect(proxy.seen.filter((line) => line.startsWith('POST'))).toHaveLength(
+      service.requests.length,
+    )
+    const withoutLogin = { ...env, HTTP_PROXY: proxy.host }
+    await expect(identify(scheme, withoutLogin)).rejects.toThrow(`proxy ${proxy.host}`)
+  },
+)
+
+test.for([
+  ['s3', 'AWS_EC2_METADATA_SERVICE_ENDPOINT'],
+  ['gs', 'GCE_METADATA_HOST'],
+  ['az', 'AZURE_POD_IDENTITY_AUTHORITY_HOST'],
+] as const)(
+  'if the metadata service of %s never responds, the error has advice',
+  async ([scheme, name]) => {
+    const port = await listenOnLoopback(createServer((request) => request.socket.destroy()))
+    await expect(identify(scheme, { [name]: `http://127.0.0.1:${port}` })).rejects.toMatchObject({
+      code: 'STORE_REFUSED',
+      message: expect.stringMatching(/^No .*credentials.* The metadata service was tried too: /),
+    })
+  },
+)
+
 test('no error has a secret, even if a server repeats it or it is in the wrong setting', async () => {
-  const { url } = await startHttpServer(({ body }) => ({
-    status: 400,
-    ...json({ error_description: `<Message>${body}</Message>` }),
-  }))
+  const { url } = await startTokenService(({ body }) => {
+    const secrets = body.match(/secret-[^&]*/g)?.join(' ')
+    return { status: 400, ...json({ error_description: `<Message>${secrets}</Message>` }) }
+  })
   const denied = { status: 403, body: '<Error><Message>secret-sig%3D</Message></Error>' }
   const results = await Promise.allSettled([
     identify('s3', webIdentity(url)),
@@ -283,6 +417,7 @@ test('no error has a secret, even if a server repeats it or it is in the wrong s
     identify('az', { AZURE_STORAGE_SAS_TOKEN: '?sv=1&sig=secret-sig%3D' }, denied),
     identify('az', { AZURE_STORAGE_CONNECTION_STRING: 'AccountKey=secret-key' }),
     identify('gs', googleFile('{"private_key": secret-key}')),
+    identify('gs', { GOOGLE_APPLICATION_CREDENTIALS: write('user.json', googleUser(url)) }),
     identify('gs', { GOOGLE_APPLICATION_CREDENTIALS: '{"private_key":"secret-key"}' }),
   ])
   for (const result of results)

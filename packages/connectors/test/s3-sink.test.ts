@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { gunzipSync } from 'node:zlib'
 import {
   type ConnectRecord,
@@ -9,7 +10,8 @@ import {
   type Schema,
   type Value,
 } from '@samsa/connect/api'
-import { signPost } from '@samsa/object-store'
+import { signRequest } from '@samsa/object-store'
+import { grantRole } from '@samsa/object-store/mock-sts'
 import fc from 'fast-check'
 import { parquetMetadata, parquetReadObjects } from 'hyparquet'
 import { describe, expect, test } from 'vitest'
@@ -251,9 +253,7 @@ describe('s3.credentials.provider.class', () => {
   })
 
   test("a role is assumed once, in a request that the worker's keys sign", async () => {
-    const sts = await startHttpServer(() => ({
-      body: '<AccessKeyId>role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>',
-    }))
+    const sts = await startHttpServer((request) => grantRole(request, 'role'))
     const source = choose(
       assumeRole,
       { ...role, 's3.credentials.provider.sts.role.external.id': 'x' },
@@ -262,18 +262,19 @@ describe('s3.credentials.provider.class', () => {
     expect([await source(), await source()]).toMatchObject([{ accessKeyId: 'role' }, {}])
     expect(sts.requests).toMatchObject([
       {
-        body: expect.stringMatching(/Action=AssumeRole&RoleArn=archiver.*ExternalId=x$/),
+        body: expect.stringMatching(/Action=AssumeRole&.*RoleArn=archiver.*ExternalId=x$/),
         headers: { authorization: expect.stringMatching(/Credential=worker\/\d+\/us-west-2\/sts/) },
       },
     ])
   })
 
   test("a request has the signature that AWS's test suite gives for a form", () => {
-    const { authorization } = signPost(
+    const { authorization } = signRequest(
       {
+        method: 'POST',
         url: 'https://example.amazonaws.com/',
         headers: { 'content-type': 'application/x-www-form-urlencoded' },
-        body: 'Param1=value1',
+        bodyHash: hash('sha256', 'Param1=value1'),
       },
       { accessKeyId: 'AKIDEXAMPLE', secretAccessKey: 'wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY' },
       { region: 'us-east-1', service: 'service', timeMs: Date.parse('2015-08-30T12:36:00Z') },

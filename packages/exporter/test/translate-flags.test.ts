@@ -70,6 +70,15 @@ test.each([
   expect(warnings).toEqual([`Unknown key ${flag} (file) is ignored. Did you mean ${key}?`])
 })
 
+test('awsiam logs in to Amazon MSK in the given region', () => {
+  const line = '--sasl.enabled --sasl.mechanism=awsiam --sasl.aws-region=eu-west-1'
+  expect(translate(line)).toMatchObject({
+    'kafka.sasl.mechanism': 'OAUTHBEARER',
+    'kafka.sasl.jaas.config': expect.stringContaining('samsa.aws.region="eu-west-1";') as string,
+    'kafka.sasl.login.callback.handler.class': expect.stringContaining('IAMOAuthBearer') as string,
+  })
+})
+
 test('OAUTHBEARER uses the user name and password as client credentials', () => {
   const line =
     '--tls.enabled --sasl.enabled --sasl.mechanism=oauthbearer --sasl.username=id --sasl.password=secret'
@@ -87,7 +96,7 @@ test('OAUTHBEARER uses the user name and password as client credentials', () => 
 test.each([
   ['--use.consumelag.zookeeper', /^--use.consumelag.zookeeper: .*ZooKeeper/],
   ['--sasl.keytab-path=/keytab', /^--sasl.keytab-path: Kerberos/],
-  ['--sasl.aws-region=eu-west-1', /^--sasl.aws-region: AWS IAM/],
+  ['--sasl.aws-region=eu-west-1', /^--sasl.aws-region: this flag needs --sasl.enabled/],
   ['--sasl.enabled --sasl.mechanism=gssapi', /^--sasl.mechanism: gssapi is not supported/],
   ['--sasl.enabled --no-sasl.handshake', /^--no-sasl.handshake: /],
   ['--sasl.enabled --sasl.username=alice', /^--sasl.password: .*SASL_USER_PASSWORD/],

@@ -1,5 +1,6 @@
 /** Opens the store of a tiering config, and fills what the config leaves open from the vendor's variables. */
 import { parseProperties } from '@samsa/base'
+import type { Environment } from '@samsa/base/node'
 import { type AzureAccess, AzureStore } from './azure/azure-store.ts'
 import { findAzureTokens } from './azure/credentials.ts'
 import {
@@ -12,7 +13,6 @@ import { isName, StoreConfigError } from './config/key-reader.ts'
 import { findGoogleTokens } from './gcs/credentials.ts'
 import { GcsStore } from './gcs/gcs-store.ts'
 import { cacheSession, readSecretFile, rejectCredentials, requireUrl } from './http/credentials.ts'
-import type { Environment } from './http/proxy.ts'
 import { isStoreError, type ObjectStore } from './object-store.ts'
 import { awsProviders } from './s3/credentials.ts'
 import { type S3Options, S3Store } from './s3/s3-store.ts'
@@ -56,7 +56,7 @@ export function openService(
 
 function openS3(settings: Settings<S3Backend>, onFallback: S3Options['onFallback']): S3Store {
   const { bucket, env, storageClass } = settings
-  const endpoint = settings.endpoint ?? findEndpoint('s3', env)
+  const endpoint = settings.endpoint ?? findEndpoint(env)
   // Services other than AWS usually accept this region.
   const region = settings.region ?? findRegion(env) ?? (endpoint && 'us-east-1')
   if (region === undefined || !isName(region))

@@ -99,7 +99,7 @@ test('every OAuth login calls the provider, whose failure is retriable', async (
   const sasl = { mechanism: 'oauthbearer', oauthBearerProvider } as const
   const { login } = await readSecurity({ sasl }, new NodeClock(), new NodeRandom())
   const begin = async () =>
-    Buffer.from((await login!.begin().respond(new Uint8Array()))!).toString()
+    Buffer.from((await login!.begin('broker').respond(new Uint8Array()))!).toString()
   expect([await begin(), await begin()]).toEqual(
     ['one', 'two'].map((it) => `n,,\x01auth=Bearer ${it}\x01\x01`),
   )

@@ -15,7 +15,8 @@ export interface SaslLogin {
   readonly mechanism: string
   /** The SASL user name; absent if the server takes it from an OAuth token. */
   readonly username?: string
-  begin(): SaslClient
+  /** `host` is the broker's name, which a login to Amazon MSK signs. */
+  begin(host: string): SaslClient
 }
 
 /** TLS and SASL settings for outgoing connections. Both are absent for PLAINTEXT. */

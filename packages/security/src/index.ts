@@ -32,6 +32,8 @@ export {
   loginModules,
   type MechanismName,
   mechanismNamed,
+  MSK_MECHANISM,
+  mskClasses,
 } from './sasl/kafka-classes.ts'
 export { bearerLogin, passwordLogin } from './sasl/given-login.ts'
 export {

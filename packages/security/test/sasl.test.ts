@@ -52,7 +52,7 @@ describe('JAAS', () => {
       asked === path ? Promise.resolve(Buffer.from(text)) : Promise.reject(new Error(asked))
     const environment = { clock: new NodeClock(), random: new NodeRandom(), readFile }
     const { login } = await readClientSecurity(given, environment, variables)
-    return Buffer.from((await login!.begin().respond(new Uint8Array()))!).toString()
+    return Buffer.from((await login!.begin('broker').respond(new Uint8Array()))!).toString()
   }
   const OPTION = '-Djava.security.auth.login.config'
 
@@ -92,7 +92,7 @@ describe('SCRAM', () => {
     const client = readSaslLogin(clientProperties(given), {
       random,
       clock: new NodeClock(),
-    }).begin()
+    }).begin('broker')
     return { client, ...parseClientFirst(textOf(await client.respond(new Uint8Array())))! }
   }
 

@@ -13,7 +13,7 @@ import { SettingsError } from './settings-error.ts'
 
 export interface ServiceContextOptions extends Pick<
   ClientEnvironment,
-  'tools' | 'oauth' | 'variables'
+  'tools' | 'oauth' | 'openAwsIdentity' | 'variables'
 > {
   readonly settings: LoadedSettings
   readonly doors: ServiceContext['doors']

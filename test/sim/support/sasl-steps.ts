@@ -53,8 +53,8 @@ export const authenticate = (
 export function altered(login: SaslLogin, change: (message: string) => string): SaslLogin {
   return {
     mechanism: login.mechanism,
-    begin() {
-      const client = login.begin()
+    begin(host) {
+      const client = login.begin(host)
       return {
         async respond(challenge) {
           const message = await client.respond(challenge)

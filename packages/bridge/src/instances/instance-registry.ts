@@ -177,9 +177,9 @@ function followLogin(latest: { readonly caller: Caller }): ClientSecurity | unde
   const expired = {
     respond: () => Promise.reject(new SaslLoginError('waiting for new credentials', true)),
   }
-  const begin = () => {
+  const begin = (host: string) => {
     const { caller } = latest
-    return caller.isUsable() ? caller.clients.consumerOptions.security!.login!.begin() : expired
+    return caller.isUsable() ? caller.clients.consumerOptions.security!.login!.begin(host) : expired
   }
   return { ...security, login: { ...security.login, begin } }
 }

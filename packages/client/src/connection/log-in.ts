@@ -15,6 +15,7 @@ import { ClientError } from '../errors.ts'
 export interface LoginChannel {
   /** The broker's `host:port`, for error messages. */
   readonly name: string
+  readonly host: string
   readonly isReauthentication: boolean
   send<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response>
 }
@@ -22,7 +23,7 @@ export interface LoginChannel {
 /** Runs one SASL exchange. Resolves with the session lifetime in ms, or 0 if unlimited. Rejects with `ClientError`. */
 export async function logIn(login: SaslLogin, channel: LoginChannel): Promise<number> {
   const { mechanism } = login
-  const client = login.begin()
+  const client = login.begin(channel.host)
   const failure = (reason: string, errorCode: number, isRetriable = false): ClientError =>
     new ClientError(
       isRetriable ? 'CLIENT_DISCONNECTED' : 'CLIENT_AUTHENTICATION_FAILED',

@@ -15,8 +15,8 @@ import { ClientPropertyError } from './property-error.ts'
 
 type Properties = ReadonlyMap<string, string>
 
-/** Access to the key stores, token files and OAuth providers that security properties name. */
-export interface CredentialAccess extends Pick<SaslEnvironment, 'oauth'> {
+/** Access to the key stores, token files, OAuth providers and AWS credentials that security properties name. */
+export interface CredentialAccess extends Pick<SaslEnvironment, 'oauth' | 'openAwsIdentity'> {
   readonly readFile: (path: string) => Promise<Uint8Array>
 }
 

@@ -45,7 +45,7 @@ function readStoreOptions(config: S3Config, properties: Properties): S3Options {
   const { env } = process
   const endpoint = config['store.url']
     ? parseHttpUrl('store.url', config['store.url']).href
-    : attributeErrorTo('store.url', () => findEndpoint('s3', env))
+    : attributeErrorTo('store.url', () => findEndpoint(env))
   const equalPartBytes = Math.max(PART_BYTES_MIN, Math.floor(config['s3.part.size'] / EQUAL_PARTS))
   return {
     env,

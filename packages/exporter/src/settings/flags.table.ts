@@ -61,7 +61,13 @@ export const exporterFlags: readonly ExporterFlag[] = [
     'applied',
     'sasl.mechanism',
     'NAME',
-    'plain (the default), scram-sha256, scram-sha512 or oauthbearer.',
+    'plain (the default), scram-sha256, scram-sha512, oauthbearer or awsiam.',
+  ),
+  row(
+    'applied',
+    'sasl.aws-region',
+    'REGION',
+    "For awsiam. The default is in the broker's name, or $AWS_REGION.",
   ),
   row('applied', 'sasl.username', 'NAME', 'The user name, or the OAuth client ID.'),
   row(
@@ -111,12 +117,6 @@ export const exporterFlags: readonly ExporterFlag[] = [
   row('unsupported', 'sasl.kerberos-auth-type', 'TYPE', NO_KERBEROS),
   row('unsupported', 'sasl.keytab-path', 'FILE', NO_KERBEROS),
   row('unsupported', 'sasl.disable-PA-FX-FAST', null, NO_KERBEROS),
-  row(
-    'unsupported',
-    'sasl.aws-region',
-    'REGION',
-    'AWS IAM is not supported. Use SCRAM or a client certificate.',
-  ),
 ]
 
 /** The Kafka client properties that the connection flags are translated to. */

@@ -1,5 +1,5 @@
 import { nearestName } from '@samsa/base'
-import { loginModules, type MechanismName } from '@samsa/security'
+import { loginModules, type MechanismName, mskClasses } from '@samsa/security'
 import { SettingsError } from '@samsa/service'
 import { type ExporterFlag, exporterFlags } from './flags.table.ts'
 
@@ -13,6 +13,7 @@ const mechanisms: ReadonlyMap<string, MechanismName> = new Map([
   ['scram-sha256', 'SCRAM-SHA-256'],
   ['scram-sha512', 'SCRAM-SHA-512'],
   ['oauthbearer', 'OAUTHBEARER'],
+  ['awsiam', 'OAUTHBEARER'],
 ])
 
 /**
@@ -109,6 +110,13 @@ function isEnabled(flags: Flags, area: 'sasl' | 'tls'): boolean {
   return false
 }
 
+function* mskProperties(region: string | undefined): Generator<Property> {
+  const option = region ? ` samsa.aws.region=${quoteJaas(region)}` : ''
+  yield ['kafka.sasl.mechanism', 'OAUTHBEARER']
+  yield ['kafka.sasl.jaas.config', `${loginModules.OAUTHBEARER} required${option};`]
+  yield ['kafka.sasl.login.callback.handler.class', mskClasses.bearerHandler]
+}
+
 function* saslProperties(flags: Flags, variables: Variables): Generator<Property> {
   if (flags.get('sasl.handshake') === 'false') {
     throw invalid('no-sasl.handshake', 'SASL without a handshake is not supported. Remove the flag')
@@ -122,6 +130,7 @@ function* saslProperties(flags: Flags, variables: Variables): Generator<Property
       `${name} is not supported. Use one of ${[...mechanisms.keys()].join(', ')}`,
     )
   }
+  if (name === 'awsiam') return yield* mskProperties(flags.get('sasl.aws-region'))
   const required = (flag: string, variable?: string): string => {
     const value = flags.get(flag) || (variable && variables[variable])
     if (value) return value

@@ -1,18 +1,8 @@
-/** What the credentials of all vendors share: renewal, secret files, OAuth tokens and metadata services. */
+/** What the credentials of all vendors share: renewal, secret files and the choice of a metadata service. */
 import { isDeepStrictEqual } from 'node:util'
-import { isObject, tryParseObject } from '@samsa/base'
-import { readSmallFile } from '@samsa/base/node'
+import { type Environment, readSmallFile } from '@samsa/base/node'
 import { ObjectStoreError } from '../object-store.ts'
-import {
-  encodeQuery,
-  HttpClient,
-  type HttpOptions,
-  type HttpRequest,
-  type HttpResponse,
-  serverTimeOf,
-} from './client.ts'
-import { errorOfStatus, rejectIncomplete } from './errors.ts'
-import type { Environment } from './proxy.ts'
+import type { HttpResponse } from './client.ts'
 
 /** Supplies credentials. A caller passes those that a server has rejected, to have them renewed at once. */
 export type Supplier<Value> = (rejected?: Value) => Promise<Value>
@@ -25,8 +15,8 @@ export interface Session<Value> {
 
 const RENEWAL_MARGIN_MS = 5 * 60_000
 const RECHECK_MS = 10_000
-const TOKEN_MS_MAX = 30_000
-const METADATA_MS_MAX = 5000
+/** Amazon MSK rejects a login with credentials that are about to expire. */
+const USABLE_MS_MIN = 60_000
 
 /** Renews credentials in the background before they expire. They stay in use until then, even if renewals fail. */
 export function cacheSession<Value>(request: () => Promise<Session<Value>>): Supplier<Value> {
@@ -49,8 +39,9 @@ export function cacheSession<Value>(request: () => Promise<Session<Value>>): Sup
   return (rejected) => {
     if (current === undefined || current.value === rejected || Date.now() >= current.expiresAtMs)
       return renew()
-    if (Date.now() >= renewAtMs) renew().catch(() => undefined)
-    return Promise.resolve(current.value)
+    const { value, expiresAtMs } = current
+    const renewed = Date.now() >= renewAtMs ? renew().catch(() => value) : undefined
+    return (expiresAtMs - Date.now() < USABLE_MS_MIN && renewed) || Promise.resolve(value)
   }
 }
 
@@ -85,51 +76,6 @@ export function requireUrl(url: string, setting: string): string {
   return rejectCredentials(`${setting} must be an http or https URL.`)
 }
 
-/** Sends one request to a service that issues credentials. */
-export function callTokenService(
-  env: Environment,
-  sign: (timeMs: number) => HttpRequest,
-  readCas?: HttpOptions['readCas'],
-): Promise<HttpResponse> {
-  const client = new HttpClient({ env, readCas, requestMsMax: TOKEN_MS_MAX })
-  return client.sendSigned(sign).finally(() => client.close())
-}
-
-export function buildFormPost(
-  url: string,
-  fields: Readonly<Record<string, string>>,
-): HttpRequest & { readonly headers: Readonly<Record<string, string>>; readonly body: string } {
-  return {
-    method: 'POST',
-    url,
-    headers: { 'content-type': 'application/x-www-form-urlencoded' },
-    body: encodeQuery(fields),
-    secrets: Object.keys(fields)
-      .filter((name) => /(secret|token|assertion|ExternalId)$/i.test(name))
-      .map((name) => fields[name]),
-  }
-}
-
-export function callMetadataService(request: HttpRequest): Promise<HttpResponse> {
-  return new HttpClient({ isForMetadata: true, requestMsMax: METADATA_MS_MAX }).send(request)
-}
-
-/**
- * Calls the metadata service at the end of a default chain. If it has never responded, the machine probably has none,
- * so the error is not retriable and has the `advice` on other credentials.
- */
-export function createLastResort(advice: string): typeof callMetadataService {
-  let hasResponded = false
-  return async (request) => {
-    const response = await callMetadataService(request).catch((error: Error) => {
-      if (hasResponded) throw error
-      return rejectCredentials(`${advice} The metadata service was tried too: ${error.message}`)
-    })
-    hasResponded = true
-    return response
-  }
-}
-
 /**
  * Returns the address of a metadata service, unless it is disabled. If the process's own variables disable it, the
  * vendor's address is never used, whatever variables a caller passes.
@@ -141,24 +87,4 @@ export function chooseMetadataUrl(
 ): string | undefined {
   if (isDisabled(env)) return undefined
   return configured || (isDisabled(process.env) ? undefined : usual)
-}
-
-/** Returns the body of a successful response. */
-export function requireSuccess(response: HttpResponse, advice?: string): string {
-  if (response.status === 200) return response.text
-  const { error, error_description: description, message } = tryParseObject(response.text) ?? {}
-  const details = [isObject(error) ? error['message'] : error, description, message]
-  throw errorOfStatus(response, { details, advice })
-}
-
-/** Reads a token in the form of RFC 6749, 5.1, of Azure's managed identities, or of Google's impersonation. */
-export function readAccessToken(response: HttpResponse): Session<string> {
-  const fields = tryParseObject(requireSuccess(response)) ?? {}
-  const value = fields['access_token'] ?? fields['accessToken']
-  if (typeof value !== 'string') rejectIncomplete(response, 'access token')
-  const endMs = 1000 * Number(fields['expires_on']) || Date.parse(String(fields['expireTime']))
-  return {
-    value,
-    lifetimeMs: endMs - serverTimeOf(response) || 1000 * Number(fields['expires_in']),
-  }
 }

@@ -1,3 +1,4 @@
+import { isObject, tryParseObject } from '@samsa/base'
 import { ObjectStoreError, type StoreFailure } from '../object-store.ts'
 
 export interface FailedRequest {
@@ -25,6 +26,15 @@ export function errorOfStatus(
   const isDenied = status === 401 || status === 403
   const remedy = advice ?? (isDenied ? 'Check the credentials and their permissions.' : '')
   return new ObjectStoreError(failure ?? usual, `${subject} failed: ${reason}. ${remedy}`.trim())
+}
+
+/** Explains a response in the form of RFC 6749, 5.2, or of Google's APIs. */
+export function errorOfTokenService(
+  response: FailedRequest & { readonly text: string },
+): ObjectStoreError {
+  const { error, error_description: description, message } = tryParseObject(response.text) ?? {}
+  const details = [isObject(error) ? error['message'] : error, description, message]
+  return errorOfStatus(response, { details })
 }
 
 export function errorOfNetwork(subject: string, error: unknown): ObjectStoreError {

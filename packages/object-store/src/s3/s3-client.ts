@@ -10,7 +10,7 @@ import {
 import { sendWithCredentials } from '../http/credentials.ts'
 import { type OptionalFeature, requireKey } from '../object-store.ts'
 import { bucketRegionOf, hasStaleKeys, isUnsupported } from './errors.ts'
-import { hostOfService, readCaBundle } from './shared-config.ts'
+import { hostOfS3, readCaBundle } from './shared-config.ts'
 import { type AccessKeys, signRequest } from './signature.ts'
 import type { CredentialsSource } from './sts.ts'
 
@@ -118,7 +118,7 @@ export class S3Client {
 
   #bucketUrlIn(region: string): string {
     const { bucket, endpoint, isPathStyle } = this.#options
-    const url = new URL(endpoint ?? `https://${hostOfService('s3', region)}`)
+    const url = new URL(endpoint ?? `https://${hostOfS3(region)}`)
     if (!isPathStyle) url.hostname = `${bucket}.${url.hostname}`
     const base = url.origin + url.pathname.replace(/\/$/, '')
     // A URL ignores the assignment for an IP address. The first directory of each key would then be taken as the bucket.

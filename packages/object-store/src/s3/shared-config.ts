@@ -1,29 +1,29 @@
 /** The settings that all of AWS's tools share: the `AWS_*` variables, and the profiles in `~/.aws`. */
+import { devNull } from 'node:os'
 import { join } from 'node:path'
-import { readSmallFileSync } from '@samsa/base/node'
+import { type Environment, readSmallFileSync } from '@samsa/base/node'
 import { rejectCredentials, requireUrl } from '../http/credentials.ts'
-import type { Environment } from '../http/proxy.ts'
 
 /** A nested setting has a name such as `s3.endpoint_url`. */
 export type Profile = ReadonlyMap<string, string>
 
-export function hostOfService(service: 's3' | 'sts', region: string): string {
-  return `${service}.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`
+export function hostOfS3(region: string): string {
+  return `s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`
 }
 
 export function findRegion(env: Environment): string | undefined {
   return env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || readProfile(env).get('region')
 }
 
-export function findEndpoint(service: 's3' | 'sts', env: Environment): string | undefined {
+export function findEndpoint(env: Environment): string | undefined {
   const profile = readProfile(env)
   const isIgnored =
     env['AWS_IGNORE_CONFIGURED_ENDPOINT_URLS'] || profile.get('ignore_configured_endpoint_urls')
   if (isIgnored?.toLowerCase() === 'true') return undefined
-  for (const name of [`AWS_ENDPOINT_URL_${service.toUpperCase()}`, 'AWS_ENDPOINT_URL'])
+  for (const name of ['AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL'])
     if (env[name]) return requireUrl(env[name], name)
   const services = readSections(env, 'config', [`services ${profile.get('services')}`])
-  const url = services.get(`${service}.endpoint_url`) ?? profile.get('endpoint_url')
+  const url = services.get('s3.endpoint_url') ?? profile.get('endpoint_url')
   return url && requireUrl(url, "The AWS profile's endpoint_url")
 }
 
@@ -80,13 +80,17 @@ function readSections(
   return settings
 }
 
-/** As in the SDKs, a file that cannot be read counts as empty. */
-function readSharedFile(env: Environment, file: 'config' | 'credentials'): string {
+export function sharedPathOf(env: Environment, file: 'config' | 'credentials'): string {
   const home = homeOf(env)
   const named = env[file === 'config' ? 'AWS_CONFIG_FILE' : 'AWS_SHARED_CREDENTIALS_FILE']
-  const path = named ? expandHome(named, env) : home && join(home, '.aws', file)
+  if (named) return expandHome(named, env)
+  return home ? join(home, '.aws', file) : devNull
+}
+
+/** As in the SDKs, a file that cannot be read counts as empty. */
+function readSharedFile(env: Environment, file: 'config' | 'credentials'): string {
   try {
-    return path ? Buffer.from(readSmallFileSync(path)).toString() : ''
+    return Buffer.from(readSmallFileSync(sharedPathOf(env, file))).toString()
   } catch {
     return ''
   }

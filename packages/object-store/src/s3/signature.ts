@@ -1,17 +1,10 @@
 import { createHmac, createSecretKey, hash } from 'node:crypto'
+import { buildUrl } from '../http/client.ts'
 
 export interface AccessKeys {
   readonly accessKeyId: string
   readonly secretAccessKey: string
   readonly sessionToken?: string | undefined
-}
-
-interface Post {
-  /** A URL without a query. */
-  readonly url: string
-  /** Headers with lower-case names. */
-  readonly headers: Readonly<Record<string, string>>
-  readonly body: string
 }
 
 interface Request {
@@ -29,9 +22,11 @@ interface Scope {
   readonly timeMs: number
 }
 
-export function signPost(post: Post, keys: AccessKeys, scope: Scope): Record<string, string> {
-  return signRequest({ ...post, method: 'POST', bodyHash: hash('sha256', post.body) }, keys, scope)
+export interface PresignScope extends Scope {
+  readonly lifetimeSeconds: number
 }
+
+const ALGORITHM = 'AWS4-HMAC-SHA256'
 
 /**
  * Returns a request's headers with AWS Signature Version 4.
@@ -40,10 +35,10 @@ export function signPost(post: Post, keys: AccessKeys, scope: Scope): Record<str
 export function signRequest(
   { method, url, headers, bodyHash }: Request,
   keys: AccessKeys,
-  { region, service, timeMs }: Scope,
+  scope: Scope,
 ): Record<string, string> {
   const { host, pathname, search } = new URL(url)
-  const time = new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '')
+  const time = formatTime(scope)
   const signed: Record<string, string> = {
     ...headers,
     host,
@@ -53,12 +48,41 @@ export function signRequest(
   const names = Object.keys(signed).toSorted()
   const lines = names.map((name) => `${name}:${signed[name]!.trim().replaceAll(/ +/g, ' ')}`)
   const canonical = [method, pathname, search.slice(1), ...lines, '', names.join(';'), bodyHash]
-  const scope = [time.slice(0, 8), region, service, 'aws4_request']
-  const text = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash('sha256', canonical.join('\n'))]
+  const authorization = `${ALGORITHM} Credential=${keys.accessKeyId}/${partsOf(scope).join('/')}, SignedHeaders=${names.join(';')}, Signature=${sign(canonical, keys, scope)}`
+  return { ...signed, authorization }
+}
+
+/** Returns the URL of a GET request with the signature in its query. The path must be encoded as by `buildUrl`. */
+export function presignUrl(url: string, keys: AccessKeys, scope: PresignScope): string {
+  const { origin, host, pathname, searchParams } = new URL(url)
+  const signed = buildUrl(origin + pathname, undefined, {
+    ...Object.fromEntries(searchParams),
+    'X-Amz-Algorithm': ALGORITHM,
+    'X-Amz-Credential': [keys.accessKeyId, ...partsOf(scope)].join('/'),
+    'X-Amz-Date': formatTime(scope),
+    'X-Amz-Expires': scope.lifetimeSeconds,
+    'X-Amz-Security-Token': keys.sessionToken || undefined,
+    'X-Amz-SignedHeaders': 'host',
+  })
+  const query = new URL(signed).search.slice(1)
+  const canonical = ['GET', pathname, query, `host:${host}`, '', 'host', hash('sha256', '')]
+  return `${signed}&X-Amz-Signature=${sign(canonical, keys, scope)}`
+}
+
+function formatTime({ timeMs }: Scope): string {
+  return new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '')
+}
+
+function partsOf(scope: Scope): string[] {
+  return [formatTime(scope).slice(0, 8), scope.region, scope.service, 'aws4_request']
+}
+
+function sign(canonical: readonly string[], keys: AccessKeys, scope: Scope): string {
+  const parts = partsOf(scope)
+  const text = [ALGORITHM, formatTime(scope), parts.join('/'), hash('sha256', canonical.join('\n'))]
   let signature = Buffer.from(`AWS4${keys.secretAccessKey}`)
   // Node.js 24 takes several times as long if the key is a buffer.
-  for (const part of [...scope, text.join('\n')])
+  for (const part of [...parts, text.join('\n')])
     signature = createHmac('sha256', createSecretKey(signature)).update(part).digest()
-  const authorization = `AWS4-HMAC-SHA256 Credential=${keys.accessKeyId}/${scope.join('/')}, SignedHeaders=${names.join(';')}, Signature=${signature.toString('hex')}`
-  return { ...signed, authorization }
+  return signature.toString('hex')
 }

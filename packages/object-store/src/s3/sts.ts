@@ -1,94 +1,43 @@
-import { type HttpResponse, serverTimeOf } from '../http/client.ts'
-import {
-  buildFormPost,
-  cacheSession,
-  callTokenService,
-  readSecretFile,
-  rejectCredentials,
-  sendWithCredentials,
-  type Session,
-  type Supplier,
-} from '../http/credentials.ts'
-import type { Environment } from '../http/proxy.ts'
-import { readXmlElement } from '../http/xml.ts'
-import { errorOfAws, hasStaleKeys } from './errors.ts'
-import { findEndpoint, hostOfService, readCaBundle } from './shared-config.ts'
-import { type AccessKeys, signPost } from './signature.ts'
+import { isDeepStrictEqual } from 'node:util'
+import type { Environment } from '@samsa/base/node'
+import { cacheSession, type Supplier } from '../http/credentials.ts'
+import { type LibraryCall, useLibrary } from '../libraries/call-library.ts'
+import type { Role } from '../libraries/messages.ts'
+import { isStoreError } from '../object-store.ts'
+import { sharedPathOf } from './shared-config.ts'
+import type { AccessKeys } from './signature.ts'
 
 export type CredentialsSource = Supplier<AccessKeys>
 
-export interface Role {
-  readonly arn: string
-  readonly sessionName: string | undefined
-  readonly externalId?: string | undefined
+/** The SDK gets the paths of the shared files, so that it reads those from which its provider was chosen. */
+export function useAwsSdk(env: Environment, advice?: string): LibraryCall<'aws'> {
+  const paths = {
+    AWS_CONFIG_FILE: sharedPathOf(env, 'config'),
+    AWS_SHARED_CREDENTIALS_FILE: sharedPathOf(env, 'credentials'),
+  }
+  return useLibrary('aws', { ...env, ...paths }, advice)
 }
 
-/** Returns the temporary keys of an IAM role, which are requested from STS with the credentials of `caller`. */
+/** Returns the region whose STS endpoint is used. `fallback` is that of the bucket or the cluster. */
+export const stsRegionOf = (env: Environment, fallback: string): string =>
+  env['AWS_REGION']?.trim() || fallback
+
+/** Returns the temporary keys of an IAM role, which are requested from STS with the credentials of `supplyCaller`. */
 export function assumeRole(
-  caller: CredentialsSource,
+  supplyCaller: CredentialsSource,
   role: Role,
   env: Environment,
   region: string,
 ): CredentialsSource {
-  const fields = {
-    Action: 'AssumeRole',
-    ...fieldsOf(role),
-    ...(role.externalId ? { ExternalId: role.externalId } : {}),
-  }
-  const send = (keys: AccessKeys) => callSts(env, region, fields, keys)
-  return cacheSession(async () =>
-    readSession(await sendWithCredentials(caller, send, hasStaleKeys)),
-  )
-}
-
-export function assumeRoleWithToken(
-  path: string,
-  role: Role,
-  env: Environment,
-  region: string,
-): CredentialsSource {
+  const request = (caller: AccessKeys) =>
+    useAwsSdk(env)({ kind: 'role', role, caller, region: stsRegionOf(env, region) })
   return cacheSession(async () => {
-    // Kubernetes rotates the web identity token before it expires, so its file is read for each STS request.
-    const token = await readSecretFile(path, 'AWS_WEB_IDENTITY_TOKEN_FILE or the profile')
-    const fields = {
-      Action: 'AssumeRoleWithWebIdentity',
-      ...fieldsOf(role),
-      WebIdentityToken: token,
-    }
-    return readSession(await callSts(env, region, fields))
+    const used = await supplyCaller()
+    return request(used).catch(async (error: unknown) => {
+      // The caller's keys may have been replaced since they were read.
+      const renewed = isStoreError(error, 'STORE_REFUSED') ? await supplyCaller(used) : used
+      if (isDeepStrictEqual(renewed, used)) throw error
+      return request(renewed)
+    })
   })
-}
-
-function fieldsOf({ arn, sessionName }: Role): Record<string, string> {
-  return { RoleArn: arn, RoleSessionName: sessionName || 'samsa' }
-}
-
-function callSts(
-  env: Environment,
-  bucketRegion: string,
-  fields: Readonly<Record<string, string>>,
-  caller?: AccessKeys,
-): Promise<HttpResponse> {
-  const region = env['AWS_REGION'] || bucketRegion
-  const url = findEndpoint('sts', env) ?? `https://${hostOfService('sts', region)}`
-  const post = buildFormPost(url, { Version: '2011-06-15', ...fields })
-  const sign = (timeMs: number) => ({
-    ...post,
-    headers: caller ? signPost(post, caller, { region, service: 'sts', timeMs }) : post.headers,
-    secrets: [...post.secrets!, caller?.sessionToken],
-  })
-  return callTokenService(env, sign, readCaBundle)
-}
-
-function readSession(response: HttpResponse): Session<AccessKeys> {
-  if (response.status !== 200) throw errorOfAws(response)
-  const read = (name: string): string =>
-    readXmlElement(response.text, name) ||
-    rejectCredentials(`The response of STS has no ${name}. Check its endpoint.`)
-  const value = {
-    accessKeyId: read('AccessKeyId'),
-    secretAccessKey: read('SecretAccessKey'),
-    sessionToken: read('SessionToken'),
-  }
-  return { value, lifetimeMs: Date.parse(read('Expiration')) - serverTimeOf(response) }
 }

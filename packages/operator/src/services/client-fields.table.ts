@@ -1,5 +1,5 @@
 /** The support of the fields with which a resource such as `KafkaBridge` connects to a cluster. */
-import { loginModules } from '@samsa/security'
+import { loginModules, MSK_MECHANISM, mskClasses } from '@samsa/security'
 import type { Fields } from '../kube/objects.ts'
 import { LIBRARY_TUNING, trustedCertificates } from '../model/authentication-fields.table.ts'
 import {
@@ -40,9 +40,11 @@ function checkCustomValue(key: string, value: string, { sasl }: Fields): FieldSu
   if (key.startsWith('sasl.') && sasl !== true) {
     return warned('set authentication.sasl to true to log in with SASL')
   }
-  if (key === 'sasl.mechanism' && !Object.hasOwn(loginModules, value.trim())) {
-    return refused(`must be one of ${Object.keys(loginModules).join(', ')}`)
+  const mechanisms = [...Object.keys(loginModules), MSK_MECHANISM]
+  if (key === 'sasl.mechanism' && !mechanisms.includes(value.trim())) {
+    return refused(`must be one of ${mechanisms.join(', ')}`)
   }
+  if (Object.values<string>(mskClasses).includes(value.trim().split(/\s/)[0]!)) return honoured
   if (key === LOGIN_HANDLER_KEY && value.trim() === LOGIN_HANDLER) return honoured
   const namesClass = key.endsWith('.class') || key === 'sasl.jaas.config'
   return namesClass && !/^\s*(org\.apache\.kafka\.|\$|$)/.test(value)

@@ -136,6 +136,6 @@ test('a SASL password is sent unchanged', async () => {
   await expect(securityOf(environment)).rejects.toThrow('STRIMZI_SASL_PASSWORD is not set')
   const password = ' a"b\\c;é\n'
   const { login } = await securityOf({ ...environment, STRIMZI_SASL_PASSWORD: password })
-  const sent = await login!.begin().respond(new Uint8Array())
+  const sent = await login!.begin('broker').respond(new Uint8Array())
   expect(Buffer.from(sent!).toString()).toBe(`\0me\0${password}`)
 })

@@ -50,7 +50,7 @@ async function load(spec: Fields, otherFiles?: Labels) {
 async function firstSaslMessage(authentication: Fields, otherFiles?: Labels): Promise<string> {
   const { context } = await load({ authentication }, otherFiles)
   return Buffer.from(
-    (await context.kafka.producer.security!.login!.begin().respond(new Uint8Array()))!,
+    (await context.kafka.producer.security!.login!.begin('broker').respond(new Uint8Array()))!,
   ).toString()
 }
 
@@ -286,7 +286,7 @@ test.for<[string, Fields]>([
   ],
   [
     'spec.authentication.config.sasl.mechanism must be one of',
-    custom({ 'sasl.mechanism': 'AWS_MSK_IAM' }),
+    custom({ 'sasl.mechanism': 'GSSAPI' }),
   ],
   [
     'sasl.login.callback.handler.class names a class',
@@ -307,6 +307,15 @@ test.for<[string, Fields]>([
   ],
 ])('a bridge is rejected with "%s"', ([message, spec]) => {
   expect(() => plan(spec)).toThrow(message)
+})
+
+test("custom authentication takes the settings of Amazon MSK's IAM login", () => {
+  const spec = custom({
+    'sasl.mechanism': 'AWS_MSK_IAM',
+    'sasl.jaas.config': 'software.amazon.msk.auth.iam.IAMLoginModule required;',
+    'sasl.client.callback.handler.class': 'software.amazon.msk.auth.iam.IAMClientCallbackHandler',
+  })
+  expect(plan(spec).warnings).toEqual([])
 })
 
 test('a name that cannot be part of a Service name is rejected', () => {

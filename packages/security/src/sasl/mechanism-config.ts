@@ -28,17 +28,26 @@ export function readMechanismConfig(
   readSection: () => readonly JaasEntry[] | undefined = () => [],
 ): MechanismConfig {
   checkClasses(properties)
+  const jaas = readJaasEntry(loginModules[mechanism], properties, readSection)
+  return { mechanism, properties, jaas }
+}
+
+/** Merges the JAAS entries of a login module. Throws `SecurityConfigError`. */
+export function readJaasEntry(
+  module: string,
+  properties: SecurityProperties,
+  readSection: () => readonly JaasEntry[] | undefined,
+): JaasEntry {
   const [text, key] = [properties.get(JAAS_KEY), properties.nameOf(JAAS_KEY)]
   const entries = text === undefined ? (readSection() ?? []) : [parseJaasValue(text, key)]
-  for (const entry of entries) checkLoginModule(entry)
+  for (const entry of entries) checkLoginModule(entry, module)
   if (text === undefined) entries.forEach(checkNoSystemProperty)
-  const module = loginModules[mechanism]
   const own = entries.filter((entry) => entry.module === module)
   // If no JAAS entry has this mechanism's login module, use any entry. Java takes a user name and password from any
   // module, and users rely on that.
   const [first = entries[0] ?? { module, options: new Map(), key }, ...others] = own
   const options = new Map([...others.toReversed(), first].flatMap((entry) => [...entry.options]))
-  return { mechanism, properties, jaas: { ...first, options } }
+  return { ...first, options }
 }
 
 /**

@@ -4,6 +4,7 @@ import type { SecurityProperties } from '../security-properties.ts'
 import type { JaasEntry } from './jaas/parse-jaas.ts'
 import { loginModules, mechanismNamed } from './kafka-classes.ts'
 import { type MechanismConfig, readMechanismConfig } from './mechanism-config.ts'
+import { readMskLogin } from './msk/msk-login.ts'
 import { oauthLogin } from './oauth/oauth-login.ts'
 import { plainLogin } from './plain.ts'
 import type { SaslEnvironment } from './sasl-environment.ts'
@@ -19,6 +20,8 @@ export function readSaslLogin(
   environment: SaslEnvironment,
   section?: readonly JaasEntry[],
 ): SaslLogin {
+  const msk = readMskLogin(properties, environment, section)
+  if (msk !== undefined) return msk
   const key = 'sasl.mechanism'
   const mechanism = mechanismNamed(properties.get(key), properties.nameOf(key))
   return saslLoginOf(

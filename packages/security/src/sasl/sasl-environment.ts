@@ -1,4 +1,5 @@
 import type { Clock, FetchHttps, HttpsRequest, HttpsResponse, Random } from '@samsa/base'
+import type { AwsIdentity, AwsIdentityOptions } from './msk/aws-identity.ts'
 
 /** The external dependencies of the SASL mechanisms. */
 export interface SaslEnvironment {
@@ -6,6 +7,8 @@ export interface SaslEnvironment {
   readonly random: Random
   /** Stops background fetching of an OAuth provider's keys. */
   readonly signal?: AbortSignal
+  /** Needed for a login to Amazon MSK with IAM. It contacts nothing. */
+  readonly openAwsIdentity?: (options: AwsIdentityOptions) => Promise<AwsIdentity>
   /** HTTPS and file access, needed for OAUTHBEARER with an OAuth provider or a token file. */
   readonly oauth?: {
     readonly fetchHttps: FetchHttps

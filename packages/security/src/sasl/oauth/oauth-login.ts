@@ -16,10 +16,17 @@ export function oauthLogin(config: MechanismConfig, environment: SaslEnvironment
     const token = await nextToken()
     // Check that the token looks like a JWT. If the wrong token file was configured, its content must not be sent
     // to the broker.
-    if (!isJwt(token)) throw new SaslLoginError('the OAuth token is not a JWT')
+    if (!isJwt(token) && !isMskToken(token))
+      throw new SaslLoginError('the OAuth token is not a JWT')
     return Buffer.from(['n,,', `auth=Bearer ${token}`, ...extensions, SEPARATOR].join(SEPARATOR))
   }
   return tokenLogin(firstMessage)
+}
+
+/** The tokens of AWS's signers for Amazon MSK are a signed URL in base64url. */
+function isMskToken(token: string): boolean {
+  const url = /^[\w-]+=*$/.test(token) ? Buffer.from(token, 'base64url').toString() : ''
+  return /^https:\/\/\S+[?&]Action=kafka-cluster%3AConnect/.test(url)
 }
 
 export function tokenLogin(firstMessage: () => Promise<Uint8Array>): SaslLogin {

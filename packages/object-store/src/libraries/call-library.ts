@@ -1,0 +1,65 @@
+/**
+ * Runs a vendor's library for credentials in a thread that ends with the request. The libraries read `process.env`, keep
+ * tokens in module state and take over 100 ms to load. A thread gives them the caller's variables, makes every renewal
+ * a real one, and costs the caller neither a pause nor lasting memory.
+ */
+import { existsSync } from 'node:fs'
+import { Worker } from 'node:worker_threads'
+import { messageOf } from '@samsa/base'
+import type { Environment } from '@samsa/base/node'
+import { rejectCredentials, type Session } from '../http/credentials.ts'
+import { ObjectStoreError } from '../object-store.ts'
+import type { LibraryCalls, LibraryReply, LibraryRequest, Vendor } from './messages.ts'
+
+/** Longer than the retries that Azure's library makes while a new identity is not yet known. */
+const CALL_MS_MAX = 90_000
+
+export type LibraryCall<Name extends Vendor> = (
+  input: LibraryCalls[Name]['input'],
+) => Promise<Session<LibraryCalls[Name]['value']>>
+
+/**
+ * Returns a function that requests credentials, and rejects with `ObjectStoreError`. Pass `advice` on other credentials
+ * for the metadata service at the end of a default chain. If that has never responded, the machine probably has none,
+ * so the error is not retriable.
+ */
+export function useLibrary<Name extends Vendor>(
+  vendor: Name,
+  env: Environment,
+  advice?: string,
+): LibraryCall<Name> {
+  let hasResponded = false
+  return async (input) => {
+    const reply = await runThread(vendor, { env, input })
+    hasResponded ||= 'session' in reply || reply.hasResponded
+    if ('session' in reply) return reply.session
+    if (advice !== undefined && (!hasResponded || reply.code === 'STORE_REFUSED'))
+      rejectCredentials(`${advice} The metadata service was tried too: ${reply.message}`)
+    throw new ObjectStoreError(reply.code, reply.message)
+  }
+}
+
+async function runThread<Name extends Vendor>(
+  vendor: Name,
+  { env, input }: LibraryRequest<Name>,
+): Promise<LibraryReply<Name>> {
+  const source = new URL(`./${vendor}-worker.ts`, import.meta.url)
+  const entry = existsSync(source) ? source : new URL(`./${vendor}-worker.cjs`, import.meta.url)
+  const workerData = { env: { ...env }, input }
+  // The libraries' warnings are dropped, because they are not JSON and may repeat a secret.
+  const name = `${vendor} credentials`
+  const worker = new Worker(entry, { workerData, name, stdout: true, stderr: true })
+  const { promise, resolve, reject } = Promise.withResolvers<LibraryReply<Name>>()
+  const fail = (reason: string): void =>
+    reject(new ObjectStoreError('STORE_UNAVAILABLE', `The request for ${name} failed: ${reason}.`))
+  const timer = setTimeout(fail, CALL_MS_MAX, `no result within ${CALL_MS_MAX} ms`)
+  worker.on('message', resolve)
+  worker.on('error', (error) => fail(messageOf(error)))
+  worker.on('exit', () => fail('its thread ended'))
+  try {
+    return await promise
+  } finally {
+    clearTimeout(timer)
+    void worker.terminate()
+  }
+}
