@@ -3,17 +3,15 @@ import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ApiClient } from './support/api-client.ts'
 import { launchBrowser, Tab } from './support/browser.ts'
-import { startLoginProvider } from './support/login-provider.ts'
+import { type LoginProvider, startLoginProvider } from './support/login-provider.ts'
 import { startConsole } from './support/start-console.ts'
 
 let browser: Browser
 beforeAll(async () => void (browser = await launchBrowser()))
 afterAll(() => browser.close())
 
-test('single sign-on returns to the page, outlasts its tokens, obeys ACLs and explains failures', async () => {
-  using provider = await startLoginProvider()
-  const { caFile, counts, issuer } = provider
-  await using kafka = await startKafka({
+function startOAuthBroker({ caFile, issuer }: LoginProvider, audience: string) {
+  return startKafka({
     // A broker in memory cannot read the CA's file.
     storage: 'disk',
     topics: { salaries: 1 },
@@ -25,11 +23,17 @@ test('single sign-on returns to the page, outlasts its tokens, obeys ACLs and ex
       'sasl.oauthbearer.jwks.endpoint.url': `${issuer}/jwks`,
       'samsa.oauthbearer.allowed.urls': `${issuer}/jwks`,
       'sasl.oauthbearer.expected.issuer': issuer,
-      'sasl.oauthbearer.expected.audience': 'urn:kafka',
+      'sasl.oauthbearer.expected.audience': audience,
       'sasl.oauthbearer.clock.skew.seconds': 1,
       'connections.max.reauth.ms': 60_000,
     },
   })
+}
+
+test('single sign-on returns to the page, outlasts its tokens, obeys ACLs and explains failures', async () => {
+  using provider = await startLoginProvider()
+  const { caFile, counts, issuer } = provider
+  await using kafka = await startOAuthBroker(provider, 'urn:kafka')
   const ids = ['main', 'audience', 'opaque', 'secret', 'ca']
   await using service = await startConsole([], {
     'samsa.console.base.path': '/tools',
@@ -89,6 +93,30 @@ test('single sign-on returns to the page, outlasts its tokens, obeys ACLs and ex
     await page.getByText(advice).waitFor()
   }
   await tab.check('single-sign-on')
+})
+
+test('single sign-on with opaque access tokens outlasts its first ID token', async () => {
+  using provider = await startLoginProvider()
+  await using kafka = await startOAuthBroker(provider, 'console')
+  await using service = await startConsole(kafka.brokers, {
+    'samsa.console.login.mechanisms': 'OAUTHBEARER',
+    'samsa.console.oidc.issuer': provider.issuer,
+    'samsa.console.oidc.client.id': 'console',
+    'samsa.console.oidc.client.secret': 'secret',
+    'samsa.console.oidc.ca.location': provider.caFile,
+  })
+  provider.open([`${service.url}/login/callback`])
+  await using tab = await Tab.open(browser, `${service.url}/topics/salaries`, {
+    ignoreHTTPSErrors: true,
+  })
+  const { page } = tab
+  await page.getByRole('button', { name: 'Log in with single sign-on' }).click()
+  await page.getByLabel('Account').fill('admin')
+  await page.keyboard.press('Enter')
+  await page.getByRole('button', { name: 'Live tail' }).click()
+  await expect.poll(() => provider.counts.refreshes, { timeout: 30_000 }).toBeGreaterThan(3)
+  await kafka.produce('salaries', ['after the first token'])
+  await page.getByText('after the first token').waitFor()
 })
 
 test('each cluster has its own URL, session, settings and failures', async () => {

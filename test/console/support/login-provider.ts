@@ -83,7 +83,7 @@ function createProvider(issuer: string, redirectUris: string[]): Provider {
     ttl: {
       AccessToken: 3,
       Grant: 600,
-      IdToken: 600,
+      IdToken: 3,
       Interaction: 600,
       RefreshToken: 600,
       Session: 600,
