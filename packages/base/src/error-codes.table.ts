@@ -89,7 +89,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   CLIENT_UNSUPPORTED: {
     meaning: 'The broker and the client have no version of the API in common.',
-    remedy: 'Use a newer broker. Most commands and services need Kafka 2.8 or later.',
+    remedy: 'Use the Kafka release that the message names. Most commands need 2.1 or later.',
   },
   CLI_FAILED: {
     meaning: 'A command failed because of its configuration, a directory or a port.',

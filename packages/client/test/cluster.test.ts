@@ -20,7 +20,7 @@ test('a topic that is forgotten during a refresh is refreshed again once it is u
     const partitions = [metadataResponseTopicPartition({ leaderEpoch })]
     const topics = request.topics!.map(({ name }) => metadataResponseTopic({ name, partitions }))
     if (++requests === 2) cluster.forget('work')
-    return Promise.resolve(metadataResponse({ topics }))
+    return Promise.resolve(metadataResponse({ brokers: [metadataResponseBroker()], topics }))
   }
   vi.spyOn(cluster, 'anyBroker').mockResolvedValue({ versionOf: () => 12, send } as never)
 

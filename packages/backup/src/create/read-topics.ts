@@ -54,7 +54,7 @@ export async function readTopics(
   if (listed.some(({ topicId }) => topicId === ZERO_UUID))
     throw new BackupError(
       'BACKUP_REFUSED',
-      'The cluster reports no topic IDs, so a recreated topic would be mistaken for the old one. Backups need Apache Kafka 2.8 or later.',
+      'The cluster reports no topic IDs, so a recreated topic would be mistaken for the old one. Backups need Apache Kafka 2.8 or later, also as inter.broker.protocol.version. Copy the topics with "samsa mirror" instead.',
     )
   const topics: SourceTopic[] = []
   while (listed.length > 0) {

@@ -1,3 +1,5 @@
+import { BrokerError } from '@samsa/base'
+import type { Admin } from '@samsa/client'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -25,12 +27,14 @@ const featureShape = object('', {
 const json = object('', {
   clusterId: string('', 'J8dvM2RcQ1y0xGqEgY2a3A'),
   brokers: list('online brokers, sorted by ID', brokerShape),
-  quorum: object('the KRaft quorum', {
-    leader: number('node ID of the active controller', 1),
-    leaderEpoch: number('', 4),
-    highWatermark: number('high watermark of the metadata log', 4711),
-    replicas: list('', replicaShape),
-  }),
+  quorum: nullable(
+    object('the KRaft quorum; null if the cluster uses ZooKeeper', {
+      leader: number('node ID of the active controller', 1),
+      leaderEpoch: number('', 4),
+      highWatermark: number('high watermark of the metadata log', 4711),
+      replicas: list('', replicaShape),
+    }),
+  ),
   features: list('the features, sorted by name', featureShape),
 })
 
@@ -42,13 +46,8 @@ export const clusterInfoCommand: Command = command({
 
   async run({ options, terminal }) {
     const [cluster, quorum, features] = await withAdmin(terminal, options, (admin) =>
-      Promise.all([admin.describeCluster(), admin.describeQuorum(), admin.describeFeatures()]),
+      Promise.all([admin.describeCluster(), findQuorum(admin), admin.describeFeatures()]),
     )
-    const { leaderId, leaderEpoch, highWatermark, voters, observers } = quorum
-    const replicas = [
-      ...voters.map((it) => ({ ...it, role: 'voter' })),
-      ...observers.map((it) => ({ ...it, role: 'observer' })),
-    ]
     const info: Info = {
       clusterId: cluster.clusterId,
       brokers: cluster.brokers.map(({ nodeId, host, port, rack = null }) => ({
@@ -57,32 +56,45 @@ export const clusterInfoCommand: Command = command({
         port,
         rack,
       })),
-      quorum: {
-        leader: leaderId,
-        leaderEpoch,
-        highWatermark,
-        replicas: replicas.map(({ replicaId, role, logEndOffset }) => ({
-          nodeId: replicaId,
-          role,
-          logEndOffset,
-        })),
-      },
+      quorum,
       features: features.map(({ name, level, levelMax }) => ({ name, level, levelMax })),
     }
-    await show(terminal, options.output, json, info, infoText)
+    await show(terminal, options.output, json, info, () => infoText(info, cluster.controllerId))
     return ExitCode.done
   },
 })
 
-function infoText({ clusterId, brokers, quorum, features }: Info): string {
+async function findQuorum(admin: Admin): Promise<Info['quorum']> {
+  const quorum = await admin.describeQuorum().catch((error: unknown) => {
+    // A cluster with ZooKeeper has no DescribeQuorum.
+    if (error instanceof BrokerError && error.code === 'CLIENT_UNSUPPORTED') return null
+    throw error
+  })
+  if (quorum === null) return null
+  const { leaderId, leaderEpoch, highWatermark, voters, observers } = quorum
+  const replicas = [
+    ...voters.map((it) => ({ ...it, role: 'voter' })),
+    ...observers.map((it) => ({ ...it, role: 'observer' })),
+  ].map(({ replicaId, role, logEndOffset }) => ({ nodeId: replicaId, role, logEndOffset }))
+  return { leader: leaderId, leaderEpoch, highWatermark, replicas }
+}
+
+function infoText({ clusterId, brokers, quorum, features }: Info, controllerId: number): string {
+  const elected = controllerId < 0 ? 'none' : `node ${controllerId}`
   const head = formatPairs([
     ['cluster', clusterId],
-    ['controller', `node ${quorum.leader}, epoch ${quorum.leaderEpoch}`],
+    [
+      'controller',
+      quorum === null
+        ? `${elected}, with ZooKeeper`
+        : `node ${quorum.leader}, epoch ${quorum.leaderEpoch}`,
+    ],
   ])
   const ofBrokers = table(
     ['BROKER', 'ADDRESS', 'RACK'],
     brokers.map(({ nodeId, host, port, rack }) => [nodeId, `${host}:${port}`, rack]),
   )
+  if (quorum === null) return [head, ofBrokers].join('\n')
   const ofQuorum = table(
     ['QUORUM', 'ROLE', 'LAG'],
     quorum.replicas.map(({ nodeId, role, logEndOffset }) => [

@@ -6,6 +6,7 @@ import type { UnwrittenRecord, RecordSender } from './record-sender.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 const MESSAGE_TOO_LARGE = 10
+const UNSUPPORTED_FOR_MESSAGE_FORMAT = 43
 const KAFKA_STORAGE_ERROR = 56
 const INVALID_RECORD = 87
 
@@ -61,6 +62,8 @@ async function explainFailure(unwritten: UnwrittenRecord, admin: Admin): Promise
     if (policy?.includes('compact') !== true) return error.message
     return `topic ${topic} is compacted and requires a key: set one with --key, or read keys with --key-delimiter.`
   }
+  if (error.errorCode === UNSUPPORTED_FOR_MESSAGE_FORMAT)
+    return `${error.message} The message.format.version of topic ${topic} does not allow idempotent writes: use --acks 1.`
   return error.message + adviceOf(error)
 }
 

@@ -54,8 +54,8 @@ import { describeSharePartitions, type SharePartitionReports } from './share-par
 import { type BrokerLoads, fetchDiagnostics, describeLoads } from './diagnostics.ts'
 import type { BrokerDescription } from './cluster-description.ts'
 import { describeStreamsGroups, type StreamsGroupDescription } from './streams-groups.ts'
+import type { ChangeOptions } from './configs.ts'
 import {
-  type ChangeOptions,
   type CreatedTopic,
   createPartitions,
   createTopics,

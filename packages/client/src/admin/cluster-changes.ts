@@ -14,7 +14,8 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, isRetriable, withRetries } from '../cluster/retry.ts'
 import { toOutcome, matchByPartition, byTopic } from './response-parts.ts'
 import { allOf, type Outcome, type Outcomes, valueOf } from './outcome.ts'
-import type { ChangeOptions } from './topic-changes.ts'
+import type { ChangeOptions } from './configs.ts'
+import { connectForController } from './routing.ts'
 
 export interface FeatureUpdate {
   /** The feature's name, such as `metadata.version`. */
@@ -54,7 +55,7 @@ export function updateEachFeature(
     unknownTaggedFields: null,
   }))
   return withRetries('UpdateFeatures', cluster.settings, async () => {
-    const connection = await cluster.anyBroker()
+    const connection = await connectForController(cluster)
     const version = connection.versionOf({ ...updateFeaturesApi, versionMin: validateOnly ? 1 : 0 })
     const request = updateFeaturesRequest({ featureUpdates, validateOnly })
     const response = await connection.send(updateFeaturesApi, version, request)
@@ -119,9 +120,11 @@ export function requestElections(
           unknownTaggedFields: null,
         }))
   return withRetries('ElectLeaders', cluster.settings, async () => {
-    const connection = await cluster.anyBroker()
+    const connection = await connectForController(cluster)
+    const versionMin = type === 'unclean' ? 1 : 0
+    const version = connection.versionOf({ ...electLeadersApi, versionMin })
     const request = electLeadersRequest({ electionType: electionTypes[type], topicPartitions })
-    const response = await connection.call(electLeadersApi, request)
+    const response = await connection.send(electLeadersApi, version, request)
     ensureNoError('ElectLeaders', response.errorCode)
     return response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
       partitionResult.map(({ partitionId, errorCode, errorMessage }) => ({

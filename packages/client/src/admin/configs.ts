@@ -1,4 +1,9 @@
+import { addressText, failure } from '@samsa/base'
 import {
+  alterConfigsApi,
+  alterConfigsRequest,
+  alterConfigsRequestResource,
+  alterConfigsRequestResourceConfig,
   describeConfigsApi,
   describeConfigsRequest,
   describeConfigsRequestResource,
@@ -13,12 +18,13 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
+import type { ClientConnection } from '../connection/client-connection.ts'
+import { compareReleases, explainMissingVersion } from '../connection/releases.ts'
 import { ClientError } from '../errors.ts'
 import { matchByName, toOutcome } from './response-parts.ts'
 import { sendToBrokers, type Locate } from './send-to-brokers.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 import { atAnyBroker, atBrokers, atController } from './routing.ts'
-import type { ChangeOptions } from './topic-changes.ts'
 
 const resourceTypes = {
   topic: 2,
@@ -27,6 +33,13 @@ const resourceTypes = {
   'client-metrics': 16,
   group: 32,
 } as const
+
+/** The releases that added resource types. No API version shows them. */
+const typeReleases: Partial<Record<ConfigResource['type'], string>> = {
+  'broker-logger': '2.4',
+  'client-metrics': '3.7',
+  group: '4.0',
+}
 
 /** A resource that has configs. A broker with an empty name means the cluster-wide defaults. */
 export interface ConfigResource {
@@ -83,6 +96,7 @@ export function describeConfigs(
       locate: atOwners(cluster, atAnyBroker(cluster)),
       finalCodes: [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
       send: async (connection, requested) => {
+        ensureKnownTypes(connection, requested)
         const resources = requested.map(({ type, name, keys }) =>
           describeConfigsRequestResource({
             resourceType: resourceTypes[type],
@@ -141,6 +155,11 @@ export interface ConfigChange extends ConfigResource {
   readonly subtract?: Readonly<Record<string, string>>
 }
 
+export interface ChangeOptions {
+  /** Validates the request without changing anything. */
+  readonly validateOnly?: boolean
+}
+
 const SET = 0
 const DELETE = 1
 const APPEND = 2
@@ -159,6 +178,13 @@ export function alterConfigs(
       locate: atOwners(cluster, atController(cluster)),
       finalCodes: [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
       send: async (connection, requested) => {
+        ensureKnownTypes(connection, requested)
+        if (!connection.serves(incrementalAlterConfigsApi) && requested.every(canReplace)) {
+          const outcomes: Outcome<void>[] = []
+          for (const change of requested)
+            outcomes.push(await replaceConfigs(cluster, connection, change, validateOnly))
+          return outcomes
+        }
         const resources = requested.map((change) =>
           incrementalAlterConfigsRequestResource({
             resourceType: resourceTypes[change.type],
@@ -174,6 +200,68 @@ export function alterConfigs(
     },
     changes,
   )
+}
+
+/** An older broker would respond to an unknown resource type with an error that does not name the cause. */
+function ensureKnownTypes(
+  connection: ClientConnection,
+  resources: readonly ConfigResource[],
+): void {
+  for (const type of new Set(resources.map((it) => it.type))) {
+    const needed = typeReleases[type]
+    if (needed === undefined || compareReleases(connection.release, needed) >= 0) continue
+    const message = `${addressText(connection.address)} has no ${type} configs, which need Kafka ${needed} or later.`
+    throw new ClientError('CLIENT_UNSUPPORTED', message)
+  }
+}
+
+function canReplace({ type, append, subtract }: ConfigChange): boolean {
+  return (
+    (type === 'topic' || type === 'broker') && Object.keys({ ...append, ...subtract }).length === 0
+  )
+}
+
+/**
+ * Before Kafka 2.3, AlterConfigs replaces all of a resource's configs (KIP-339), so the unchanged ones are read and
+ * sent too. As with the tools of those releases, a change by another client in between is lost.
+ */
+async function replaceConfigs(
+  cluster: Cluster,
+  connection: ClientConnection,
+  change: ConfigChange,
+  validateOnly: boolean,
+): Promise<Outcome<void>> {
+  const { type, name, set = {}, remove = [] } = change
+  const [current] = await describeConfigs(cluster, [{ type, name }])
+  if (!current!.ok) return current!
+  const ofBroker = name === '' ? 'DYNAMIC_DEFAULT_BROKER_CONFIG' : 'DYNAMIC_BROKER_CONFIG'
+  const source = type === 'topic' ? 'DYNAMIC_TOPIC_CONFIG' : ofBroker
+  const kept = current!.value.filter(
+    (it) => it.source === source && !Object.hasOwn(set, it.name) && !remove.includes(it.name),
+  )
+  const hidden = kept.find(({ value }) => value === null)
+  if (hidden !== undefined) {
+    const message = `AlterConfigs for ${labelOf(change)} would delete ${hidden.name}, whose value the broker hides.`
+    const advice = explainMissingVersion(incrementalAlterConfigsApi.name, 0)
+    return failure(new ClientError('CLIENT_UNSUPPORTED', message + advice))
+  }
+  const configs = [...kept, ...Object.entries(set).map(([key, value]) => ({ name: key, value }))]
+  const resource = alterConfigsRequestResource({
+    resourceType: resourceTypes[type],
+    resourceName: name,
+    configs: configs.map((it) =>
+      alterConfigsRequestResourceConfig({ name: it.name, value: it.value }),
+    ),
+  })
+  const request = alterConfigsRequest({ resources: [resource], validateOnly })
+  const { responses } = await connection.call(alterConfigsApi, request)
+  return matchByName(
+    'AlterConfigs',
+    [labelOf(change)],
+    responses,
+    labelOfResult,
+    () => undefined,
+  )[0]!
 }
 
 function operationsOf(
@@ -198,6 +286,8 @@ function atOwners<Item extends ConfigResource>(
   cluster: Cluster,
   others: Locate<Item>,
 ): Locate<Item> {
+  // A controller serves no Metadata, by which brokers are found.
+  if (cluster.settings.usesControllers) return atAnyBroker(cluster)
   const isOwned = ({ type, name }: Item): boolean =>
     (type === 'broker' || type === 'broker-logger') && /^\d+$/.test(name)
   const owners = atBrokers<Item>(cluster, ({ name }) => Number(name))

@@ -1,6 +1,7 @@
 import { type Address, addressText } from '@samsa/base'
-import { ErrorCode, metadataApi, metadataRequest, type SharePartitionReport } from '@samsa/protocol'
+import { ErrorCode, metadataRequest, type SharePartitionReport } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
+import { requestMetadata } from '../cluster/request-metadata.ts'
 import { firstToSucceed } from '../cluster/first-to-succeed.ts'
 import type { ClusterOptions } from '../cluster/options.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
@@ -121,9 +122,8 @@ export class DirectAdmin {
 
   async #layoutAt(source: Address): Promise<ClusterLayout> {
     const connection = await this.#connect(source)
-    const version = connection.versionOf(metadataApi, 12)
     const request = metadataRequest({ topics: null })
-    const { brokers, topics } = await connection.send(metadataApi, version, request)
+    const { brokers, topics } = await requestMetadata(connection, request)
     return {
       source,
       brokers: brokers

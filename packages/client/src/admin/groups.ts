@@ -1,4 +1,4 @@
-import type { Address } from '@samsa/base'
+import { type Address, success } from '@samsa/base'
 import {
   deleteGroupsApi,
   deleteGroupsRequest,
@@ -6,7 +6,9 @@ import {
   listGroupsRequest,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
+import { isRetriable } from '../cluster/retry.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
+import { describeGroupsAt } from './group-descriptions.ts'
 import { toOutcome, matchByName, outcomesByName } from './response-parts.ts'
 import { sendToBrokers } from './send-to-brokers.ts'
 import { listFromAllBrokers } from './list-from-all-brokers.ts'
@@ -17,7 +19,7 @@ export interface GroupListing {
   readonly groupId: string
   /** The group type: `classic`, `consumer`, `share` or `streams`. Empty if the broker supports only classic groups. */
   readonly type: string
-  /** The group's state, such as `Stable` or `Empty`; empty from brokers before Kafka 2.6. */
+  /** The group's state, such as `Stable` or `Empty`; before Kafka 2.6, empty if the group cannot be described. */
   readonly state: string
   /**
    * The protocol type: `consumer` for consumers, or another name such as `connect` for other users of classic
@@ -48,8 +50,10 @@ export async function listGroupsAt(
   { states = [], types = [] }: GroupFilter,
 ): Promise<Outcome<readonly GroupListing[]>> {
   const version = connection.versionOf(listGroupsApi)
+  // Before Kafka 3.8, all groups are classic.
+  if (version < 5 && types.length > 0 && !types.includes('classic')) return success([])
   const request = listGroupsRequest({
-    statesFilter: [...states],
+    statesFilter: version >= 4 ? [...states] : [],
     typesFilter: version >= 5 ? [...types] : [],
   })
   const response = await connection.send(listGroupsApi, version, request)
@@ -60,7 +64,29 @@ export async function listGroupsAt(
       state: groupState,
       protocolType,
     }))
-  return toOutcome('ListGroups', response, listings)
+  const outcome = toOutcome('ListGroups', response, listings)
+  return version >= 4 || !outcome.ok ? outcome : addStates(connection, outcome.value, states)
+}
+
+/** Before Kafka 2.6, ListGroups neither reports states nor filters by them (KIP-518). */
+async function addStates(
+  connection: ClientConnection,
+  listings: readonly GroupListing[],
+  states: readonly string[],
+): Promise<Outcome<readonly GroupListing[]>> {
+  const groupIds = listings.map(({ groupId }) => groupId)
+  const described = await describeGroupsAt(connection, groupIds)
+  const failed = described.find((it) => !it.ok && isRetriable(it.failure))
+  if (failed?.ok === false) return failed
+  const wanted = new Set(states.map((state) => state.toLowerCase()))
+  return success(
+    listings
+      .map((listing, index) => {
+        const outcome = described[index]!
+        return outcome.ok ? { ...listing, state: outcome.value.state } : listing
+      })
+      .filter(({ state }) => wanted.size === 0 || wanted.has(state.toLowerCase())),
+  )
 }
 
 /** Looks up the address of each group's coordinator. The groups need not exist. */

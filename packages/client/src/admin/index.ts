@@ -26,6 +26,7 @@ export type {
   ConfigQuery,
   ConfigResource,
   ConfigSource,
+  ChangeOptions,
 } from './configs.ts'
 export type { DelegationToken, NewDelegationToken } from './delegation-tokens.ts'
 export { type ClusterLayout, DirectAdmin } from './direct-admin.ts'
@@ -64,7 +65,6 @@ export {
 } from './streams-groups.ts'
 export { isStuck } from './stuck-share-partition.ts'
 export type {
-  ChangeOptions,
   CreatedTopic,
   MorePartitions,
   NewTopic,

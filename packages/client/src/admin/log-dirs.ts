@@ -62,8 +62,6 @@ export interface LogDirsQuery {
   readonly includesTruncations?: boolean
 }
 
-const FIRST_VERSION_WITH_TAGS = 2
-
 /** Describes the brokers' log directories. Outcomes are keyed by broker ID. */
 export async function describeLogDirs(
   cluster: Cluster,
@@ -89,11 +87,7 @@ export async function describeLogDirs(
       what: 'DescribeLogDirs',
       locate: atBrokers(cluster, (nodeId) => nodeId),
       send: async (connection) => {
-        const hasTags = connection.versionOf(describeLogDirsApi) >= FIRST_VERSION_WITH_TAGS
-        const request = describeLogDirsRequest({
-          topics,
-          unknownTaggedFields: hasTags ? unknownTaggedFields : null,
-        })
+        const request = describeLogDirsRequest({ topics, unknownTaggedFields })
         const response = await connection.call(describeLogDirsApi, request)
         const metadataLoss = metadataLossTag.decode(response.unknownTaggedFields)
         const directories = response.results.map((result) => ({

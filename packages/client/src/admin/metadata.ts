@@ -1,10 +1,6 @@
-import {
-  metadataApi,
-  metadataRequest,
-  metadataRequestTopic,
-  type MetadataResponse,
-} from '@samsa/protocol'
+import { metadataRequest, metadataRequestTopic, type MetadataResponse } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
+import { requestMetadata } from '../cluster/request-metadata.ts'
 
 /** Fetches metadata for the brokers and the named topics (or all topics), and updates the cached metadata. */
 export async function fetchMetadata(
@@ -12,10 +8,9 @@ export async function fetchMetadata(
   names: readonly string[] | 'all',
 ): Promise<MetadataResponse> {
   const connection = await cluster.anyBroker()
-  const version = connection.versionOf(metadataApi, 12)
   const topics = names === 'all' ? null : names.map((name) => metadataRequestTopic({ name }))
   const request = metadataRequest({ topics, allowAutoTopicCreation: false })
-  const response = await connection.send(metadataApi, version, request)
+  const response = await requestMetadata(connection, request)
   cluster.applyMetadata(response)
   return response
 }

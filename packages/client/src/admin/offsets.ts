@@ -56,8 +56,9 @@ const timestamps: Readonly<Record<NamedOffset, bigint>> = {
 }
 
 const VERSION = 7
-/** The special timestamps of tiered storage, which brokers accept only from these ListOffsets versions on. */
+/** The ListOffsets version that added each special timestamp. An older broker would search for it as a time. */
 const versionsByTimestamp = new Map<bigint, number>([
+  [-3n, 7],
   [-4n, 8],
   [-5n, 9],
   [-6n, 11],
@@ -136,11 +137,14 @@ export async function listOffsetsAt(
   const isolation = { isolationLevel: isolationCode(isolationLevel) }
   const unknownTaggedFields = includesRestoring ? includesRestoringTag.encode(true) : null
   const request = listOffsetsRequest({ replicaId: -1, ...isolation, topics, unknownTaggedFields })
-  const needed = requested.reduce(
+  const versionMin = requested.reduce(
     (highest, { at }) => Math.max(highest, versionsByTimestamp.get(timestampOf(at)) ?? 0),
-    VERSION,
+    listOffsetsApi.versionMin,
   )
-  const version = connection.versionOf(listOffsetsApi, needed)
+  const version = connection.versionOf(
+    { ...listOffsetsApi, versionMin },
+    Math.max(versionMin, VERSION),
+  )
   const response = await connection.send(listOffsetsApi, version, request)
   return matchByPartition('ListOffsets', requested, response.topics, (found) => {
     const restoring = restoringLogTag.decode(found.unknownTaggedFields)

@@ -11,7 +11,7 @@ import { toOutcome, matchByName } from './response-parts.ts'
 import { sendToBrokers } from './send-to-brokers.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 import { atController } from './routing.ts'
-import type { ChangeOptions } from './topic-changes.ts'
+import type { ChangeOptions } from './configs.ts'
 
 type EntityType = 'user' | 'client-id' | 'ip'
 type Entry = AlterClientQuotasRequest['entries'][number]

@@ -9,6 +9,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
 import { toOutcome, matchByPartition, byTopic } from './response-parts.ts'
 import { type Outcome, valueOf } from './outcome.ts'
+import { connectForController } from './routing.ts'
 
 export interface PartitionAssignment extends TopicPartition {
   /** Broker IDs, with the preferred leader first. */
@@ -56,7 +57,7 @@ export function alterPartitionReassignments(
     })),
   })
   return withRetries(what, cluster.settings, async () => {
-    const connection = await cluster.anyBroker()
+    const connection = await connectForController(cluster)
     const versionMin = allowsReplicationFactorChange ? 0 : 1
     const version = connection.versionOf({ ...alterPartitionReassignmentsApi, versionMin })
     const response = await connection.send(alterPartitionReassignmentsApi, version, request)
@@ -82,7 +83,7 @@ export function listPartitionReassignments(
     }))
   const request = listPartitionReassignmentsRequest({ topics: topics ?? null })
   return withRetries(what, cluster.settings, async () => {
-    const connection = await cluster.anyBroker()
+    const connection = await connectForController(cluster)
     const response = await connection.call(listPartitionReassignmentsApi, request)
     return valueOf(toOutcome(what, response, () => response.topics))
       .flatMap(({ name, partitions: moving }) =>

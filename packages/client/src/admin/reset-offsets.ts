@@ -10,7 +10,7 @@ import { type Outcome, type Outcomes, valueOf } from './outcome.ts'
 import { RejectedError } from './rejected-error.ts'
 import { alterShareGroupOffsets, listShareGroupOffsets } from './share-group-offsets.ts'
 import { describeShareGroups } from './share-groups.ts'
-import type { ChangeOptions } from './topic-changes.ts'
+import type { ChangeOptions } from './configs.ts'
 
 /**
  * The target of an offset reset. `current` keeps the committed offset. `current` without a committed offset, and a

@@ -1,5 +1,10 @@
 import type { Address, TopicPartition } from '@samsa/base'
-import { ErrorCode, findCoordinatorApi, findCoordinatorRequest } from '@samsa/protocol'
+import {
+  describeQuorumApi,
+  ErrorCode,
+  findCoordinatorApi,
+  findCoordinatorRequest,
+} from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import { type CoordinatorType, keyTypes } from '../group/coordinator-link.ts'
@@ -26,6 +31,16 @@ export function atController<Item>(cluster: Cluster): Locate<Item> {
       isKnown ? cluster.broker(controllerId) : cluster.anyBroker()
     return [{ items, connect }]
   }
+}
+
+/**
+ * Connects to a broker that accepts the controller's APIs. In KRaft mode, every broker forwards them. With ZooKeeper,
+ * only the broker that is the controller accepts them.
+ */
+export async function connectForController(cluster: Cluster): Promise<ClientConnection> {
+  const connection = await cluster.anyBroker()
+  if (connection.serves(describeQuorumApi)) return connection
+  return cluster.broker((await fetchMetadata(cluster, [])).controllerId)
 }
 
 /** Routes each item of an admin request to the broker that the callback chooses. */

@@ -21,6 +21,11 @@ import {
   restoringFromTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
+import { errorFromCode } from '../cluster/retry.ts'
+import { releaseOf } from '../connection/releases.ts'
+import { ClientError } from '../errors.ts'
+import { type ChangeOptions, describeConfigs } from './configs.ts'
+import { fetchMetadata } from './metadata.ts'
 import { matchByName, matchByPartition, byTopic, outcomesByName } from './response-parts.ts'
 import { sendToBrokers } from './send-to-brokers.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
@@ -49,10 +54,7 @@ export interface CreatedTopic {
   readonly replicationFactor: number
 }
 
-export interface ChangeOptions {
-  /** Validates the request without changing anything. */
-  readonly validateOnly?: boolean
-}
+const FIRST_VERSION_WITH_DEFAULTS = 4
 
 /** Creates topics without waiting for their leaders. */
 export async function createTopics(
@@ -67,7 +69,9 @@ export async function createTopics(
       what: 'CreateTopics',
       locate: atController(cluster),
       send: async (connection, requested) => {
-        const request = { topics: requested.map(newTopicOf), timeoutMs, validateOnly }
+        const hasDefaults = connection.versionOf(createTopicsApi) >= FIRST_VERSION_WITH_DEFAULTS
+        const complete = hasDefaults ? requested : await addDefaults(cluster, requested)
+        const request = { topics: complete.map(newTopicOf), timeoutMs, validateOnly }
         const response = await connection.call(createTopicsApi, createTopicsRequest(request))
         return matchByName(
           'CreateTopics',
@@ -81,6 +85,32 @@ export async function createTopics(
     topics,
   )
   return outcomesByName(namesOf(topics), outcomes)
+}
+
+/** Reads the counts that topics leave open from the controller's configs, as a newer controller would itself. */
+async function addDefaults(
+  cluster: Cluster,
+  topics: readonly NewTopic[],
+): Promise<readonly NewTopic[]> {
+  const isComplete = ({ assignment, partitions = -1, replicationFactor = -1 }: NewTopic): boolean =>
+    assignment !== undefined || (partitions !== -1 && replicationFactor !== -1)
+  if (topics.every(isComplete)) return topics
+  const { controllerId } = await fetchMetadata(cluster, [])
+  if (controllerId < 0) throw errorFromCode('CreateTopics', ErrorCode.NOT_CONTROLLER)
+  const keys = ['num.partitions', 'default.replication.factor']
+  const [outcome] = await describeConfigs(cluster, [
+    { type: 'broker', name: `${controllerId}`, keys },
+  ])
+  if (!outcome!.ok) {
+    const message = `${outcome!.failure.message} Give a partition count and a replication factor, which only Kafka ${releaseOf('CreateTopics', FIRST_VERSION_WITH_DEFAULTS)} or later chooses itself.`
+    throw new ClientError('CLIENT_UNSUPPORTED', message)
+  }
+  const defaults = new Map(outcome!.value.map(({ name, value }) => [name, Number(value)]))
+  return topics.map(({ partitions = -1, replicationFactor = -1, ...topic }) => ({
+    ...topic,
+    partitions: partitions === -1 ? defaults.get(keys[0]!)! : partitions,
+    replicationFactor: replicationFactor === -1 ? defaults.get(keys[1]!)! : replicationFactor,
+  }))
 }
 
 function namesOf(topics: readonly { readonly name: string }[]): readonly string[] {

@@ -1,7 +1,6 @@
 import { type Address, addressText } from '@samsa/base'
 import {
   ErrorCode,
-  metadataApi,
   metadataRequest,
   metadataRequestTopic,
   type MetadataResponse,
@@ -13,6 +12,7 @@ import { BrokerConnections, type ConnectionPurpose } from './broker-connections.
 import { ClusterMetadata, type KnownTopic } from './cluster-metadata.ts'
 import { firstToSucceed } from './first-to-succeed.ts'
 import { clusterSettings, type ClusterOptions, type ClusterSettings } from './options.ts'
+import { requestMetadata } from './request-metadata.ts'
 import { isRetriable, errorFromCode, retryWaitMs, withRetries } from './retry.ts'
 
 /** If a broker has not responded after this long, the client tries the next broker in parallel. */
@@ -176,10 +176,9 @@ export class Cluster {
       const topics = isForAll
         ? null
         : [...this.#tracked].map((name) => metadataRequestTopic({ name }))
-      const version = connection.versionOf(metadataApi, 12)
       const allowAutoTopicCreation = this.settings.allowsTopicCreation && !this.#isCreationSuspended
       const request = metadataRequest({ topics, allowAutoTopicCreation })
-      const response = await connection.send(metadataApi, version, request)
+      const response = await requestMetadata(connection, request)
       if (isForAll) this.#applyAllTopics(response)
       else this.#applyTrackedTopics(response)
       if (isForAll || this.#hasAll()) this.#incomplete = 0
@@ -220,7 +219,7 @@ export class Cluster {
     const request = metadataRequest({ topics, allowAutoTopicCreation: false })
     const fetchFrom = async (nodeId: number): Promise<MetadataResponse> => {
       const connection = await this.broker(nodeId)
-      return connection.send(metadataApi, connection.versionOf(metadataApi, 12), request)
+      return requestMetadata(connection, request)
     }
     this.#isCheckingRestore = true
     try {

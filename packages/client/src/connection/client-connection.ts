@@ -29,7 +29,7 @@ import {
 import type { ClientSecurity, SaslLogin } from '@samsa/security'
 import { ClientError } from '../errors.ts'
 import { logIn } from './log-in.ts'
-import { describeNeededRelease } from './releases.ts'
+import { estimateRelease, explainMissingVersion } from './releases.ts'
 import { ResponseFrames, type TakeBuffer } from './response-frames.ts'
 import { setResponseTimer } from './response-timer.ts'
 import { ThrottledWrites } from './throttled-writes.ts'
@@ -184,6 +184,13 @@ export class ClientConnection {
     return this.#features
   }
 
+  /** The oldest release of Apache Kafka that has the broker's API versions. */
+  get release(): string {
+    return estimateRelease(
+      [...this.#ranges].map(([apiKey, [, maxVersion]]) => ({ apiKey, maxVersion })),
+    )
+  }
+
   /** Called once when the connection closes, for any reason. */
   set onClosed(callback: () => void) {
     this.#onClosed = callback
@@ -214,16 +221,11 @@ export class ClientConnection {
     const version = Math.min(max, versionMax, api.versionMaxStable)
     if (version >= Math.max(min, api.versionMin)) return version
     const served = max < 0 ? 'does not support this API' : `supports only v${min} to v${max}`
-    const needed =
-      max < api.versionMin ? describeNeededRelease(api.name, api.versionMin) : undefined
     // Every broker listener serves Metadata, and no controller listener does.
-    const reason = this.serves(metadataApi)
-      ? needed && `; the request needs ${needed}`
-      : '; the address may be a controller listener'
-    throw new ClientError(
-      'CLIENT_UNSUPPORTED',
-      `${api.name}: ${this.#name} ${served}${reason ?? ''}.`,
-    )
+    const reason = !this.serves(metadataApi)
+      ? '; the address may be a controller listener.'
+      : `.${max < api.versionMin ? explainMissingVersion(api.name, api.versionMin) : ''}`
+    throw new ClientError('CLIENT_UNSUPPORTED', `${api.name}: ${this.#name} ${served}${reason}`)
   }
 
   /** Like `send`, in the highest version that both sides support. */
@@ -344,6 +346,7 @@ export class ClientConnection {
     try {
       const lifetimeMs = await logIn(login, {
         name: this.#name,
+        host: this.address.host,
         isReauthentication,
         send: (api, request) => this.send(api, this.versionOf(api), request),
       })
@@ -452,8 +455,14 @@ export class ClientConnection {
     writer.int16(version)
     writer.int32(correlationId)
     writer.nullableString(this.#options.clientId)
-    if (api.requestHeaderVersion(version) === 2) writer.onlyUnknownTags(null)
-    api.request.encode(writer, request, version)
+    const isFlexible = api.requestHeaderVersion(version) === 2
+    if (isFlexible) writer.onlyUnknownTags(null)
+    // Tagged fields are optional, and a broker that is too old for them would not know Samsa's anyway.
+    api.request.encode(
+      writer,
+      isFlexible ? request : { ...request, unknownTaggedFields: null },
+      version,
+    )
     return writer.finish()
   }
 

@@ -57,3 +57,29 @@ export const kraftOnlyApis: ReadonlySet<string> = new Set([
   'RemoveRaftVoter',
   'UnregisterBroker',
 ])
+
+const CONFIGS_TOOL = "Use the cluster's own kafka-configs.sh with --zookeeper instead."
+const REASSIGN_TOOL = "Use the cluster's own kafka-reassign-partitions.sh instead."
+const OPEN_TRANSACTIONS =
+  "The broker's metric LastStableOffsetLag shows the partitions with open transactions."
+
+/** How to do an API's work on a cluster that is too old for the API. */
+export const alternatives: Readonly<Record<string, string>> = {
+  AlterClientQuotas: CONFIGS_TOOL,
+  AlterPartitionReassignments: REASSIGN_TOOL,
+  AlterUserScramCredentials: CONFIGS_TOOL,
+  ConsumerGroupHeartbeat: 'Use group.protocol=classic instead.',
+  DeleteTopics: 'Delete the topic by name instead.',
+  DescribeClientQuotas: CONFIGS_TOOL,
+  DescribeProducers: OPEN_TRANSACTIONS,
+  DescribeQuorum:
+    'A cluster with ZooKeeper has no KRaft quorum; "samsa status" shows its controller.',
+  DescribeTransactions: OPEN_TRANSACTIONS,
+  DescribeUserScramCredentials: CONFIGS_TOOL,
+  ElectLeaders: 'Use auto.leader.rebalance.enable or unclean.leader.election.enable instead.',
+  IncrementalAlterConfigs: CONFIGS_TOOL,
+  ListPartitionReassignments: REASSIGN_TOOL,
+  ListTransactions: OPEN_TRANSACTIONS,
+  OffsetDelete: 'An older broker can only delete a whole group.',
+  UnregisterBroker: 'With ZooKeeper, a broker that has stopped is not registered.',
+}

@@ -1,6 +1,6 @@
 /** Relates API versions to the releases of Apache Kafka. A release is a string such as `2.8`. */
 import { apiRows } from '@samsa/protocol'
-import { apiReleases, kraftOnlyApis } from './releases.table.ts'
+import { alternatives, apiReleases, kraftOnlyApis } from './releases.table.ts'
 
 export const KAFKA_RELEASE_MIN = '2.1'
 
@@ -27,8 +27,12 @@ export function estimateRelease(apis: readonly { apiKey: number; maxVersion: num
   return releases.sort(compareReleases).at(-1) ?? KAFKA_RELEASE_MIN
 }
 
-/** Returns a phrase such as `Kafka 3.9 or later in KRaft mode`, or undefined if the table does not have the version. */
-export function describeNeededRelease(apiName: string, version: number): string | undefined {
+/** Returns sentences, after a space, on which release has an API version and what to use instead. Empty if unknown. */
+export function explainMissingVersion(apiName: string, version: number): string {
   const release = releaseOf(apiName, version)
-  return release && `Kafka ${release} or later${kraftOnlyApis.has(apiName) ? ' in KRaft mode' : ''}`
+  if (release === undefined) return ''
+  const mode = kraftOnlyApis.has(apiName) ? ' in KRaft mode' : ''
+  const advice =
+    alternatives[apiName] ?? 'Upgrade the cluster, or move its topics with "samsa mirror".'
+  return ` The request needs Kafka ${release} or later${mode}. ${advice}`
 }

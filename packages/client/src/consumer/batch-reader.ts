@@ -1,8 +1,8 @@
 import { BrokerError, type TopicPartition } from '@samsa/base'
 import {
+  type BatchTools,
   BatchView,
   BatchWalker,
-  type Checksum,
   ensureValid,
   type FetchResponseTopicPartition,
   LOG_OVERHEAD,
@@ -10,8 +10,8 @@ import {
 } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import { AbortedBatches } from './aborted-batches.ts'
-import { ensureModern } from './fetched-records.ts'
 import { Fetcher } from './fetcher.ts'
+import { convertOldFormats, ensureConverted } from './old-formats.ts'
 import { type ConsumerOptions, type ConsumerSettings, consumerSettings } from './options.ts'
 import type { ReadTarget } from './partition-reader.ts'
 import { PartitionState } from './partition-state.ts'
@@ -148,7 +148,7 @@ export class BatchReader {
   #accept(state: PartitionState, result: FetchResponseTopicPartition): void {
     const { topic, partition, fetchOffset: offset } = state
     const isCommitted = this.#settings.isolationLevel === 'read_committed'
-    const read = readBatches(state, result, this.#settings.tools.checksum)
+    const read = readBatches(state, result, this.#settings.tools)
     this.#fetched.push({
       topic,
       partition,
@@ -167,21 +167,21 @@ export class BatchReader {
 function readBatches(
   state: PartitionState,
   { records, abortedTransactions, divergingEpoch }: FetchResponseTopicPartition,
-  checksum: Checksum,
+  tools: BatchTools,
 ): Pick<FetchedBatches, 'batches' | 'nextOffset' | 'lastEpoch' | 'stop'> {
   const batches: BatchView[] = []
   let { fetchOffset: nextOffset, lastFetchedEpoch: lastEpoch } = state
   if (divergingEpoch.epoch >= 0) {
     return { batches, nextOffset, lastEpoch, stop: { kind: 'truncated', ...divergingEpoch } }
   }
-  const walker = new BatchWalker(records?.pieces[0] ?? new Uint8Array())
+  const walker = new BatchWalker(convertOldFormats(records?.pieces[0] ?? new Uint8Array(), tools))
   const aborted = new AbortedBatches(abortedTransactions)
   const { batch } = walker
   let start = 0
   try {
     for (; walker.next(); start = walker.position) {
-      ensureModern(batch.magic)
-      ensureValid(batch, checksum)
+      ensureConverted(batch.magic)
+      ensureValid(batch, tools.checksum)
       const isSkipped = aborted.has(batch) || batch.isControl || batch.recordsCount === 0
       if (batch.nextOffset <= nextOffset) continue
       if (!isSkipped) batches.push(new BatchView(batch.bytes, batch.position))

@@ -3,13 +3,12 @@ import {
   BatchWalker,
   ensureValid,
   type Int64,
-  MAGIC_V2,
   openRecords,
   RecordCursor,
   type RecordHeader,
 } from '@samsa/protocol'
-import { ClientError } from '../errors.ts'
 import type { AbortedBatches } from './aborted-batches.ts'
+import { ensureConverted } from './old-formats.ts'
 import type { PartitionState } from './partition-state.ts'
 
 /** A record as the application receives it. Key, value and headers are views of the Fetch response. */
@@ -43,7 +42,7 @@ export function nextFetchOffset(bytes: Uint8Array, from: number): number {
   let next = from
   while (walker.next()) {
     const { batch } = walker
-    ensureModern(batch.magic)
+    ensureConverted(batch.magic)
     next = batch.nextOffset
   }
   return Math.max(from, next)
@@ -136,7 +135,7 @@ export class FetchedRecords {
     if (!this.#walker.next()) return false
     const { batch } = this.#walker
     const { state } = this
-    ensureModern(batch.magic)
+    ensureConverted(batch.magic)
     if (this.#checksCrcs) ensureValid(batch, this.#tools.checksum)
     const isAborted = this.#aborted.has(batch)
     if (batch.nextOffset <= state.position) return true
@@ -149,10 +148,4 @@ export class FetchedRecords {
     this.#isInBatch = true
     return true
   }
-}
-
-export function ensureModern(magic: number): void {
-  if (magic === MAGIC_V2) return
-  const what = `unsupported message format v${magic}, from before Kafka 0.11: this client reads only v2.`
-  throw new ClientError('CLIENT_BAD_RESPONSE', what)
 }

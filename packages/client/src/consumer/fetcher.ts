@@ -16,6 +16,7 @@ import { AbortedBatches } from './aborted-batches.ts'
 import { FetchedRecords, nextFetchOffset } from './fetched-records.ts'
 import { FetchSession } from './fetch-session.ts'
 import { EARLIEST, LATEST, offsetFor } from './list-offsets.ts'
+import { convertOldFormats } from './old-formats.ts'
 import { type ConsumerSettings, isolationCode } from './options.ts'
 import type { PartitionState } from './partition-state.ts'
 
@@ -302,9 +303,10 @@ export class Fetcher {
     if (this.#sink !== undefined) return this.#sink.accept(state, result)
     const { records } = result
     if (records === null || records.sizeBytes === 0) return
-    const [bytes] = records.pieces
-    if (bytes === undefined) return
+    const [received] = records.pieces
+    if (received === undefined) return
     const { tools, checksCrcs } = this.#settings
+    const bytes = convertOldFormats(received, tools)
     const next = nextFetchOffset(bytes, state.fetchOffset)
     if (next === state.fetchOffset) return
     const aborted = new AbortedBatches(result.abortedTransactions)

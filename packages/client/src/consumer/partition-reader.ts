@@ -1,4 +1,10 @@
-import { BrokerError, partitionNameOf, type TopicPartition, type Uuid } from '@samsa/base'
+import {
+  BrokerError,
+  partitionNameOf,
+  type TopicPartition,
+  type Uuid,
+  ZERO_UUID,
+} from '@samsa/base'
 import {
   type BatchTools,
   type BatchView,
@@ -19,8 +25,9 @@ import { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, errorFromCode } from '../cluster/retry.ts'
 import type { ClientError } from '../errors.ts'
 import { AbortedBatches } from './aborted-batches.ts'
-import { type ConsumedRecord, ensureModern } from './fetched-records.ts'
+import type { ConsumedRecord } from './fetched-records.ts'
 import { offsetsFor } from './list-offsets.ts'
+import { convertOldFormats, ensureConverted } from './old-formats.ts'
 import { type ConsumerOptions, isolationCode, type IsolationLevel } from './options.ts'
 
 const PARTITION_BYTES_MAX = 256 * 1024
@@ -63,11 +70,11 @@ export type ReadResult =
       readonly endOffset: number
       /** Set if the leader lacks the batch of `lastEpoch`: its log differs from this offset on, or earlier. */
       readonly divergingOffset: number | undefined
-      /** The record batches as they were received, of which the last may be incomplete. */
+      /** The record batches, of which the last may be incomplete. Old message formats are converted. */
       readonly bytes: Uint8Array
-      /** Visits the records, and returns the position at which to continue. Throws `ClientError` for an old format. */
+      /** Visits the records, and returns the position at which to continue. Throws `ClientError` for a corrupt old format. */
       visit(visitor: RecordVisitor): Pick<ReadTarget, 'offset' | 'lastEpoch'>
-      /** Yields every batch, including control batches and aborted ones. Throws `ClientError` for an old format. */
+      /** Yields every batch, including control batches and aborted ones. Throws `ClientError` for a corrupt old format. */
       batches(): Iterable<ReadBatch>
     }
 
@@ -124,7 +131,9 @@ export class PartitionReader {
     const level = options.isolationLevel ?? this.#isolationLevel
     const connection = await this.#cluster.broker(nodeId, waitMsMax > 0 ? 'fetch' : 'requests')
     // From version 13 on, Fetch names topics by ID, so a recreated topic is not mistaken for the old one.
-    const version = connection.versionOf(fetchApi, 13)
+    // With ZooKeeper, topics have no IDs until `inter.broker.protocol.version` is 2.8.
+    const hasIds = targets.every(({ topicId }) => topicId !== ZERO_UUID)
+    const version = connection.versionOf(fetchApi, hasIds ? 13 : 12)
     const topics = [...Map.groupBy(targets, ({ topic }) => topic)].map(([topic, ofTopic]) =>
       fetchRequestTopic({
         ...(version >= 13 ? { topicId: ofTopic[0]!.topicId } : { topic }),
@@ -171,43 +180,45 @@ export class PartitionReader {
     }
     const isCommitted = level === 'read_committed'
     const { epoch, endOffset } = result.divergingEpoch
+    const bytes = convertOldFormats(result.records?.pieces[0] ?? new Uint8Array(), this.#tools)
     return {
       endOffset: isCommitted ? result.lastStableOffset : result.highWatermark,
       divergingOffset: epoch >= 0 ? endOffset : undefined,
-      bytes: result.records?.pieces[0] ?? new Uint8Array(),
-      visit: (visitor) => visitRecords(target, result, this.#tools, visitor),
-      batches: () => walkFetched(result),
+      bytes,
+      visit: (visitor) => visitRecords(target, bytes, result, this.#tools, visitor),
+      batches: () => walkFetched(bytes, result),
     }
   }
 }
 
-function* walkFetched({
-  records,
-  abortedTransactions,
-}: FetchResponseTopicPartition): Generator<ReadBatch> {
-  const walker = new BatchWalker(records?.pieces[0] ?? new Uint8Array())
+function* walkFetched(
+  bytes: Uint8Array,
+  { abortedTransactions }: FetchResponseTopicPartition,
+): Generator<ReadBatch> {
+  const walker = new BatchWalker(bytes)
   const aborted = new AbortedBatches(abortedTransactions)
   while (walker.next()) {
     const { batch } = walker
-    ensureModern(batch.magic)
+    ensureConverted(batch.magic)
     yield { batch, isAborted: aborted.has(batch) }
   }
 }
 
 function visitRecords(
   { topic, partition, offset: from }: ReadTarget,
-  { records, abortedTransactions, highWatermark }: FetchResponseTopicPartition,
+  bytes: Uint8Array,
+  { abortedTransactions, highWatermark }: FetchResponseTopicPartition,
   tools: BatchTools,
   visitor: RecordVisitor,
 ): Pick<ReadTarget, 'offset' | 'lastEpoch'> {
-  const walker = new BatchWalker(records?.pieces[0] ?? new Uint8Array())
+  const walker = new BatchWalker(bytes)
   const aborted = new AbortedBatches(abortedTransactions)
   let next = from
   let lastEpoch = -1
   let hasVisited = false
   while (walker.next()) {
     const { batch } = walker
-    ensureModern(batch.magic)
+    ensureConverted(batch.magic)
     const isSkipped = aborted.has(batch) || batch.isControl
     if (batch.nextOffset <= next) continue
     const before = { offset: next, lastEpoch }

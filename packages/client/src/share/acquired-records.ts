@@ -7,7 +7,8 @@ import {
   type RecordHeader,
   type ShareFetchResponseTopicPartition,
 } from '@samsa/protocol'
-import { type ConsumedRecord, ensureModern } from '../consumer/fetched-records.ts'
+import type { ConsumedRecord } from '../consumer/fetched-records.ts'
+import { convertOldFormats, ensureConverted } from '../consumer/old-formats.ts'
 import { ClientError } from '../errors.ts'
 import type { ShareConsumerSettings } from './options.ts'
 
@@ -55,13 +56,15 @@ export function readAcquiredRecords(
   const acquired = new AcquiredOffsets(result.acquiredRecords)
   const records: ShareRecord[] = []
   const gaps: OffsetRange[] = []
-  const walker = new BatchWalker(result.records?.pieces[0] ?? new Uint8Array())
+  const walker = new BatchWalker(
+    convertOldFormats(result.records?.pieces[0] ?? new Uint8Array(), tools),
+  )
   const cursor = new RecordCursor()
   let error: ClientError | undefined
   try {
     while (acquired.next < Infinity && walker.next()) {
       const { batch } = walker
-      ensureModern(batch.magic)
+      ensureConverted(batch.magic)
       if (batch.nextOffset <= acquired.next) continue
       if (checksCrcs) ensureValid(batch, tools.checksum)
       const { leaderEpoch, isLogAppendTime, isControl } = batch

@@ -1,4 +1,4 @@
-import { formatCount } from '@samsa/base'
+import { formatCount, ZERO_UUID } from '@samsa/base'
 import { type Admin, type TopicDescription, valueOf } from '@samsa/client'
 import { failedWith } from '@samsa/client/checks'
 import { holdsBrokerState } from '@samsa/client/health'
@@ -97,7 +97,9 @@ export const deleteTopic: Operation<TopicContract['topics.delete']> = {
   input: object<TopicRef>({ topic: topicName, topicId: text() }),
   async run(shown, { kafka: { admin } }) {
     const { topicId } = await findShownTopic(admin, shown)
-    valueOf((await admin.deleteTopicsById([topicId]))[0]!)
+    // Before Kafka 2.8, topics have no IDs.
+    if (topicId === ZERO_UUID) valueOf((await admin.deleteTopics([shown.topic])).get(shown.topic)!)
+    else valueOf((await admin.deleteTopicsById([topicId]))[0]!)
     return {}
   },
 }
