@@ -229,7 +229,7 @@ test('re-authentication replaces the groups of a connection', () =>
     await world.add(...analystAcls)
     const connection = await world.member('analysts')
     expect(await read(connection)).toEqual(['NONE', DENIED])
-    const message = await world.login(['staff']).begin().respond(new Uint8Array())
+    const message = await world.login(['staff']).begin('b4').respond(new Uint8Array())
     await handshake(connection, 'OAUTHBEARER')
     await authenticate(connection, Buffer.from(message!).toString())
     expect(await read(connection)).toEqual([DENIED, 'NONE'])

@@ -1,5 +1,4 @@
 import { type Acl, type Admin, ClientError } from '@samsa/client'
-import { ACL_GROUP_PREFIX } from '@samsa/protocol'
 
 const NO_LISTENER =
   'Group: ACLs match no user, so they neither allow nor deny, until a listener supplies groups: see "samsa docs security/acls#groups"'
@@ -12,7 +11,7 @@ export async function warnAboutGroupAcls(
   acls: readonly Pick<Acl, 'principal'>[],
   warn: (line: string) => void,
 ): Promise<void> {
-  if (!acls.some(({ principal }) => principal.startsWith(ACL_GROUP_PREFIX))) return
+  if (!acls.some(({ principal }) => principal.startsWith('Group:'))) return
   // The new ACLs may deny this user the request.
   const hasGroups = await admin.hasLoginGroups().catch((error: unknown) => {
     if (!(error instanceof ClientError)) throw error
