@@ -1,8 +1,9 @@
 // @module-tag slow
-import { spawn } from 'node:child_process'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { execFile, spawn } from 'node:child_process'
+import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { silentLogger } from '@samsa/base'
 import { loadStaticConfig } from '@samsa/broker'
 import { startRealNode } from '@samsa/broker/server'
@@ -15,7 +16,8 @@ import { runSamsaTool, startSamsa } from './kafka-tools/run-cases.ts'
 
 const START_MS_MAX = 30_000
 
-test('kafka-server-start runs what kafka-storage formatted, with --override and without KAFKA_* variables', async () => {
+/** Writes a node's properties, and formats its log directory with arguments from a file. */
+async function formatNode(): Promise<{ folder: string; file: string; port: number }> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-server-start-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   const port = await freePortPair()
@@ -30,13 +32,18 @@ test('kafka-server-start runs what kafka-storage formatted, with --override and 
     'broker.rack=west',
   ]
   await writeFile(file, lines.join('\n'))
+  await writeFile(join(folder, 'arguments'), '-s\n-t\none\n')
   const formatted = await runSamsaTool(
     'kafka-storage',
-    ['format', '-s', '-t', 'one', '-c', file],
+    ['format', `@${folder}/arguments`, '-c', file],
     '',
   )
   expect(formatted).toMatchObject({ exitCode: 0 })
+  return { folder, file, port }
+}
 
+test('kafka-server-start runs what kafka-storage formatted, with --override and without KAFKA_* variables', async () => {
+  const { file, port } = await formatNode()
   const argv = [programs.bundle, 'kafka-server-start.sh', file, '--override', 'broker.rack=east']
   const env = { ...process.env, KAFKA_NODE_ID: '2' }
   const child = spawn(process.execPath, argv, { env, stdio: ['ignore', 'ignore', 'pipe'] })
@@ -57,8 +64,39 @@ test('kafka-server-start runs what kafka-storage formatted, with --override and 
   expect(await endProcess(child, 'SIGTERM')).toBe(0)
 })
 
+test('kafka-server-start.sh -daemon exits and leaves the node running', async () => {
+  const { folder, file, port } = await formatNode()
+  const link = join(folder, 'kafka-server-start.sh')
+  await symlink(programs.bundle, link)
+  const argv = [link, '-daemon', file, '--override', 'broker.rack=east']
+  const env = { ...process.env, LOG_DIR: join(folder, 'logs') }
+  const { stderr } = await promisify(execFile)(process.execPath, argv, { env })
+  const pid = Number(/process (\d+)/.exec(stderr)![1])
+  const waitForLog = (text: string): Promise<true> =>
+    eventually(
+      `the log has ${text}`,
+      async () =>
+        (await readFile(join(folder, 'logs/kafkaServer.out'), 'utf8')).includes(text) || undefined,
+      START_MS_MAX,
+    )
+  onTestFinished(async () => {
+    process.kill(pid, 'SIGTERM')
+    await waitForLog('"stopped"')
+  })
+  await waitForLog('"ready"')
+  expect(await call(`kafka-broker-api-versions --bootstrap-server localhost:${port}`)).toContain(
+    'rack: east',
+  )
+})
+
+test('kafka-storage reports an argument file that it cannot read', async () => {
+  const { exitCode, errors } = await runSamsaTool('kafka-storage', ['format', '@no-such'], '')
+  expect(errors).toContain("Could not read arguments from file 'no-such'")
+  expect(exitCode).toBe(1)
+})
+
 test.each([
-  ['-daemon server.properties', 'does not support --daemon'],
+  ['-daemon no-such.properties', 'NoSuchFileException: no-such.properties'],
   ['server.properties more', 'Found non argument parameters: more'],
   ['no-such.properties', 'NoSuchFileException: no-such.properties'],
 ])('kafka-server-start %s fails', async (line, message) => {
@@ -117,6 +155,7 @@ log.dirs=${folder}/two`
     expect(await call(`${quorum} describe --status`)).toContain(
       `{"id": 2, "directoryId": "${id}", "endpoints": ["${listener}"]}]\nCurrentObservers`,
     )
+    await expectOwnConfigs(first.controller)
     expect(await call(`${quorum} remove-controller -i 2 -d=${id}`)).toBe(
       `Removed KRaft controller 2 with directory id ${id}\n`,
     )
@@ -137,6 +176,25 @@ log.dirs=${folder}/two`
     await first.stop()
   },
 )
+
+/** Controller 2 is neither the active controller nor a broker, so kafka-configs must connect to it. */
+async function expectOwnConfigs(address: string): Promise<void> {
+  const configs = `kafka-configs --bootstrap-controller ${address}`
+  expect(await call(`${configs} --describe --broker 2 --all`)).toContain(' node.id=2 ')
+  await call(`${configs} --alter --broker-logger 2 --add-config kafka.log=TRACE`)
+  expect(await call(`${configs} --describe --broker-logger 2`)).toContain(' kafka.log=TRACE ')
+  expect(await call(`${configs} --describe --broker-logger 1`)).not.toContain('=TRACE ')
+  await call(`${configs} --alter --broker 2 --add-config max.connections=77`)
+  const describe = async (): Promise<true | undefined> =>
+    (await call(`${configs} --describe --broker 2`)).includes('max.connections=77') || undefined
+  await eventually('controller 2 has the config', describe, START_MS_MAX)
+  const unknown = await runSamsaTool(
+    'kafka-configs',
+    `--bootstrap-controller ${address} --describe --broker 7 --all`.split(' '),
+    '',
+  )
+  expect(unknown.errors).toContain('node 7, which is not a controller')
+}
 
 async function removeActiveController(address: string): Promise<void> {
   const quorum = `kafka-metadata-quorum --bootstrap-controller ${address}`

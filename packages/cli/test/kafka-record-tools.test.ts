@@ -164,12 +164,31 @@ test('the producer report weights each latency by its number of records', () => 
 })
 
 test.each([
-  ['kafka-console-producer --topic t --message-send-max-retries 1', '--message-send-max-retries'],
+  ['kafka-console-producer --topic t --line-reader a.B', '--line-reader a.B'],
   ['kafka-console-consumer --topic t --value-deserializer a.B', 'value.deserializer=a.B'],
   ['kafka-consumer-perf-test --topic t --num-records 1 --print-metrics', '--print-metrics'],
-  ['kafka-consumer-perf-test --topic t --num-records 1 --date-format EEE', 'EEE'],
 ])('%s is rejected by name', async (line, name) => {
   const { code, stderr } = await runTool(line)
   expect(code).toBe(1)
   expect(stderr).toContain(`does not support ${name}`)
+})
+
+test('--date-format rejects a letter that Java does not have', async () => {
+  const { code, stderr } = await runTool(
+    'kafka-consumer-perf-test --topic t --num-records 1 --date-format q',
+  )
+  expect(code).toBe(1)
+  expect(stderr).toContain("Illegal pattern character 'q'")
+})
+
+test.each([
+  ['kafka-console-producer --topic tuned', '--message-send-max-retries'],
+  ['kafka-console-producer --topic tuned', '--socket-buffer-size'],
+  ['kafka-consumer-perf-test --topic tuned --num-records 1 --timeout 50', '--socket-buffer-size'],
+])('%s ignores %s with a warning', async (line, flag) => {
+  const { code, stderr } = await runTool(`${line} ${flag} 1`, {
+    input: () => Readable.from([Buffer.from('a\n')]),
+  })
+  expect(code).toBe(0)
+  expect(stderr).toContain(`ignores ${flag}: `)
 })

@@ -136,12 +136,13 @@ test('a new replica gets its log directory, and an election makes it the leader'
   expect((await admin.describeTopic('orders')).partitions[0]!.leaderId).toBe(2)
 })
 
-test('--cancel at a controller is rejected if it would have to remove throttles', async () => {
-  const file = join(folder, 'empty.json')
-  await writeFile(file, '{}')
+test('--cancel at a controller is rejected if the plan moves a replica between log directories', async () => {
+  const file = join(folder, 'move.json')
+  const partition = { topic: 'orders', partition: 0, replicas: [1], log_dirs: ['/data'] }
+  await writeFile(file, JSON.stringify({ partitions: [partition] }))
   const words = ['--bootstrap-controller', cluster.bootstrap, '--reassignment-json-file', file]
-  const { code, stderr } = await run(['kafka-reassign-partitions', '--cancel', ...words])
-  expect(stderr).toContain('--bootstrap-controller only with --preserve-throttles')
+  const { code, stdout } = await run(['kafka-reassign-partitions', '--cancel', ...words])
+  expect(stdout).toContain('cannot cancel moves between log directories')
   expect(code).toBe(1)
 })
 

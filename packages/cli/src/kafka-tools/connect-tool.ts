@@ -93,6 +93,7 @@ export async function buildToolOptions(
     clock: doors.clock,
     random: doors.random,
     bootstrap,
+    usesControllers: args.has('bootstrap-controller'),
     clientId: config.clientId ?? 'samsa',
     security: config.security,
     connectMsMax: Math.min(CONNECT_MS_MAX, operationMsMax),

@@ -29,6 +29,14 @@ export function configException(message: string): JavaException {
   return new JavaException('org.apache.kafka.common.config.ConfigException', message)
 }
 
+/** The error for a request that a controller listener does not serve. Apache Kafka's tools fail for the same ones. */
+export function needsBrokers(what: string, alternative = ''): JavaException {
+  return new JavaException(
+    'UnsupportedEndpointTypeException',
+    `A controller cannot ${what}: use --bootstrap-server${alternative}.`,
+  )
+}
+
 /** Returns the exception that the Java client throws for a Kafka error code. */
 export function exceptionForCode(errorCode: number, message?: string | null): JavaException {
   const name = exceptionNames[errorCode] ?? 'UnknownServerException'

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises'
 import { BrokerError, KAFKA_VERSION } from '@samsa/base'
 import { CommandError } from '../frame/command-error.ts'
 import { ExitCode } from '../frame/exit-code.ts'
@@ -30,7 +31,8 @@ export async function runTool(
   try {
     const parse = isJopt ? parseJopt : parseArgparse
     const acceptsOld = terminal.environment[KAFKA_3_VARIABLE] === 'true'
-    const parsed = acceptsOld ? parseKafka3Args(name, tool, argv, parse) : parse(tool, argv)
+    const words = tool.readsArgumentFiles === true ? await expandArgumentFiles(argv) : argv
+    const parsed = acceptsOld ? parseKafka3Args(name, tool, words, parse) : parse(tool, words)
     const args = new ToolArgs(parsed)
     // Apache Kafka's jopt-simple tools treat a request for help as a usage error.
     if (isJopt && (args.isEmpty || args.has('help'))) {
@@ -43,6 +45,7 @@ export async function runTool(
     }
     if (args.has('version') && !('version' in tool.options) && isJopt) return printVersion()
     rejectUnsupported(name, tool, parsed)
+    warnAboutIgnored(name, parsed, warn)
     return await tool.run({ args, terminal, print, warn })
   } catch (error) {
     if (!(error instanceof BrokerError)) warn((error as Error).stack ?? String(error))
@@ -51,6 +54,18 @@ export async function runTool(
     else warn(`${help()}\n${name}: error: ${error.message}`)
     return ExitCode.failed
   }
+}
+
+/** Replaces each `@FILE` with the file's lines. Scripts use this to keep passwords off the command line. */
+async function expandArgumentFiles(argv: readonly string[]): Promise<string[]> {
+  const expanded = argv.map(async (word) => {
+    if (!word.startsWith('@')) return [word]
+    const text = await readFile(word.slice(1), 'utf8').catch(() => {
+      throw new UsageError(`Could not read arguments from file '${word.slice(1)}'`)
+    })
+    return text === '' ? [] : text.replace(/\r?\n$/, '').split(/\r?\n/)
+  })
+  return (await Promise.all(expanded)).flat()
 }
 
 function rejectUnsupported(name: string, tool: Tool, parsed: ParsedArgs): void {
@@ -65,6 +80,18 @@ function rejectUnsupported(name: string, tool: Tool, parsed: ParsedArgs): void {
   }
 }
 
+function warnAboutIgnored(
+  name: string,
+  { given, options }: ParsedArgs,
+  warn: (line: string) => void,
+): void {
+  for (const use of given) {
+    const reason = options[use.name]?.ignored
+    if (reason !== undefined)
+      warn(`WARN Samsa's ${name} ignores ${withDashes(use.spelling)}: ${reason}.`)
+  }
+}
+
 function formatHelp(
   name: string,
   tool: Tool,
@@ -74,7 +101,7 @@ function formatHelp(
   const width = lineColumns(terminal.columns)
   const chosen = subcommand === undefined ? undefined : tool.subcommands?.[subcommand]
   const options = Object.entries((chosen ?? tool).options)
-    .filter(([, { unsupported }]) => unsupported === undefined)
+    .filter(([, { ignored, unsupported }]) => (ignored ?? unsupported) === undefined)
     .map(([long, { aliases = [], value, about, fallback }]) => {
       const flags = [long, ...aliases].map(withDashes).join(', ')
       const meaning = fallback === undefined ? about : `${about} (default: ${fallback})`

@@ -19,7 +19,9 @@ export interface ToolOption {
   readonly isRequired?: boolean
   /** For argparse4j only: options with the same group exclude each other. `isRequired` then requires one of them. */
   readonly group?: string
-  /** Why Samsa does not support the option. Using it is then an error. */
+  /** Why the option, which only tunes Java's client, has no effect. Using it then prints a warning. */
+  readonly ignored?: string
+  /** Why using the option is an error. Of Kafka's current flags, only those for a Java class or its metrics have this. */
   readonly unsupported?: string
 }
 

@@ -26,6 +26,8 @@ export interface Tool {
   readonly parser: 'jopt-simple' | 'argparse4j'
   /** Whether a unique prefix selects an option. Always so with argparse4j. Most jopt-simple tools turn it off. */
   readonly allowsAbbreviations?: boolean
+  /** For argparse4j only: whether an argument `@FILE` stands for the lines of that file. */
+  readonly readsArgumentFiles?: boolean
   readonly options: ToolOptions
   /** For argparse4j only. The tool's own options go before the subcommand, and the subcommand's after it. */
   readonly subcommands?: Readonly<Record<string, Subcommand>>

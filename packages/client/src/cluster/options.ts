@@ -25,6 +25,8 @@ export interface ClusterOptions {
   readonly random: Random
   /** The brokers to connect to first. If one fails or is slow to respond, the next one is tried too. */
   readonly bootstrap: readonly Address[]
+  /** Whether `bootstrap` lists KRaft controllers (KIP-919). Requests for configs then go to one of these. */
+  readonly usesControllers?: boolean
   readonly clientId: string
   /** TLS and SASL settings; absent for PLAINTEXT. */
   readonly security?: ClientSecurity | undefined
@@ -80,6 +82,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     clock: options.clock,
     random: options.random,
     bootstrap: options.bootstrap,
+    usesControllers: options.usesControllers ?? false,
     clientId: options.clientId,
     security: options.security,
     connectMsMax: options.connectMsMax ?? 10_000,

@@ -1,6 +1,15 @@
-import type { ToolCases } from '../tool-cases.ts'
+import type { Invocation, ToolCases } from '../tool-cases.ts'
 
 const alterTopic = '--alter --topic orders'
+const atController = (args: string, more: Partial<Invocation> = {}): Invocation => ({
+  args: `--bootstrap-controller {controller} ${args}`,
+  isBare: true,
+  ...more,
+})
+const onlyKey = (key: string): Partial<Invocation> => ({
+  masks: [[new RegExp(`^ {2}(?!${key}=).*\\n`, 'gm'), '']],
+})
+const needsBrokers = { stderr: 'UnsupportedEndpointTypeException' }
 const alterUser = '--alter --user alice'
 
 export const cases: ToolCases = {
@@ -179,5 +188,37 @@ export const cases: ToolCases = {
       stderr: 'for every entity type',
     },
     { args: alterTopic, stderr: 'At least one of --add-config' },
+
+    atController('--alter --broker 1 --add-config log.retention.ms=3600000'),
+    atController('--describe --broker 1', { until: /3600000/ }),
+    atController('--describe --broker 1 --all', onlyKey('node.id')),
+    atController('--alter --broker-defaults --add-config message.max.bytes=3000000'),
+    atController('--describe --entity-type brokers', { until: /3000000/ }),
+    atController('--alter --broker 1 --delete-config log.retention.ms'),
+    atController('--describe --broker 7'),
+    atController('--alter --broker 7 --add-config log.retention.ms=1'),
+    atController('--alter --broker-logger 1 --add-config root=WARN'),
+    atController('--describe --broker-logger 1', onlyKey('root')),
+    atController('--alter --broker-logger 1 --add-config missing=INFO', {
+      stderr: 'Invalid broker logger(s): missing',
+    }),
+    atController(`${alterTopic} --add-config retention.ms=2000`),
+    atController('--describe --topic orders --all', {
+      ...onlyKey('retention.ms'),
+      until: /=2000 /,
+    }),
+    atController('--alter --group readers --add-config consumer.session.timeout.ms=55000'),
+    atController('--alter --client-metrics all --add-config interval.ms=70000'),
+    atController('--describe --topic orders', needsBrokers),
+    atController('--describe --entity-type client-metrics', needsBrokers),
+    atController('--describe --entity-type groups'),
+    atController('--describe --user alice', needsBrokers),
+    atController(`${alterUser} --add-config producer_byte_rate=1`, needsBrokers),
+    atController(`${alterUser} --add-config SCRAM-SHA-256=[password=a]`, needsBrokers),
+    atController('--describe --broker 1', {
+      isBare: false,
+      stderr: 'Only one of --bootstrap-server or',
+    }),
+    { args: '--describe --broker 1', isBare: true, stderr: 'Either --bootstrap-server or' },
   ],
 }

@@ -37,7 +37,7 @@ export const cases: ToolCases = {
       stdin: 'old flags\n',
     },
     {
-      args: `${sync} --compression-codec lz4 --batch-size 200 --request-required-acks all --request-timeout-ms 20000 --retry-backoff-ms 5 --metadata-expiry-ms 60000 --max-block-ms 30000 --max-memory-bytes 100000`,
+      args: `${sync} --compression-codec lz4 --batch-size 200 --request-required-acks all --request-timeout-ms 20000 --retry-backoff-ms 5 --metadata-expiry-ms 60000 --max-block-ms 30000 --max-memory-bytes 100000 --message-send-max-retries 5 --socket-buffer-size 65536`,
       stdin: 'tuned\n',
     },
     { args: '--topic unsynced --timeout 0', stdin: 'a\nb\n' },

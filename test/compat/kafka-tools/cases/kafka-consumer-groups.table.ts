@@ -177,5 +177,21 @@ export const cases: ToolCases = {
     },
     { args: '--list --command-config {folder}/missing.properties' },
     { args: '--list', isBare: true, stderr: 'Missing required argument "[bootstrap-server]"' },
+    ...[
+      'a.*',
+      '(?<n>a)',
+      '\\pL+',
+      '[a',
+      '(a',
+      'a**',
+      '(?=a)',
+      '(?<=a)b',
+      'a{1001}',
+      '\\1',
+      'a\\',
+    ].map((regex) => ({ args: ['--validate-regex', regex], isBare: true })),
+    // RE2/J reports an internal error for this one.
+    { args: '--validate-regex a)', masks: [[/invalid: .*/g, 'invalid: REASON']] },
+    { args: '--validate-regex a --list', stderr: '--delete-offsets, --validate-regex' },
   ],
 }

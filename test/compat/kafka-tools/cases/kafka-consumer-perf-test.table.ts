@@ -36,7 +36,9 @@ export const cases: ToolCases = {
       args: "--include lo.d --messages 256 --hide-header --fetch-size 1000 --consumer.config {folder}/consumer.properties --date-format yy/MM/dd'T'HH",
       masks: [[/\d\d\/\d\d\/\d\dT\d\d/g, 'HOUR']],
     },
-    { args: `${quick} --topic load --num-records 1 --from-latest --timeout 50` },
+    {
+      args: `${quick} --topic load --num-records 1 --from-latest --timeout 50 --socket-buffer-size 65536`,
+    },
     {
       args: `${quick} --topic load --num-records 256 --show-detailed-stats --reporting-interval 600000`,
     },

@@ -63,6 +63,7 @@ export const cases: ToolCases = {
     { args: '--list' },
     { args: `${atController} --list`, isBare: true },
     { args: `${atController} ${withPlan('cancel', 'any')} --preserve-throttles`, isBare: true },
+    { args: `${atController} ${withPlan('cancel', 'any')}`, isBare: true },
     { args: generate('topics', '1,2') },
     { args: generate('topics', '2') },
     { args: generate('topics', '1,1') },

@@ -2,16 +2,18 @@ import { inHashOrder, javaHash } from '@samsa/base'
 import {
   type Admin,
   ClientError,
+  type ClusterOptions,
   type ConfigEntry,
   type ConfigResource,
   type ConfigSource,
   RejectedError,
   valueOf,
 } from '@samsa/client'
-import { JavaException } from '../java-exception.ts'
+import { JavaException, needsBrokers } from '../java-exception.ts'
 import type { ToolContext } from '../tool.ts'
 import { waitUntilVisible } from '../wait-until-visible.ts'
 import { type ConfigEdits, type Entities, resourceTypes } from './configs-entities.ts'
+import { withOwner } from './configs-owner.ts'
 
 const dynamicSources: Readonly<Record<ConfigResource['type'], ConfigSource>> = {
   topic: 'DYNAMIC_TOPIC_CONFIG',
@@ -25,6 +27,7 @@ export async function describeResources(
   { args, print }: ToolContext,
   admin: Admin,
   { types: [plural = ''], names: [given] }: Entities,
+  options: ClusterOptions,
 ): Promise<void> {
   const type = resourceTypes[plural]!
   const singular = plural.slice(0, -1)
@@ -35,18 +38,24 @@ export async function describeResources(
       `Topic name is invalid: '${given}' must be 1 to 249 ASCII letters, digits, '.', '_' or '-', and not '.' or '..'`,
     )
   }
-  if (given !== undefined && !showsAll && !(await exists(admin, { type, name: given }))) {
+  if (given !== undefined && !showsAll && !(await exists(admin, options, { type, name: given }))) {
     print(`The ${singular} '${given}' doesn't exist and doesn't have dynamic config.`)
     return
   }
-  for (const name of given === undefined ? (await listNames(admin, type)).names : [given]) {
+  for (const name of given === undefined
+    ? (await listNames(admin, options, type)).names
+    : [given]) {
     print(
       name === ''
         ? `Default configs for ${plural} in the cluster are:`
         : `${showsAll ? 'All' : 'Dynamic'} configs for ${singular} ${name} are:`,
     )
-    for (const entry of await fetchEntries(admin, { type, name })) {
-      if (showsAll || isDynamic({ type, name }, entry)) print(formatEntry(entry))
+    const resource = { type, name }
+    const entries = await withOwner(admin, options, resource, (owner) =>
+      fetchEntries(owner, resource),
+    )
+    for (const entry of entries) {
+      if (showsAll || isDynamic(resource, entry)) print(formatEntry(entry))
     }
   }
 }
@@ -70,16 +79,23 @@ async function fetchEntries(
   return valueOf((await admin.describeConfigs([resource]))[0]!)
 }
 
-async function exists(admin: Admin, { type, name }: ConfigResource): Promise<boolean> {
-  const { names, isPartial = false } = await listNames(admin, type)
+async function exists(
+  admin: Admin,
+  options: ClusterOptions,
+  { type, name }: ConfigResource,
+): Promise<boolean> {
+  const { names, isPartial = false } = await listNames(admin, options, type)
   return isPartial || names.includes(name)
 }
 
 /** Lists the resources of a type. The list is partial if it may lack groups that have only configs. */
 async function listNames(
   admin: Admin,
+  { usesControllers = false }: ClusterOptions,
   type: ConfigResource['type'],
 ): Promise<{ readonly names: readonly string[]; readonly isPartial?: boolean }> {
+  if (usesControllers && !type.startsWith('broker'))
+    throw needsBrokers(`list ${type} configs`, ', or specify a name and --all')
   if (type === 'client-metrics') return { names: await admin.listConfigResources(type) }
   if (type === 'topic') {
     return {
@@ -90,7 +106,7 @@ async function listNames(
     }
   }
   if (type !== 'group') {
-    const { brokers } = await admin.describeCluster()
+    const { brokers } = await admin.describeCluster({ listsControllers: usesControllers })
     return {
       names: [
         ...inHashOrder(
@@ -119,9 +135,24 @@ async function listNames(
 export async function alterResource(
   admin: Admin,
   { types: [plural = ''], names: [name = ''] }: Entities,
-  { set, remove }: ConfigEdits,
+  edits: ConfigEdits,
+  options: ClusterOptions,
 ): Promise<void> {
   const resource = { type: resourceTypes[plural]!, name }
+  if (resource.type === 'broker-logger') {
+    // A node changes its log levels before it responds.
+    return withOwner(admin, options, resource, (owner) => applyEdits(owner, resource, edits))
+  }
+  await applyEdits(admin, resource, edits)
+  // The active controller responds once it has the change, and cannot describe the configs of a broker.
+  if (options.usesControllers !== true) await waitForEdits(admin, resource, edits)
+}
+
+async function applyEdits(
+  admin: Admin,
+  resource: ConfigResource,
+  { set, remove }: ConfigEdits,
+): Promise<void> {
   if (resource.type === 'broker-logger') {
     const loggers = new Set((await fetchEntries(admin, resource)).map((entry) => entry.name))
     const unknown = [...remove, ...set.keys()].filter((logger) => !loggers.has(logger))
@@ -133,8 +164,13 @@ export async function alterResource(
     }
   }
   valueOf((await admin.alterConfigs([{ ...resource, set: Object.fromEntries(set), remove }]))[0]!)
-  // A broker changes its log levels before it responds.
-  if (resource.type === 'broker-logger') return
+}
+
+async function waitForEdits(
+  admin: Admin,
+  resource: ConfigResource,
+  { set, remove }: ConfigEdits,
+): Promise<void> {
   const isCurrent = (entry: ConfigEntry): boolean => {
     if (remove.includes(entry.name)) return !isDynamic(resource, entry)
     const wanted = set.get(entry.name)
@@ -146,7 +182,7 @@ export async function alterResource(
     const entries = await fetchEntries(admin, resource)
     // The cluster-wide broker defaults have an entry only for a key that is set.
     const isComplete =
-      name !== '' || [...set.keys()].every((key) => entries.some((it) => it.name === key))
+      resource.name !== '' || [...set.keys()].every((key) => entries.some((it) => it.name === key))
     return isComplete && entries.every(isCurrent)
   })
 }

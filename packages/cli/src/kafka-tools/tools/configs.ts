@@ -9,7 +9,7 @@ import {
   readClientProperties,
   withToolAdmin,
 } from '../connect-tool.ts'
-import { illegalArgument } from '../java-exception.ts'
+import { illegalArgument, needsBrokers } from '../java-exception.ts'
 import { parseJavaNumber, splitAsJava } from '../java-text.ts'
 import type { ToolArgs, ToolOptions } from '../tool-args.ts'
 import type { Tool } from '../tool.ts'
@@ -19,7 +19,7 @@ import { alterResource, describeResources } from './configs-resources.ts'
 
 const options: ToolOptions = {
   'bootstrap-server': bootstrapServerOption,
-  'bootstrap-controller': { ...bootstrapControllerOption, unsupported: 'use --bootstrap-server' },
+  'bootstrap-controller': bootstrapControllerOption,
   'command-config': commandConfigOption,
   describe: { about: 'show configs, quotas or SCRAM credentials' },
   alter: { about: 'change configs, quotas or SCRAM credentials' },
@@ -78,24 +78,27 @@ export const configsTool: Tool = {
       throw new UsageError('Command must include exactly one action: --describe, --alter')
     }
     args.forbid('describe', ['add-config', 'delete-config'])
-    if (!args.has('bootstrap-server'))
-      throw illegalArgument('--bootstrap-server must be specified.')
+    checkBootstrapArgs(args)
     const entities = parseEntities(args)
     await checkNames(entities)
     const [type = ''] = entities.types
     const isResource = type in resourceTypes
+    if (!isResource && args.has('bootstrap-controller'))
+      throw needsBrokers('manage quotas or SCRAM credentials')
     if (args.has('describe')) {
       checkDescribeArgs(args, entities)
       const describe = isResource ? describeResources : describeQuotasAndCredentials
       const call = isResource ? 'describeConfigs' : 'describeClientQuotas'
-      await withToolAdmin(context, { call }, (admin) => describe(context, admin, entities))
+      await withToolAdmin(context, { call }, (admin, client) =>
+        describe(context, admin, entities, client),
+      )
       return ExitCode.done
     }
     checkAlterArgs(args, entities)
     const edits = await parseEdits(args)
     const alter = isResource ? alterResource : alterQuotasOrCredentials
     const call = isResource ? 'incrementalAlterConfigs' : 'describeClientQuotas'
-    await withToolAdmin(context, { call }, (admin) => alter(admin, entities, edits))
+    await withToolAdmin(context, { call }, (admin, client) => alter(admin, entities, edits, client))
     const [name] = entities.names
     print(
       name === ''
@@ -104,6 +107,15 @@ export const configsTool: Tool = {
     )
     return ExitCode.done
   },
+}
+
+function checkBootstrapArgs(args: ToolArgs): void {
+  if (args.has('bootstrap-server') !== args.has('bootstrap-controller')) return
+  throw illegalArgument(
+    args.has('bootstrap-server')
+      ? 'Only one of --bootstrap-server or --bootstrap-controller can be specified'
+      : 'Either --bootstrap-server or --bootstrap-controller must be specified.',
+  )
 }
 
 function parseEntities(args: ToolArgs): Entities {

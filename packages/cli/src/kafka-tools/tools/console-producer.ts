@@ -57,12 +57,12 @@ const options: ToolOptions = {
   'message-send-max-retries': {
     value: 'N',
     about: 'retries',
-    unsupported: 'the producer retries until delivery.timeout.ms has passed',
+    ignored: 'the producer retries until delivery.timeout.ms has passed',
   },
   'socket-buffer-size': {
     value: 'BYTES',
     about: 'send.buffer.bytes',
-    unsupported: 'the operating system sizes the socket buffers',
+    ignored: 'the operating system sizes the socket buffers',
   },
 }
 

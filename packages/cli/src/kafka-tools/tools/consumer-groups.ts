@@ -1,4 +1,6 @@
+import { compilePattern } from '@samsa/base/pattern'
 import type { Admin } from '@samsa/client'
+import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import { connectionOptions } from '../connect-tool.ts'
 import { describeException } from '../java-exception.ts'
@@ -47,8 +49,7 @@ const options: ToolOptions = {
   ...resetScenarioOptions,
   'validate-regex': {
     value: 'REGEX',
-    about: '',
-    unsupported: 'it has no RE2 parser. A broker validates the pattern when a consumer subscribes',
+    about: 'check that a subscription pattern is valid RE2, without a broker',
   },
 }
 
@@ -78,13 +79,15 @@ export const consumerGroupsTool: Tool = {
 
   async run(context) {
     const action = checkArgs(context)
+    if (action === 'validate-regex') return validateRegex(context)
     return runAction(context, 'consumer', action, actions[action]!)
   },
 }
 
 /** Checks the combination of options, and returns the name of the action. */
 function checkArgs({ args, warn }: ToolContext): string {
-  const action = parseAction(args)
+  const action = parseAction(args, ['validate-regex'])
+  if (action === 'validate-regex') return action
   if (action === 'delete-offsets' && !(args.has('group') && args.has('topic'))) {
     throw new UsageError('Option [delete-offsets] takes the following options: [group], [topic]')
   }
@@ -109,6 +112,17 @@ function checkArgs({ args, warn }: ToolContext): string {
   args.forbid('group', ['all-groups', 'list'])
   args.forbid('topic', ['list', 'describe'])
   return action
+}
+
+/** As in Apache Kafka, an invalid pattern also exits with 0. */
+function validateRegex({ args, print }: ToolContext): number {
+  const regex = args.text('validate-regex')!
+  const compiled = compilePattern(regex)
+  // Apache Kafka's tool prints only the kind of error, without the part of the pattern that has it.
+  const kindOf = (reason: string): string => reason.replace(/^error parsing regexp: |: `.*/gs, '')
+  const result = compiled.ok ? 'valid' : `invalid: ${kindOf(compiled.failure.reason)}`
+  print(`The regular expression \`${regex}\` is ${result}.`)
+  return ExitCode.done
 }
 
 async function listGroups({ args, print }: ToolContext, admin: Admin): Promise<void> {

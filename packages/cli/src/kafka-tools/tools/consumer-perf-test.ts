@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
-import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { bootstrapServerOption, commandConfigOption, commandConfigPathOf } from '../connect-tool.ts'
+import { formatJavaDate } from '../java-date.ts'
 import { illegalArgument } from '../java-exception.ts'
 import { formatAsJava } from '../java-text.ts'
 import { mergeProperties, type Properties, requireOneOf } from '../record-clients.ts'
@@ -39,7 +39,7 @@ const options: ToolOptions = {
   },
   'date-format': {
     value: 'PATTERN',
-    about: 'the format of times, with the letters y, M, d, H, m, s and S',
+    about: "the format of times, as for Java's SimpleDateFormat",
     fallback: 'yyyy-MM-dd HH:mm:ss:SSS',
   },
   'hide-header': { about: 'leave out the names of the columns' },
@@ -51,7 +51,7 @@ const options: ToolOptions = {
   'socket-buffer-size': {
     value: 'BYTES',
     about: '',
-    unsupported: 'the operating system sizes the socket buffers',
+    ignored: 'the operating system sizes the socket buffers',
   },
 }
 
@@ -80,16 +80,16 @@ export const consumerPerfTestTool: Tool = {
       throw illegalArgument('Reporting interval must be greater than 0.')
     }
     const pattern = args.text('date-format')!
-    // Fail for an unsupported pattern before the test, not after it.
-    formatDate(pattern, 0)
+    // Fail for an invalid pattern before the test, not after it.
+    formatJavaDate(pattern, 0)
     const properties = await readConsumerProperties(args)
     const consumer = await ToolConsumer.create(context, properties, 'perf-consumer-client')
     try {
       const start = { atMs: Date.now(), count: 0, bytes: 0, joinMs: 0 }
       const end = await consume(context, consumer, start, (from, to) => {
-        if (isDetailed) print(`${formatDate(pattern, to.atMs)}, 0, ${formatRates(from, to, 0)}`)
+        if (isDetailed) print(`${formatJavaDate(pattern, to.atMs)}, 0, ${formatRates(from, to, 0)}`)
       })
-      const times = [start, end].map(({ atMs }) => formatDate(pattern, atMs))
+      const times = [start, end].map(({ atMs }) => formatJavaDate(pattern, atMs))
       if (!isDetailed) print([...times, formatRates(start, end)].join(', '))
     } finally {
       await consumer.close()
@@ -184,28 +184,4 @@ function formatRates(from: Progress, to: Progress, instantRate?: number): string
     rate(megabytes, fetchMs),
     rate(count, fetchMs),
   )
-}
-
-/** Formats a local time with the numeric fields and the quoting of Java's `SimpleDateFormat`. */
-function formatDate(pattern: string, atMs: number): string {
-  const date = new Date(atMs)
-  const fields: Readonly<Record<string, number>> = {
-    y: date.getFullYear(),
-    M: date.getMonth() + 1,
-    d: date.getDate(),
-    H: date.getHours(),
-    m: date.getMinutes(),
-    s: date.getSeconds(),
-    S: date.getMilliseconds(),
-  }
-  return pattern.replaceAll(/''|'(?:[^']|'')*'|([A-Za-z])\1*/g, (token) => {
-    if (token.startsWith("'")) return token.slice(1, -1).replaceAll("''", "'") || "'"
-    const value = fields[token.charAt(0)]
-    if (value === undefined || token.startsWith('MMM')) {
-      throw new CommandError(
-        `Samsa's kafka-consumer-perf-test does not support ${token} in --date-format: use y, M, d, H, m, s and S.`,
-      )
-    }
-    return String(token === 'yy' ? value % 100 : value).padStart(token.length, '0')
-  })
 }

@@ -27,19 +27,20 @@ const actionsByOption: Readonly<Record<string, readonly string[]>> = {
   type: ['list'],
 }
 
-/** Returns the name of the one action among the arguments. */
-export function parseAction(args: ToolArgs): string {
+/** Returns the name of the one action among the arguments. `localActions` are further ones that need no broker. */
+export function parseAction(args: ToolArgs, localActions: readonly string[] = []): string {
   for (const [name, allowed] of Object.entries(actionsByOption)) {
     if (!args.has(name) || allowed.some((it) => args.has(it))) continue
     throw new UsageError(
       `Option(s) [${name}] are unavailable given other options on the command line`,
     )
   }
-  args.require('bootstrap-server')
-  const [action, ...others] = actionNames.filter((name) => args.has(name))
+  if (!localActions.some((name) => args.has(name))) args.require('bootstrap-server')
+  const names = [...actionNames, ...localActions]
+  const [action, ...others] = names.filter((name) => args.has(name))
   if (action === undefined || others.length > 0) {
     throw new UsageError(
-      'Command must include exactly one action: --list, --describe, --delete, --reset-offsets, --delete-offsets',
+      `Command must include exactly one action: ${names.map((name) => `--${name}`).join(', ')}`,
     )
   }
   return action

@@ -3,8 +3,7 @@ import { setTimeout } from 'node:timers/promises'
 import { comparePartitions, partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, Outcome, PartitionAssignment, ReplicaMove } from '@samsa/client'
 import { failedWith } from '@samsa/client/checks'
-import { CommandError } from '../../frame/command-error.ts'
-import { JavaException, toJavaException } from '../java-exception.ts'
+import { JavaException, needsBrokers, toJavaException } from '../java-exception.ts'
 import { adminCommandFailed } from '../java-json.ts'
 import {
   findDuplicatePartitions,
@@ -178,11 +177,8 @@ export async function prepareCancel(
   const { args, terminal } = context
   const timeoutMs = args.number('timeout')!
   const plan = await readPlan(args)
-  const needsBrokers = plan.moves.length > 0 || !args.has('preserve-throttles')
-  if (needsBrokers && args.has('bootstrap-controller')) {
-    throw new CommandError(
-      "Samsa's kafka-reassign-partitions supports --cancel with --bootstrap-controller only with --preserve-throttles and without log directories. Use --bootstrap-server.",
-    )
+  if (plan.moves.length > 0 && args.has('bootstrap-controller')) {
+    throw needsBrokers('cancel moves between log directories')
   }
   return async (admin) => {
     await cancelReassignments(context, admin, plan.assignments)

@@ -92,12 +92,19 @@ export async function throttleDirectoryMoves(
 
 /** Removes the throttles of the plan's topics and of all brokers, because the plan does not name the sources. */
 export async function clearThrottles(
-  { print }: ToolContext,
+  { args, print, warn }: ToolContext,
   admin: Admin,
   { assignments }: Plan,
 ): Promise<void> {
+  const isAtController = args.has('bootstrap-controller')
+  if (isAtController) {
+    warn(
+      'WARN A controller cannot list the brokers, so those that are not in the plan stay throttled. Run --verify with --bootstrap-server to clear them.',
+    )
+  }
+  const brokers = isAtController ? [] : (await admin.describeCluster()).brokers
   const ids = toBrokerSet([
-    ...(await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId),
+    ...brokers.map(({ nodeId }) => nodeId),
     ...assignments.flatMap(({ replicas }) => replicas),
   ])
   print(`Clearing broker-level throttles on broker${pluralSuffix(ids)} ${ids.join(',')}`)

@@ -36,6 +36,7 @@ const configOption: ToolOption = {
 export const storageTool: Tool = {
   about: "format or describe a node's log directories",
   parser: 'argparse4j',
+  readsArgumentFiles: true,
   options: {},
   subcommands: {
     info: { about: 'describe the log directories', options: { config: configOption } },

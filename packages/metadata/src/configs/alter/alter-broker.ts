@@ -39,7 +39,7 @@ const brokerLists: ListRules = {
 
 /**
  * Returns the resource name that stores a broker's dynamic configs: '' for the cluster default, else the id of this
- * node or of another registered broker.
+ * node or of another registered broker or controller.
  */
 export function brokerResource(
   { cluster }: MetadataImage,
@@ -52,7 +52,8 @@ export function brokerResource(
     return failure(invalidRequest(`Node id must be an integer, but it is: ${name}`))
   }
   const brokerId = nodeId(Number(id))
-  if (brokerId === startup.nodeId || cluster.brokers.has(brokerId)) return success(String(brokerId))
+  const isRegistered = cluster.brokers.has(brokerId) || cluster.controllers.has(brokerId)
+  if (brokerId === startup.nodeId || isRegistered) return success(String(brokerId))
   const message = `Unexpected broker id, expected ${startup.nodeId}, but received ${name}`
   return failure(invalidRequest(message))
 }
