@@ -39,6 +39,59 @@ test("render reads stdin, including PowerShell's UTF-16, and fails on an invalid
   })
 })
 
+async function renderWarnings(
+  ...resources: readonly (readonly [string, object])[]
+): Promise<string[]> {
+  const labels = { 'strimzi.io/cluster': 'c' }
+  const manifests = resources.map(([kind, content]) => {
+    const apiVersion = kind === 'Secret' ? 'v1' : 'kafka.strimzi.io/v1'
+    return JSON.stringify({ apiVersion, kind, metadata: { name: 'a', labels }, ...content })
+  })
+  const { code, stderr } = await run(['operator', 'render', '-'], {}, undefined, [
+    Buffer.from(manifests.join('\n---\n')),
+  ])
+  expect(code, stderr).toBe(0)
+  return stderr.match(/(?<=warning: ).*?\.(?= )/g) ?? []
+}
+
+test('render warns of each class that is not built in, and knows short names', async () => {
+  const config = {
+    'key.converter': 'StringConverter',
+    'value.converter': 'com.example.Ledger',
+    'header.converter': '${env:CONVERTER}',
+    transforms: 'own, mask',
+    'transforms.own.type': 'com.example.Mask',
+    'transforms.mask.type': 'org.apache.kafka.connect.transforms.MaskField$Value',
+    'transforms.unused.type': 'com.example.Unused',
+    predicates: 'own',
+    'predicates.own.type': 'com.example.IsCard',
+  }
+  expect(
+    await renderWarnings(['KafkaConnector', { spec: { class: 'FileStreamSink', config } }]),
+  ).toEqual([
+    'Class com.example.Ledger, referenced in value.converter, is not built in.',
+    'Class com.example.Mask, referenced in transforms.own.type, is not built in.',
+    'Class com.example.IsCard, referenced in predicates.own.type, is not built in.',
+  ])
+  expect(await renderWarnings(['KafkaConnector', { spec: { class: 'StringConverter' } }])).toEqual([
+    'Class StringConverter, referenced in connector.class, is not built in.',
+  ])
+})
+
+test('render warns of a Secret or key that the files do not have', async () => {
+  const password = { valueFrom: { secretKeyRef: { name: 'given', key: 'password' } } }
+  const user = [
+    'KafkaUser',
+    { spec: { authentication: { type: 'scram-sha-512', password } } },
+  ] as const
+  const secret = (key: string) =>
+    ['Secret', { metadata: { name: 'given' }, stringData: { [key]: '1' } }] as const
+  const subject = 'Secret given, referenced in spec.authentication.password,'
+  expect(await renderWarnings(user)).toEqual([`${subject} is not in these files.`])
+  expect(await renderWarnings(user, secret('other'))).toEqual([`${subject} has no key password.`])
+  expect(await renderWarnings(user, secret('password'))).toEqual([])
+})
+
 test("in a container, the script paths of Strimzi's Deployments map to operator commands", ({
   onTestFinished,
 }) => {

@@ -13,6 +13,8 @@ import { reshapingTransforms } from './transforms/reshape.ts'
 import { routingPlugins } from './transforms/routing.ts'
 import { timestampConverter } from './transforms/timestamp-converter.ts'
 
+export { findPlugin } from './common/plugin-names.ts'
+
 const converters = [
   jsonConverter,
   ...simpleConverters,

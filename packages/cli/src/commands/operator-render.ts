@@ -45,7 +45,12 @@ stderr. Exits with 1 if a resource is rejected.`,
         text: await readManifestText(file, terminal),
       })
     }
-    const { objects, remarks, errors } = install.render(sources, options)
+    // The connectors take long to load, and most files have none.
+    const hasConnect = sources.some(({ text }) => /KafkaConnect|KafkaMirrorMaker2/.test(text))
+    const hasPlugin = hasConnect
+      ? (await import('../scripts/connectors.ts')).hasBuiltInPlugin
+      : undefined
+    const { objects, remarks, errors } = install.render(sources, { ...options, hasPlugin })
     const manifests = install.manifestsText(objects)
     // When stdout is piped, print the YAML as bytes so that no characters are escaped. Escaping would change the
     // values that kubectl reads.

@@ -1,4 +1,5 @@
 import { failure, type Result } from '@samsa/base'
+import { MISSING_REFERENCE, rejectMissingReferences } from '../component/check-references.ts'
 import { Inventory, listObjects, ofKind } from '../component/inventory.ts'
 import { type Owner, ownerOf, ownLabels } from '../component/owner.ts'
 import { configMapKind, cronJobKind, jobKind, podKind, secretKind } from '../kube/kinds.ts'
@@ -45,6 +46,7 @@ import {
 import { backupRights } from './job-acls.ts'
 import { isProgressing, listOpenRestores } from './open-restores.ts'
 import { isBackupRun, planBackup } from './plan-backup.ts'
+import { listJobReferences } from './store-job.ts'
 
 const PASSES_AT_ONCE_MAX = 5
 /** A special name in the work queue, which queues every backup of its namespace. */
@@ -105,6 +107,7 @@ async function reconcile(
     if (isHeld) return soon
   } catch (error) {
     if (!(error instanceof InvalidResourceError)) throw error
+    if (error.reason === MISSING_REFERENCE) return soon
   }
   return { againMs: resyncMs }
 }
@@ -138,8 +141,16 @@ async function reconcileBackup(
     // An invalid resource must get no access.
     const { warnings } = planBackup(owner, secrets)
     const access = await prepareRuns(context, owner, kafka)
-    await applyCronJob(context, owner, runs, planBackup(owner, secrets, !access.ok).objects)
+    const planned = planBackup(owner, secrets, !access.ok).objects
+    await applyCronJob(context, owner, runs, planned)
     if (access.ok) {
+      const references = listJobReferences(
+        owner,
+        'backup',
+
+        planned.map(({ object }) => object),
+      )
+      await rejectMissingReferences(new Inventory(context.api, owner, []), namespace, references)
       const condition = buildRunCondition(outcomes, runs, context.clock.wallMs())
       await report(condition, [...warnings, ...access.value])
     } else await report(access.failure, warnings)

@@ -7,6 +7,7 @@ import {
   DAY_MS,
   expiryMsOf,
   identityOf,
+  keyTypeOf,
   ownCertificateOf,
   parseCertificates,
 } from '../certificates/pem.ts'
@@ -174,7 +175,8 @@ async function applyCertificate(
     const subject = { O: ORGANIZATION, OU: owner.kind, CN: owner.name }
     const nowMs = clock.wallMs()
     const days = Math.max(1, Math.ceil((expiryMs - nowMs) / DAY_MS))
-    return ca && issueCertificate(ca, { subject, usages: ['client'], nowMs, days })
+    const keyType = keyTypeOf(ca && ownCertificateOf(ca))
+    return ca && issueCertificate(ca, { subject, usages: ['client'], nowMs, days, keyType })
   }
   const isCurrent =
     kept?.chain.slice(1).join('') === issuers && expiryMsOf(ownCertificateOf(kept)) >= expiryMs

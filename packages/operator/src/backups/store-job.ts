@@ -4,7 +4,8 @@ import { buildFiles, buildPodTemplate } from '../component/build-objects.ts'
 import { type Component, configMount } from '../component/component.ts'
 import type { Owner } from '../component/owner.ts'
 import { serviceAccountKind } from '../kube/kinds.ts'
-import type { CronJob, Fields } from '../kube/objects.ts'
+import type { CronJob, Fields, KubeObject } from '../kube/objects.ts'
+import { listPodReferences, type Reference } from '../model/references.ts'
 import { desired } from '../model/access.ts'
 import { rejectReservedKeys } from '../model/check-names.ts'
 import { fileIn, fileProviderProperties } from '../model/config-providers.ts'
@@ -236,6 +237,15 @@ function listStoreVariables({ secrets, template }: StoreJob, limits: TemplateLim
   return (secrets.storeKeys ?? USUAL_STORE_KEYS)
     .filter((key) => isStoreVariable(key, limits) && !given.includes(key))
     .sort()
+}
+
+/** What a Job's pod needs besides `objects` and its certificate. */
+export function listJobReferences(
+  owner: Owner,
+  type: StoreJobType,
+  objects: readonly KubeObject[],
+): Reference[] {
+  return listPodReferences(objects).filter(({ name }) => name !== clientSecretName(owner, type))
 }
 
 function planBucket(

@@ -23,7 +23,14 @@ import { generatedMarkOf, isGeneratedFor } from '../runtime/ownership.ts'
 import { type ClusterCa, generationOf, retiredFiles, retiredIn } from './ca.ts'
 import type { CertificateInput } from './certificate-plan.ts'
 import { createPassword } from './password.ts'
-import { parseCertificates, expiryMsOf, identityOf, isPrivateKey, ownCertificateOf } from './pem.ts'
+import {
+  parseCertificates,
+  expiryMsOf,
+  identityOf,
+  isPrivateKey,
+  keyTypeOf,
+  ownCertificateOf,
+} from './pem.ts'
 import { needsRenewal, type Renewal } from './renewal.ts'
 
 export function generateCa(input: CertificateInput, role: CaRole, renewal: Renewal): ClusterCa {
@@ -76,7 +83,7 @@ function decideKey(
     const generations = known.map(({ subject }) =>
       Number(/-ca v(\d{1,9})$/m.exec(subject)?.[1] ?? 0),
     )
-    return { key: createKey(), keyGeneration: Math.max(-1, ...generations) + 1 }
+    return { key: createKey(keyTypeOf(known[0])), keyGeneration: Math.max(-1, ...generations) + 1 }
   }
   if (key === undefined || !isPrivateKey(key)) {
     throw new InvalidResourceError(
@@ -90,7 +97,7 @@ function decideKey(
     identity !== undefined &&
     needsRenewal(ownCertificateOf(identity), renewal)
   if (!expires && !isRequested(secret, annotation.forceReplace)) return { key, keyGeneration }
-  return { key: createKey(), keyGeneration: keyGeneration + 1 }
+  return { key: createKey(keyTypeOf(known[0])), keyGeneration: keyGeneration + 1 }
 }
 
 function isRequested(secret: Secret | undefined, request: string): boolean {

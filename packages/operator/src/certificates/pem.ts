@@ -45,6 +45,11 @@ export function expiryMsOf(certificate: X509Certificate): number {
   return certificate.validToDate.getTime()
 }
 
+/** The type for new keys under a CA. Clients of an RSA CA may allow only RSA cipher suites, or read only RSA keys. */
+export function keyTypeOf(ca: X509Certificate | undefined): 'ec' | 'rsa' {
+  return ca?.publicKey.asymmetricKeyType === 'rsa' ? 'rsa' : 'ec'
+}
+
 export function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
   return certificate.issuer === issuer.subject && certificate.verify(issuer.publicKey)
 }

@@ -8,6 +8,7 @@
  *
  * An old clients CA stays trusted until it expires, because users still hold its certificates.
  */
+import type { X509Certificate } from 'node:crypto'
 import type { TlsIdentity } from '@samsa/base'
 import { issueCertificate } from '@samsa/security/issuing'
 import { secretKind, typeOf } from '../kube/kinds.ts'
@@ -37,11 +38,22 @@ import {
 import { isInWindow } from './maintenance-window.ts'
 import { operatorTlsOf } from './operator-tls.ts'
 import { expiryWarnings, readUserProvidedCa } from './user-provided-ca.ts'
-import { expiryMsOf, parseCertificates, identityOf, isIssuedBy, ownCertificateOf } from './pem.ts'
+import {
+  expiryMsOf,
+  parseCertificates,
+  identityOf,
+  isIssuedBy,
+  keyTypeOf,
+  ownCertificateOf,
+} from './pem.ts'
 import { needsRenewal, lifetimeOf, type Renewal } from './renewal.ts'
 
 /** Annotation on a certificate's Secret: the digest of the host names that it was issued for. */
 const HOSTS_HASH = 'samsa/hosts-hash'
+const IP_ADDRESS = /^[\d.]+$|:/
+/** The object identifiers of the extended key usages (RFC 5280). */
+const SERVER_AUTH = '1.3.6.1.5.5.7.3.1'
+const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2'
 const roles = ['cluster', 'clients'] as const
 
 interface Issued {
@@ -190,13 +202,20 @@ function issue(
       kept.chain.slice(1).join() === ca.identity!.chain.join() && keptHash === hostsHash
     if (isOld ? !isTrusted : isCurrent && !needsRenewal(certificate, renewal))
       return { leaf, identity: kept, hostsHash: keptHash, isOld }
+    // Only a certificate that another operator issued has no hash.
+    const isUsable =
+      keptHash === '' && isIssuedBy(certificate, ca.certificate) && isValidFor(leaf, certificate)
+    if (isUsable && !needsRenewal(certificate, renewal)) {
+      const identity = { key: kept.key, chain: [String(certificate), ...ca.identity!.chain] }
+      return { leaf, identity, hostsHash, isOld: false }
+    }
   }
   try {
     const subject = { O: ORGANIZATION, CN: leaf.commonName }
     const options = { subject, hosts: leaf.hosts, nowMs: input.nowMs, days: renewal.validityDays }
     return {
       leaf,
-      identity: issueCertificate(ca.identity!, options),
+      identity: issueCertificate(ca.identity!, { ...options, keyType: keyTypeOf(ca.certificate) }),
       hostsHash,
       isOld: false,
     }
@@ -205,6 +224,26 @@ function issue(
     throw new InvalidResourceError(
       `Cannot issue a certificate for ${leaf.secretName}: ${error.message}. Check spec.clusterCa and the host names of the listeners.`,
     )
+  }
+}
+
+/** The subject must match too, because it is the principal that the nodes treat as a super user. */
+function isValidFor({ commonName, hosts }: LeafCertificate, certificate: X509Certificate): boolean {
+  const hasHost = (host: string): boolean =>
+    (IP_ADDRESS.test(host)
+      ? certificate.checkIP(host)
+      : certificate.checkHost(host, { subject: 'never' })) !== undefined
+  const usages = certificate.keyUsage as readonly string[] | undefined
+  const needed = hosts.length === 0 ? [CLIENT_AUTH] : [CLIENT_AUTH, SERVER_AUTH]
+  try {
+    return (
+      certificate.subject === `O=${ORGANIZATION}\nCN=${commonName}` &&
+      hosts.every(hasHost) &&
+      needed.every((usage) => usages?.includes(usage) ?? true)
+    )
+  } catch {
+    // A host is malformed, which issuing the certificate reports.
+    return false
   }
 }
 

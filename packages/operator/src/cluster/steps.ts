@@ -1,6 +1,8 @@
 import { describeClusterWait } from '../backups/saved-secrets.ts'
 import type { CertificatePlan } from '../certificates/certificate-plan.ts'
 import { applyComponents } from '../component/apply-components.ts'
+import { rejectMissingReferences } from '../component/check-references.ts'
+import type { Component } from '../component/component.ts'
 import { ofKind, objectRefOf } from '../component/inventory.ts'
 import { claimKind, configMapKind, deploymentKind, routeKind, serviceKind } from '../kube/kinds.ts'
 import type { PersistentVolumeClaim } from '../kube/objects.ts'
@@ -9,14 +11,16 @@ import { addressesOf } from '../model/addresses.ts'
 import { claimsOf } from '../model/claims.ts'
 import { balancerName } from '../model/names.ts'
 import { nodeConfigMapsOf } from '../model/node-config.ts'
-import type { ClusterPlan, DesiredObject } from '../model/plan.ts'
+import type { ClusterFacts, ClusterPlan, DesiredObject } from '../model/plan.ts'
 import { podSetsOf } from '../model/pod-sets.ts'
+import { listPodReferences } from '../model/references.ts'
 import { routesOf } from '../model/routes.ts'
 import { servicesOf } from '../model/services.ts'
 import { hasFinalizer } from '../rebalances/rebalance-state.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
+import type { StrimziPodSet } from '../resources/pod-set.ts'
 import { EXECUTION_FINALIZER } from '../resources/rebalance.ts'
 import { planClusterComponents } from '../services/cluster-components.ts'
 import { applyCertificates } from './apply-certificates.ts'
@@ -25,7 +29,7 @@ import { applyBalancerUsers } from './balancer-users-secret.ts'
 import { listPools } from './observe.ts'
 import { createClusterQuery } from './query-cluster.ts'
 import { ensureClusterId } from './cluster-id.ts'
-import { type ClusterPass, createStepRunner, type PassWait } from './cluster-pass.ts'
+import { type ClusterPass, createStepRunner, type PassWait, type Plans } from './cluster-pass.ts'
 import { sparingBudget } from './evictions/budget.ts'
 import { buildGuardedPlan } from './guarded-plan.ts'
 import { listenerStatusOf } from './listener-status.ts'
@@ -39,16 +43,59 @@ import { warnOfDeletedClaims } from './rolling/claim-loss.ts'
 import { brokersDiscardingLostVolumes } from './rolling/lost-volumes.ts'
 import { warnOfUnacceptedRoutes } from './routes.ts'
 import { reconcileNodes } from './reconcile-nodes.ts'
-import { removeStrimziComponents } from './takeover.ts'
+import {
+  removeStrimziComponents,
+  removeStrimziSecrets,
+  withoutStrimziDeployments,
+} from './strimzi-components.ts'
 import { warnOfUnmanagedEntities } from './unmanaged-entities.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
 import { keepProtectedClaims } from './protect-data.ts'
+
+export interface AppliedNodeObjects {
+  readonly plans: Plans
+  readonly facts: ClusterFacts
+  readonly certificates: CertificatePlan
+  readonly sets: readonly StrimziPodSet[]
+}
 
 /**
  * Runs the steps of one cluster reconciliation in order. Returns what the cluster is waiting for, or undefined if
  * it is ready.
  */
 export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined> {
+  const { inventory } = pass
+  const step = createStepRunner(pass)
+  const applied = await applyNodeObjects(pass)
+  if ('message' in applied) return applied
+  const { plans, facts, certificates, sets } = applied
+  const { plan } = plans
+
+  // At this point all objects that the Kafka pods need have been applied, and no obsolete object has been deleted
+  // yet.
+  const queryCluster = createClusterQuery(pass, plan, certificates.operatorTls)
+  const nodesWait = await reconcileNodes(pass, plans, sets, queryCluster)
+  await step('partitions', () => warnOfOfflinePartitions(pass, plan, queryCluster))
+  if (nodesWait !== undefined) return nodesWait
+
+  // Update the components after the Kafka nodes. Keeping this order in each phase of a CA key replacement
+  // ensures that they always trust each other's certificates.
+  const { objects, pending } = await step('components', async () => {
+    const components = await prepareComponents(pass, plan, facts)
+    await removeStrimziComponents(pass, plan, components)
+    return applyComponents(inventory, plan, components)
+  })
+  await step('topics and users', () => warnOfUnmanagedEntities(pass, plan))
+  await step('auto-rebalance', () => rebalanceOnScaleUp(pass))
+  await step('removal', () => removeCrossNamespaceRbac(pass.context, pass.options, plan, objects))
+  const removalWait =
+    (await step('removal', () => removeUnwanted(pass, plan))) ??
+    (await step('unregistering', () => unregisterBrokers(pass, plan, queryCluster)))
+  return removalWait ?? (pending === undefined ? awaitKey(certificates) : { message: pending })
+}
+
+/** Applies all that the nodes' pods need. It must not change Kafka, because a takeover runs it as a dry run first. */
+export async function applyNodeObjects(pass: ClusterPass): Promise<AppliedNodeObjects | PassWait> {
   const { inventory, findings } = pass
   const step = createStepRunner(pass)
 
@@ -64,7 +111,9 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   const baseObjects = step('plan', () => buildBaseObjects(plan, claims))
   const wantedRoutes = routesOf(plan)
   const refs = [...listPlannedObjects(plan), ...[...baseObjects, ...wantedRoutes].map(objectRefOf)]
-  await step('names', () => inventory.rejectForeignObjects(refs))
+  await step('names', async () =>
+    inventory.rejectForeignObjects(await withoutStrimziDeployments(pass, plan, refs)),
+  )
   const clusterId = await step('cluster id', () => ensureClusterId(pass, plan))
   findings.plan = plan
 
@@ -78,7 +127,7 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   if (!found.ok) return { message: found.failure, isPolled: routes.length > 0 }
   warnOfUnacceptedRoutes(pass, routes)
   const addresses = found.value
-  await step('takeover', () => removeStrimziComponents(pass, plan))
+  await step('takeover', () => removeStrimziSecrets(pass, plan))
   const restoreWait = await step('restore', () => awaitSavedSecrets(pass, plan))
   if (restoreWait !== undefined) return restoreWait
   const certificates = await step('certificates', () => applyCertificates(pass, plan, addresses))
@@ -92,35 +141,29 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   const facts = { clusterId, addresses, certificateAnnotations: certificates.annotations }
   const wantedSets = step('pod sets', () => podSetsOf(plan, facts))
   const givingUp = brokersDiscardingLostVolumes(pass, plan, wantedSets)
-  await step('config maps', () =>
-    inventory.apply(configMapKind, nodeConfigMapsOf(plan, facts, givingUp)),
+  const configMaps = step('config maps', () => nodeConfigMapsOf(plan, facts, givingUp))
+  await step('references', () =>
+    rejectMissingReferences(
+      inventory,
+      plan.namespace,
+      listPodReferences([...wantedSets, ...configMaps]),
+    ),
   )
+  await step('config maps', () => inventory.apply(configMapKind, configMaps))
   await step('auto-rebalance', () => recordNewBrokers(pass, plan))
   const sets = await step('pod sets', () => inventory.apply(podSetKind, wantedSets))
   findings.kafkaVersion = sets[0]?.metadata.annotations?.[annotation.kafkaVersion]
   await step('claim records', () => recordClaims(pass, plan, clusterId))
+  return { plans, facts, certificates, sets }
+}
 
-  // At this point all objects that the Kafka pods need have been applied, and no obsolete object has been deleted
-  // yet.
-  const queryCluster = createClusterQuery(pass, plan, certificates.operatorTls)
-  const nodesWait = await reconcileNodes(pass, plans, sets, queryCluster)
-  await step('partitions', () => warnOfOfflinePartitions(pass, plan, queryCluster))
-  if (nodesWait !== undefined) return nodesWait
-
-  // Update the components after the Kafka nodes. Keeping this order in each phase of a CA key replacement
-  // ensures that they always trust each other's certificates.
-  const { objects, pending } = await step('components', async () => {
-    const balancerUsersHash = await applyBalancerUsers(pass, plan)
-    const components = planClusterComponents(plan, { ...facts, balancerUsersHash })
-    return applyComponents(inventory, plan, components)
-  })
-  await step('topics and users', () => warnOfUnmanagedEntities(pass, plan))
-  await step('auto-rebalance', () => rebalanceOnScaleUp(pass))
-  await step('removal', () => removeCrossNamespaceRbac(pass.context, pass.options, plan, objects))
-  const removalWait =
-    (await step('removal', () => removeUnwanted(pass, plan))) ??
-    (await step('unregistering', () => unregisterBrokers(pass, plan, queryCluster)))
-  return removalWait ?? (pending === undefined ? awaitKey(certificates) : { message: pending })
+export async function prepareComponents(
+  pass: ClusterPass,
+  plan: ClusterPlan,
+  facts: ClusterFacts,
+): Promise<readonly Component[]> {
+  const balancerUsersHash = await applyBalancerUsers(pass, plan)
+  return planClusterComponents(plan, { ...facts, balancerUsersHash })
 }
 
 /**

@@ -7,6 +7,7 @@ import {
 import { retiredIn } from '../certificates/ca.ts'
 import { operatorTlsOf } from '../certificates/operator-tls.ts'
 import { identityOf, parseCertificates } from '../certificates/pem.ts'
+import { TAKEOVER_BLOCKED } from '../component/strimzi-objects.ts'
 import { secretKind } from '../kube/kinds.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { LEFT_OUT } from '../model/left-out-listeners.ts'
@@ -20,6 +21,8 @@ import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 import { fetchHealth } from './health.ts'
 import { brokersOf, createClusterQuery, type QueryCluster } from './query-cluster.ts'
+
+const BLOCKED_PREFIX = 'The cluster cannot be taken over from Strimzi yet. '
 
 /** Rejects with `InvalidResourceError` if taking over a Strimzi cluster would stop nodes or cut off clients or data. */
 export async function checkTakeover(
@@ -109,9 +112,14 @@ async function readStrimziTls(
   return operatorTlsOf(identity, [...trusted, ...retired].map(String))
 }
 
-function blocked(reason: string): InvalidResourceError {
+export function blocked(reason: string): InvalidResourceError {
+  return new InvalidResourceError(`${BLOCKED_PREFIX}${reason}`, TAKEOVER_BLOCKED)
+}
+
+/** "Blocked" promises that nothing has changed, which no longer holds if a takeover is being resumed. */
+export function asInterrupted({ message }: InvalidResourceError): InvalidResourceError {
   return new InvalidResourceError(
-    `The cluster cannot be taken over from Strimzi yet. ${reason}`,
-    'TakeoverBlocked',
+    `The takeover from Strimzi has labeled some objects but restarted no pod, and cannot continue yet. ${message.replace(BLOCKED_PREFIX, '')}`,
+    'TakeoverInterrupted',
   )
 }

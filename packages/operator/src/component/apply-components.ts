@@ -1,8 +1,10 @@
 import { deploymentKind, podKind } from '../kube/kinds.ts'
 import { type Deployment, isPodReady, type Pod } from '../kube/objects.ts'
 import type { DesiredObject } from '../model/plan.ts'
+import { listPodReferences } from '../model/references.ts'
 import { label } from '../resources/labels.ts'
 import { buildObjects } from './build-objects.ts'
+import { rejectMissingReferences } from './check-references.ts'
 import type { Component } from './component.ts'
 import { type Inventory, ofKind } from './inventory.ts'
 import type { Owner } from './owner.ts'
@@ -21,7 +23,10 @@ export async function applyComponents(
   owner: Owner,
   components: readonly Component[],
 ): Promise<AppliedComponents> {
-  const objects = await inventory.applyAll(components.flatMap((one) => buildObjects(owner, one)))
+  const wanted = components.flatMap((one) => buildObjects(owner, one))
+  const references = listPodReferences(wanted.map(({ object }) => object))
+  await rejectMissingReferences(inventory, owner.namespace, references)
+  const objects = await inventory.applyAll(wanted)
   const pods = inventory.observed(podKind)
   const problems = ofKind(deploymentKind, objects).flatMap((one) => describeRollout(one, pods))
   return { objects, pending: problems.length === 0 ? undefined : summarizeProblems(problems) }

@@ -20,6 +20,7 @@ import { buildInitBinding, buildInitParts, RACK_VARIABLE } from '../model/init-c
 import { componentName, type ComponentType, metadataOf, selectorLabels } from '../model/metadata.ts'
 import { forNode } from '../model/names.ts'
 import type { DesiredObject } from '../model/plan.ts'
+import { addPodDefaults } from '../model/pod-defaults.ts'
 import { requireRackLabel } from '../model/rack.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation, label } from '../resources/labels.ts'
@@ -81,15 +82,23 @@ export function buildObjects(owner: Owner, component: Component): DesiredObject[
             ),
           },
         })
-      : desired(deploymentKind, metadataFor('deployment'), {
-          spec: {
-            replicas,
-            strategy: buildStrategy(component),
-            selector,
-            template: buildPodTemplate(owner, component),
-          },
-        }),
+      : buildDeployment(owner, component),
   ]
+}
+
+function buildDeployment(owner: Owner, component: Component): DesiredObject {
+  const { type, replicas } = component
+  const build = (template: PodTemplate): DesiredObject =>
+    desired(deploymentKind, sectionMetadata(owner, component, 'deployment'), {
+      spec: {
+        replicas,
+        strategy: buildStrategy(component),
+        selector: { matchLabels: selectorLabels(owner, type) },
+        template,
+      },
+    })
+  const earlier = build(buildTemplateWithoutDefaults(owner, component)).object
+  return { ...build(buildPodTemplate(owner, component)), earlier }
 }
 
 function sectionMetadata(
@@ -167,7 +176,7 @@ function buildStablePod(owner: Owner, component: Component, index: number): Pod 
   const name = `${setName}-${index}`
   const templated = JSON.stringify(listIn(component.template?.['pod'], 'templatedVolumes'))
   const volumes = JSON.parse(forNode(templated, { id: index, podName: name })) as Named[]
-  const template = buildPodTemplate(owner, {
+  const template = buildTemplateWithoutDefaults(owner, {
     ...component,
     volumes: [...component.volumes, ...volumes],
   })
@@ -185,14 +194,21 @@ function buildStablePod(owner: Owner, component: Component, index: number): Pod 
   return {
     ...typeOf(podKind),
     metadata: { name, namespace: owner.namespace, labels, annotations },
-    spec: { ...template.spec, hostname: name, subdomain: setName },
+    spec: { ...addPodDefaults(owner.settings, template.spec), hostname: name, subdomain: setName },
   }
 }
 
-export function buildPodTemplate(
-  owner: Owner,
-  component: Component,
-): { readonly metadata: Pick<ObjectMeta, 'labels' | 'annotations'>; readonly spec: Pod['spec'] } {
+export interface PodTemplate {
+  readonly metadata: Pick<ObjectMeta, 'labels' | 'annotations'>
+  readonly spec: Pod['spec']
+}
+
+export function buildPodTemplate(owner: Owner, component: Component): PodTemplate {
+  const { metadata, spec } = buildTemplateWithoutDefaults(owner, component)
+  return { metadata, spec: addPodDefaults(owner.settings, spec) }
+}
+
+function buildTemplateWithoutDefaults(owner: Owner, component: Component): PodTemplate {
   const { type, containers, configFiles, secretFiles, podAnnotations, rack } = component
   const name = componentName(owner, type)
   const template = component.template?.['pod']

@@ -6,7 +6,7 @@ import { selectorOf } from '../kube/selector.ts'
 import type { DesiredObject } from '../model/plan.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { managedSelector } from '../resources/labels.ts'
-import { applyChanged } from '../runtime/apply-changed.ts'
+import { applyChanged, isApplied } from '../runtime/apply-changed.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { awaitAll } from '../runtime/await-all.ts'
 import { isOwn, type OwnerName } from './owner.ts'
@@ -31,11 +31,17 @@ export class Inventory {
   readonly #live = new Map<string, KubeObject | undefined>()
   readonly #wanted = new Set<string>()
 
-  constructor(api: KubeApi, owner: OwnerName, observed: readonly DesiredObject[]) {
+  /** `cached` may add objects to `observed`, which `find` then returns without a request. */
+  constructor(
+    api: KubeApi,
+    owner: OwnerName,
+    observed: readonly DesiredObject[],
+    cached: readonly DesiredObject[] = observed,
+  ) {
     this.#api = api
     this.#owner = owner
     this.#observed = observed
-    for (const { kind, object } of observed) this.#live.set(textOf(kind, object.metadata), object)
+    for (const { kind, object } of cached) this.#live.set(textOf(kind, object.metadata), object)
   }
 
   /**
@@ -96,10 +102,12 @@ export class Inventory {
     return applied
   }
 
-  async #apply({ kind, object }: DesiredObject): Promise<DesiredObject> {
+  async #apply({ kind, object, earlier }: DesiredObject): Promise<DesiredObject> {
     const text = textOf(kind, object.metadata)
     this.#wanted.add(text)
-    const live = await applyChanged(this.#api, kind, object, this.#live.get(text))
+    const before = this.#live.get(text)
+    if (earlier && before && isApplied(earlier, before)) return { kind, object: before }
+    const live = await applyChanged(this.#api, kind, object, before)
     this.#live.set(text, live)
     return { kind, object: live }
   }

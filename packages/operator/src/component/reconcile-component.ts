@@ -1,7 +1,7 @@
 import { messageOf } from '@samsa/base'
 import { describeServiceWait } from '../backups/open-restores.ts'
 import { podKind, secretKind, serviceKind } from '../kube/kinds.ts'
-import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import { type Condition, keyOf } from '../kube/objects.ts'
 import { selectorOf } from '../kube/selector.ts'
 import { componentName, selectorLabels } from '../model/metadata.ts'
@@ -21,10 +21,12 @@ import {
   waitingCondition,
 } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
+import { createDryRunContext } from '../runtime/dry-run.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { type PassResult, RECHECK_MS } from '../runtime/work-queue.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { applyComponents } from './apply-components.ts'
-import { buildObjects, componentKinds, isComponentObjectName } from './build-objects.ts'
+import { componentKinds, isComponentObjectName } from './build-objects.ts'
 import type { Component } from './component.ts'
 import type {
   ApiOutcome,
@@ -35,7 +37,7 @@ import type {
 } from './component-resource.ts'
 import { fetchLogging } from './fetch-logging.ts'
 import { removeInitBinding } from './init-binding.ts'
-import { Inventory, listObjects, type ObjectRef, objectRefOf, ofKind } from './inventory.ts'
+import { Inventory, listObjects, ofKind } from './inventory.ts'
 import {
   findRunningOperator,
   type OperatorConflict,
@@ -45,7 +47,14 @@ import {
 } from './operator-conflict.ts'
 import { isOwn, type Owner, ownerOf, ownLabels } from './owner.ts'
 import { rollPodSet } from './roll-pod-set.ts'
-import { isFromStrimzi, listStrimziObjects, removeStrimziObjects } from './strimzi-objects.ts'
+import {
+  describeFailedDryRun,
+  dryRunComponent,
+  isFromStrimzi,
+  listStrimziObjects,
+  removeStrimziObjects,
+  TAKEOVER_BLOCKED,
+} from './strimzi-objects.ts'
 import { deleteObject } from '../runtime/ownership.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 
@@ -220,21 +229,30 @@ async function takeOver(
   component: Component,
 ): Promise<string | undefined> {
   const { api } = context
-  // Validate the pod template and the names first, because Strimzi's pods must keep running if either is rejected.
-  const needed = buildObjects(owner, component).filter(({ kind }) => kind.isNamespaced)
   const theirs = await listStrimziObjects(api, owner, component.type)
-  const isFreed = ({ kind, name }: ObjectRef): boolean =>
-    theirs.some((one) => one.kind === kind && one.object.metadata.name === name.name)
-  await new Inventory(api, owner, []).rejectForeignObjects(
-    needed.map(objectRefOf).filter((ref) => !isFreed(ref)),
-  )
-  await removeInitBinding(
-    context,
-    owner,
-    component.type,
-    (binding) => !isOwn(owner, binding) && binding.metadata.labels?.[label.cluster] === owner.name,
-  )
-  await removeStrimziObjects(context, owner, component.type)
+  const removeBinding = (target: OperatorContext): Promise<void> =>
+    removeInitBinding(
+      target,
+      owner,
+      component.type,
+      (binding) =>
+        !isOwn(owner, binding) && binding.metadata.labels?.[label.cluster] === owner.name,
+    )
+  if (theirs.length > 0) {
+    const dry = createDryRunContext(context)
+    try {
+      await removeBinding(dry)
+      await dryRunComponent(dry, new Inventory(dry.api, owner, []), owner, component, theirs)
+    } catch (error) {
+      if (!(error instanceof KubeError) || error.status === httpStatus.conflict) throw error
+      throw new InvalidResourceError(
+        `The ${owner.kind} cannot be taken over from Strimzi yet. ${describeFailedDryRun(error)}`,
+        TAKEOVER_BLOCKED,
+      )
+    }
+  }
+  await removeBinding(context)
+  await removeStrimziObjects(context, theirs)
   if (component.hasStablePods !== true) return undefined
   // The new pods need the names of Strimzi's, and must not join a group with those that are still running.
   const pods = await listObjects(

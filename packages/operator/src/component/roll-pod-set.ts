@@ -1,5 +1,6 @@
 import { podKind } from '../kube/kinds.ts'
 import { isPodReady, type Pod } from '../kube/objects.ts'
+import { findReplacementRefusal } from '../pod-sets/check-replacement.ts'
 import { isPodCurrent } from '../pod-sets/revision.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation, label } from '../resources/labels.ts'
@@ -56,6 +57,8 @@ export async function rollPodSet(
   const next =
     outdated.find((pod) => !isPodReady(pod)) ?? (problems.length === 0 ? outdated[0] : undefined)
   if (next === undefined) return problems.length === 0 ? undefined : summarizeProblems(problems)
+  const refusal = await findReplacementRefusal(api, [set], next)
+  if (refusal !== undefined) return refusal
   await deleteObject(context, podKind, next.metadata, 'rolling restart')
   return `Pod ${next.metadata.name} is being replaced.`
 }

@@ -6,14 +6,17 @@ import {
   resolveSource,
   validateRestore,
 } from '../backups/plan-restore.ts'
+import { listJobReferences } from '../backups/store-job.ts'
 import { buildObjects } from '../component/build-objects.ts'
 import type { ComponentDefinition, ComponentResource } from '../component/component-resource.ts'
 import { ownerOf } from '../component/owner.ts'
+import type { HasPlugin } from '../connectors/class-references.ts'
 import { defineConnector, planConnector } from '../connectors/plan-connector.ts'
 import { configMapKind, secretKind } from '../kube/kinds.ts'
 import { type ConfigMap, keyOf, type KubeObject } from '../kube/objects.ts'
 import { kafkaMirrorMaker } from '../mirrors/kafka-mirror-maker.ts'
 import { listLoggingConfigMaps, resolveLogging } from '../model/external-logging.ts'
+import { listPodReferences, referToSecrets } from '../model/references.ts'
 import { defaultModelSettings, type ModelSettings } from '../model/settings.ts'
 import { planRebalance, warnOfIgnoredFields } from '../rebalances/plan-rebalance.ts'
 import { connectConsole } from '../cluster-services/console-config.ts'
@@ -50,6 +53,13 @@ import { unpackDefinitions } from './definitions.ts'
 import { pathText } from './field-path.ts'
 import { type Manifest, readLocatedManifests } from './read-manifests.ts'
 import { type Remark, renderCluster, type RenderedResource } from './render-cluster.ts'
+import {
+  listUserReferences,
+  listWorkerConfigs,
+  type Referrer,
+  warnOfMissingClasses,
+  warnOfMissingObjects,
+} from './render-references.ts'
 import type { CrdDefinition } from './schema.ts'
 
 export interface Source {
@@ -61,6 +71,8 @@ export interface RenderSettings {
   /** The default namespace for resources that do not specify one. */
   readonly namespace: string
   readonly image: string
+  /** Knows the built-in plug-ins. Without it, classes are not checked. */
+  readonly hasPlugin?: HasPlugin | undefined
 }
 
 export interface Rendering {
@@ -115,12 +127,8 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
     if (warning !== undefined) rendering.remarks.push(`${resource.title}: warning: ${warning}`)
   }
   const owners = new Map<string, string>()
-  const model = defaultModelSettings(settings.image)
-  const add = (
-    title: string,
-    object: KubeObject,
-    build: (resolved: KubeObject) => RenderedResource,
-  ): void => {
+  const referrers: Referrer[] = []
+  const add: Add = (title, object, build) => {
     try {
       const logging = resolveLogging(object, {
         configMaps: [...configMaps.values()].filter(
@@ -128,9 +136,10 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
         ),
         containers: [],
       })
-      const { objects, warnings } = build(logging.resource)
+      const { objects, warnings, references = [] } = build(logging.resource)
       reserveNames(owners, `${object.kind} ${keyOf(object.metadata)}`, objects)
       rendering.objects.push(...objects)
+      referrers.push({ title, namespace: object.metadata.namespace, references })
       for (const { message, isNote } of [...logging.warnings, ...warnings])
         rendering.remarks.push(`${title}: ${isNote ? 'note' : 'warning'}: ${message}`)
     } catch (error) {
@@ -138,6 +147,33 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
       rendering.errors.push(`${title}: ${error.message}`)
     }
   }
+  renderResources(resources, settings, add)
+  rendering.remarks.push(
+    ...warnOfMissingObjects(
+      referrers,
+      manifests.map(({ object }) => object),
+      rendering.objects,
+      settings.namespace,
+    ),
+  )
+  return rendering
+}
+
+/** Adds what `build` returns to the rendering, or else the error that it throws. */
+type Add = (
+  title: string,
+  object: KubeObject,
+  build: (resolved: KubeObject) => RenderedResource,
+) => void
+
+function renderResources(
+  resources: readonly Resource[],
+  { image, hasPlugin }: RenderSettings,
+  add: Add,
+): void {
+  const model = defaultModelSettings(image)
+  const kafkas = resources.filter(({ kind }) => kind === kafkaKind.name)
+  const pools = resources.filter(({ kind }) => kind === nodePoolKind.name)
   for (const { title, cluster, object } of kafkas) {
     const own = pools.filter((pool) => pool.cluster === cluster).map((pool) => pool.object)
     if (object === undefined || own.includes(undefined)) continue
@@ -149,9 +185,16 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
     const { title, kind, object } = resource
     if (object === undefined) continue
     const definition = components.find((one) => one.kind.name === kind)
-    if (definition) add(title, object, (resolved) => renderComponent(definition, resolved, model))
+    if (definition)
+      add(title, object, (resolved) => renderComponent(definition, resolved, model, hasPlugin))
     if (kind === connectorKind.name)
-      add(title, object, () => checkConnector(resource, object, resources))
+      add(title, object, () => checkConnector(resource, object, resources, hasPlugin))
+    if (kind === userKind.name)
+      add(title, object, () => ({
+        objects: [],
+        warnings: [],
+        references: listUserReferences(object),
+      }))
     if (kind === rebalanceKind.name)
       add(title, object, () => checkRebalance(resource, object, kafkas))
     if (kind === registryKind.name)
@@ -161,7 +204,6 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
     if (kind === backupKind.name) add(title, object, () => renderBackup(object, model))
     if (kind === restoreKind.name) add(title, object, () => renderRestore(object, resources, model))
   }
-  return rendering
 }
 
 /** A KafkaConnector has no Kubernetes objects. If its KafkaConnect is not in the manifests, it may be defined elsewhere. */
@@ -169,8 +211,10 @@ function checkConnector(
   { cluster }: Resource,
   connector: KubeObject,
   resources: readonly Resource[],
+  hasPlugin: HasPlugin | undefined,
 ): RenderedResource {
-  const warnings: Remark[] = [...planConnector(defineConnector(connector)).warnings]
+  const plan = planConnector(defineConnector(connector))
+  const warnings = [...plan.warnings, ...warnOfMissingClasses(plan.config, hasPlugin)]
   const connect = resources.find(
     ({ kind, object }) => kind === connectKind.name && object && keyOf(object.metadata) === cluster,
   )?.object
@@ -215,17 +259,22 @@ function renderRegistry(
   const name = registry.spec?.cluster
   const kafka = findKafka(registry, kafkas)
   if (kafka === undefined) {
-    const { objects, warnings } = renderComponent(kafkaSchemaRegistry, registry, settings)
+    const { objects, warnings, references } = renderComponent(
+      kafkaSchemaRegistry,
+      registry,
+      settings,
+    )
     const message = `Kafka ${name} is not in these files, so the connection and the KafkaUser are left out.`
     return {
       objects,
+      references,
       warnings: [...warnings, ...(name ? [{ message, isNote: true } as const] : [])],
     }
   }
   const access = planAccess(ownerOf(registry, settings), kafka)
   const connected = access.connect(access.user?.metadata.name ?? '')
-  const { objects, warnings } = renderComponent(kafkaSchemaRegistry, connected, settings)
-  return { objects: [...(access.user ? [access.user] : []), ...objects], warnings }
+  const rendered = renderComponent(kafkaSchemaRegistry, connected, settings)
+  return { ...rendered, objects: [...(access.user ? [access.user] : []), ...rendered.objects] }
 }
 
 function renderConsole(
@@ -236,15 +285,18 @@ function renderConsole(
   const name = resource.spec?.cluster
   const kafka = findKafka(resource, kafkas)
   const connected = kafka === undefined ? resource : connectConsole(resource, kafka)
-  const { objects, warnings } = renderComponent(kafkaConsole, connected, settings)
-  if (name === undefined || kafka !== undefined) return { objects, warnings }
+  const rendered = renderComponent(kafkaConsole, connected, settings)
+  if (name === undefined || kafka !== undefined) return rendered
   const message = `Kafka ${name} is not in these files, so the connection and the login are left out.`
-  return { objects, warnings: [...warnings, { message, isNote: true }] }
+  return { ...rendered, warnings: [...rendered.warnings, { message, isNote: true }] }
 }
 
 function renderBackup(backup: KubeObject, settings: ModelSettings): RenderedResource {
-  const { objects, warnings } = planBackup(ownerOf(backup, settings))
-  return { objects: objects.map(({ object }) => object), warnings }
+  const owner = ownerOf(backup, settings)
+  const plan = planBackup(owner)
+  const objects = plan.objects.map(({ object }) => object)
+  const references = listJobReferences(owner, 'backup', objects)
+  return { objects, warnings: plan.warnings, references }
 }
 
 /** If the restore's KafkaBackup is not in the manifests, it may be defined elsewhere. */
@@ -265,10 +317,9 @@ function renderRestore(
   }
   const source = resolveSource(owner, backup)
   const { objects, job, warnings } = planRestoreJob(owner, source, { backupId, at })
-  return {
-    objects: [...objects.map(({ object }) => object), planChoiceJob(owner, source).job, job],
-    warnings,
-  }
+  const all = [...objects.map(({ object }) => object), planChoiceJob(owner, source).job, job]
+  const references = listJobReferences(owner, 'restore', all)
+  return { objects: all, warnings, references }
 }
 
 function findKafka(
@@ -284,16 +335,22 @@ function renderComponent(
   definition: ComponentDefinition<ComponentResource>,
   resource: ComponentResource,
   settings: ModelSettings,
+  hasPlugin?: HasPlugin,
 ): RenderedResource {
   const owner = ownerOf(resource, settings)
   const { component, warnings } = definition.plan(owner, undefined)
-  return {
-    // The Secret's values come from other Secrets, which exist only in Kubernetes.
-    objects: buildObjects(owner, component).map(({ kind, object }) =>
-      kind === secretKind ? { ...object, data: undefined } : object,
-    ),
-    warnings,
-  }
+  // The Secret's values come from other Secrets, which exist only in Kubernetes.
+  const objects = buildObjects(owner, component).map(({ kind, object }) =>
+    kind === secretKind ? { ...object, data: undefined } : object,
+  )
+  const classes = listWorkerConfigs(resource).flatMap((config) =>
+    warnOfMissingClasses(config, hasPlugin),
+  )
+  const references = [
+    ...listPodReferences(objects),
+    ...referToSecrets(definition.listSecretNames(resource)),
+  ]
+  return { objects, warnings: [...warnings, ...classes], references }
 }
 
 /**

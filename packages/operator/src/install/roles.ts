@@ -83,6 +83,8 @@ function namespacedRules(): Fields[] {
     ...rules(manage, [rebalanceKind]),
     ...rules([...manage, 'update'], [topicKind, userKind, secretKind]),
     ...rules(['get', 'patch', 'update'], withStatus, '/status'),
+    // Strimzi's Role for the Entity Operator has these, and a takeover can change a Role only with all of its rights.
+    ...rules(['update'], [topicKind, userKind], '/finalizers'),
     ...rules(manage, [podSetKind, podKind, serviceKind, configMapKind, claimKind]),
     ...rules(manage, [deploymentKind, networkPolicyKind, disruptionBudgetKind]),
     ...rules([...read, 'create', 'patch'], [cronJobKind]),

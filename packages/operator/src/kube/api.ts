@@ -30,11 +30,13 @@ export interface Watch {
 }
 
 /**
- * The operator's interface to the Kubernetes API. Every method rejects with `KubeError`. Returned objects have no
+ * The operator's interface to the Kubernetes API. Every method rejects with `KubeError`. Only `patch` returns
  * `metadata.managedFields`. Objects are sent in the API version that the server serves, regardless of their
  * `apiVersion`.
  */
-export interface KubeApi {
+export interface KubeApi extends KubeWriter {
+  /** The same writes as dry runs: the API server authorizes, admits and validates them, but stores nothing. */
+  readonly dryRun: KubeWriter
   get<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined>
   list<Of extends KubeObject>(kind: Kind<Of>, scope: ListScope): Promise<Listing<Of>>
   watch<Of extends KubeObject>(
@@ -43,6 +45,9 @@ export interface KubeApi {
     resourceVersion: string,
     onEvent: (event: WatchEvent<Of>) => void,
   ): Watch
+}
+
+export interface KubeWriter {
   /** Creates an object. Rejects with status 409 if it already exists. */
   create<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of>
   /**

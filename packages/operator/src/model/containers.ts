@@ -3,6 +3,7 @@ import type { Container, Fields, Pod } from '../kube/objects.ts'
 import type { JvmOptions, Probe, ResourceTemplate } from '../resources/shared.ts'
 import { checkPod } from './check-pod.ts'
 import { isStrimziImage } from './images.ts'
+import { CONTAINER_SECURITY_CONTEXT, POD_SECURITY_CONTEXT } from './pod-defaults.ts'
 import type { ModelSettings } from './settings.ts'
 
 export interface Named extends Fields {
@@ -25,7 +26,6 @@ export interface PodParts extends Fields {
 
 export const HEAP_VARIABLE = 'NODE_OPTIONS'
 
-const USER_ID = 1000
 const MEBIBYTE = 2 ** 20
 const HEAP_MEBIBYTES_MIN = 64
 const TMP_VOLUME = 'strimzi-tmp'
@@ -68,11 +68,7 @@ export function containerOf(
       { name: TMP_VOLUME, mountPath: '/tmp' },
       ...listIn(template, 'volumeMounts'),
     ],
-    securityContext: template?.['securityContext'] ?? {
-      allowPrivilegeEscalation: false,
-      capabilities: { drop: ['ALL'] },
-      readOnlyRootFilesystem: true,
-    },
+    securityContext: template?.['securityContext'] ?? CONTAINER_SECURITY_CONTEXT,
     // If the container fails, Kubernetes copies the end of its log into the pod's status.
     terminationMessagePolicy: 'FallbackToLogsOnError',
   }
@@ -93,10 +89,7 @@ function heapLimitOf(jvmOptions: JvmOptions | undefined): Named[] {
     : [{ name: HEAP_VARIABLE, value: `--max-old-space-size=${limit}` }]
 }
 
-/**
- * Builds a pod spec. Without a template, it meets the restricted Pod Security Standard. Throws
- * `InvalidResourceError`.
- */
+/** Builds a pod spec, which `addPodDefaults` completes. Throws `InvalidResourceError`. */
 export function podSpecOf(
   settings: ModelSettings,
   parts: PodParts,
@@ -108,16 +101,7 @@ export function podSpecOf(
     terminationGracePeriodSeconds: 30,
     enableServiceLinks: false,
     imagePullSecrets: settings.imagePullSecrets.map((name) => ({ name })),
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: USER_ID,
-      runAsGroup: USER_ID,
-      // A new volume is owned by root, so Kubernetes must change its ownership. Have it do that once, instead of
-      // visiting every file at every pod start.
-      fsGroup: USER_ID,
-      fsGroupChangePolicy: 'OnRootMismatch',
-      seccompProfile: { type: 'RuntimeDefault' },
-    },
+    securityContext: POD_SECURITY_CONTEXT,
     ...Object.fromEntries(Object.entries(template ?? {}).filter(([key]) => POD_FIELDS.has(key))),
     ...parts,
     volumes: [

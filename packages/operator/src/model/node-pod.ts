@@ -27,6 +27,7 @@ import {
 import { restartConfigOf } from './node-config.ts'
 import { needsApiToken } from './oauth-properties.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
+import { addPodDefaults } from './pod-defaults.ts'
 import {
   containerPort,
   controlPlanePort,
@@ -84,7 +85,11 @@ export function nodePodOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts
     [annotation.kafkaVersion]: KAFKA_VERSION,
     [annotation.revision]: digestOf({ metadata, spec }),
   }
-  return { ...typeOf(podKind), metadata: { ...metadata, annotations }, spec }
+  return {
+    ...typeOf(podKind),
+    metadata: { ...metadata, annotations },
+    spec: addPodDefaults(plan.settings, spec),
+  }
 }
 
 function labelsOf(plan: ClusterPlan, { isBroker, isController, podName, pool }: NodePlan): Labels {

@@ -1,5 +1,5 @@
 import type { Clock, Random } from '@samsa/base'
-import type { KubeApi, Listing, ListScope, Watch, WatchEvent } from '../kube/api.ts'
+import type { KubeApi, KubeWriter, Listing, ListScope, Watch, WatchEvent } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { Fields, KubeObject, ObjectName } from '../kube/objects.ts'
@@ -25,6 +25,8 @@ interface Page<Of> {
 
 /** The real `KubeApi`: an HTTPS client for the Kubernetes API server. */
 export class HttpKubeApi implements KubeApi {
+  readonly dryRun: KubeWriter = this.#createWriter(true)
+  readonly #writer = this.#createWriter(false)
   readonly #transport: KubeTransport
   readonly #discovery: Discovery
   readonly #random: Random
@@ -96,77 +98,19 @@ export class HttpKubeApi implements KubeApi {
     return { ended, close: () => closing.abort() }
   }
 
-  create<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of> {
-    return this.#write('create', {
-      method: 'POST',
-      kind,
-      namespace: object.metadata.namespace,
-      query: { fieldManager },
-      body: { type: 'application/json', of: (apiVersion) => ({ ...object, apiVersion }) },
-    })
-  }
+  readonly create: KubeWriter['create'] = (kind, object) => this.#writer.create(kind, object)
+  readonly apply: KubeWriter['apply'] = (kind, object) => this.#writer.apply(kind, object)
+  readonly patch: KubeWriter['patch'] = (kind, name, patch) => this.#writer.patch(kind, name, patch)
+  readonly setStatus: KubeWriter['setStatus'] = (kind, object, status) =>
+    this.#writer.setStatus(kind, object, status)
+  readonly delete: KubeWriter['delete'] = (kind, name) => this.#writer.delete(kind, name)
 
-  apply<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of> {
-    return this.#write('apply', {
-      method: 'PATCH',
-      ...targetOf(kind, object.metadata),
-      query: { fieldManager, force: 'true' },
-      body: {
-        type: 'application/apply-patch+yaml',
-        of: (apiVersion) => ({ ...object, apiVersion }),
-      },
-    })
-  }
-
-  patch<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName, patch: Fields): Promise<Of> {
-    return this.#write('patch', {
-      method: 'PATCH',
-      ...targetOf(kind, name),
-      query: { fieldManager },
-      body: { type: 'application/merge-patch+json', of: () => patch },
-    })
-  }
-
-  async setStatus<Of extends KubeObject>(kind: Kind<Of>, object: Of, status: object): Promise<Of> {
-    const { metadata } = object
-    const steps = [
-      { op: 'test', path: '/metadata/uid', value: metadata.uid },
-      { op: 'add', path: '/status', value: status },
-    ]
-    const call: KubeCall = {
-      method: 'PATCH',
-      ...targetOf(kind, metadata),
-      subresource: 'status',
-      query: { fieldManager },
-      body: { type: 'application/json-patch+json', of: () => steps },
-    }
-    try {
-      return await this.#write('set the status of', call)
-    } catch (error) {
-      // The API server returns 422 both for a failed UID precondition (a JSON patch `test`) and for a schema
-      // violation. Read the object's UID to distinguish them.
-      if (!hasStatus(error, httpStatus.invalid)) throw error
-      if ((await this.get(kind, metadata))?.metadata.uid === metadata.uid) throw error
-      throw new KubeError(httpStatus.notFound, `${subjectOf(call)} was deleted concurrently.`)
-    }
-  }
-
-  async delete(
-    kind: Kind,
-    name: ObjectName & { readonly uid?: string | undefined },
-  ): Promise<void> {
-    const { uid } = name
-    const options = { propagationPolicy: 'Background', ...(uid && { preconditions: { uid } }) }
-    const body = { type: 'application/json', of: () => options }
-    const call: KubeCall = { method: 'DELETE', ...targetOf(kind, name), body }
-    const response = await this.#send(call)
-    const isReplaced = response.status === httpStatus.conflict && uid !== undefined
-    if (response.status === httpStatus.notFound || isReplaced) return
-    ensureSuccess(response, `delete ${subjectOf(call)}`)
-  }
-
-  async #write<Of extends KubeObject>(verb: string, call: KubeCall): Promise<Of> {
-    return withoutManagedFields(bodyOf(await this.#send(call), `${verb} ${subjectOf(call)}`) as Of)
+  #createWriter(isDryRun: boolean): KubeWriter {
+    return new HttpKubeWriter(
+      (call) => this.#send(call),
+      (kind, name) => this.get(kind, name),
+      isDryRun,
+    )
   }
 
   /**
@@ -179,6 +123,100 @@ export class HttpKubeApi implements KubeApi {
     if (!isResourceUnknown(response)) return response
     const served = await this.#discovery.discover(call.kind)
     return served === known ? response : this.#transport.send(requestOf(call, served), stream)
+  }
+}
+
+type Send = (call: KubeCall) => Promise<KubeResponse>
+
+class HttpKubeWriter implements KubeWriter {
+  readonly #send: Send
+  readonly #get: KubeApi['get']
+  readonly #query: { readonly fieldManager: string; readonly dryRun?: 'All' }
+
+  constructor(send: Send, get: KubeApi['get'], isDryRun: boolean) {
+    this.#send = send
+    this.#get = get
+    this.#query = { fieldManager, ...(isDryRun && { dryRun: 'All' }) }
+  }
+
+  create<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of> {
+    return this.#write('create', {
+      method: 'POST',
+      kind,
+      namespace: object.metadata.namespace,
+      query: this.#query,
+      body: { type: 'application/json', of: (apiVersion) => ({ ...object, apiVersion }) },
+    })
+  }
+
+  apply<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of> {
+    return this.#write('apply', {
+      method: 'PATCH',
+      ...targetOf(kind, object.metadata),
+      query: { ...this.#query, force: 'true' },
+      body: {
+        type: 'application/apply-patch+yaml',
+        of: (apiVersion) => ({ ...object, apiVersion }),
+      },
+    })
+  }
+
+  async patch<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName, patch: Fields): Promise<Of> {
+    const call: KubeCall = {
+      method: 'PATCH',
+      ...targetOf(kind, name),
+      query: this.#query,
+      body: { type: 'application/merge-patch+json', of: () => patch },
+    }
+    return bodyOf(await this.#send(call), `patch ${subjectOf(call)}`) as Of
+  }
+
+  async setStatus<Of extends KubeObject>(kind: Kind<Of>, object: Of, status: object): Promise<Of> {
+    const { metadata } = object
+    const steps = [
+      { op: 'test', path: '/metadata/uid', value: metadata.uid },
+      { op: 'add', path: '/status', value: status },
+    ]
+    const call: KubeCall = {
+      method: 'PATCH',
+      ...targetOf(kind, metadata),
+      subresource: 'status',
+      query: this.#query,
+      body: { type: 'application/json-patch+json', of: () => steps },
+    }
+    try {
+      return await this.#write('set the status of', call)
+    } catch (error) {
+      // The API server returns 422 both for a failed UID precondition (a JSON patch `test`) and for a schema
+      // violation. Read the object's UID to distinguish them.
+      if (!hasStatus(error, httpStatus.invalid)) throw error
+      if ((await this.#get(kind, metadata))?.metadata.uid === metadata.uid) throw error
+      throw new KubeError(httpStatus.notFound, `${subjectOf(call)} was deleted concurrently.`)
+    }
+  }
+
+  async delete(
+    kind: Kind,
+    name: ObjectName & { readonly uid?: string | undefined },
+  ): Promise<void> {
+    const { uid } = name
+    const { dryRun } = this.#query
+    // The API server ignores the query of a deletion that has a body.
+    const options = {
+      propagationPolicy: 'Background',
+      ...(uid && { preconditions: { uid } }),
+      ...(dryRun && { dryRun: [dryRun] }),
+    }
+    const body = { type: 'application/json', of: () => options }
+    const call: KubeCall = { method: 'DELETE', ...targetOf(kind, name), query: { dryRun }, body }
+    const response = await this.#send(call)
+    const isReplaced = response.status === httpStatus.conflict && uid !== undefined
+    if (response.status === httpStatus.notFound || isReplaced) return
+    ensureSuccess(response, `delete ${subjectOf(call)}`)
+  }
+
+  async #write<Of extends KubeObject>(verb: string, call: KubeCall): Promise<Of> {
+    return withoutManagedFields(bodyOf(await this.#send(call), `${verb} ${subjectOf(call)}`) as Of)
   }
 }
 

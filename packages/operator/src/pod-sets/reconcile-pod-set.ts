@@ -91,7 +91,7 @@ function isAdoptable({ metadata }: Pod): boolean {
   return owners.every(({ controller, kind }) => controller !== true || kind === podSetKind.name)
 }
 
-function podOf(set: StrimziPodSet, listed: Pod): Pod {
+export function podOf(set: StrimziPodSet, listed: Pod): Pod {
   const metadata = {
     ...listed.metadata,
     namespace: set.metadata.namespace,

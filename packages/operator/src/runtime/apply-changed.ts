@@ -1,9 +1,10 @@
 import type { KubeApi } from '../kube/api.ts'
-import type { Kind } from '../kube/kinds.ts'
-import type { KubeObject } from '../kube/objects.ts'
+import { deploymentKind, type Kind } from '../kube/kinds.ts'
+import type { Deployment, Fields, KubeObject, Labels } from '../kube/objects.ts'
 import { parseQuantity } from '../kube/quantity.ts'
 import { annotation } from '../resources/labels.ts'
 import { digestOf } from './digest.ts'
+import { dryRunDeploymentPod } from './dry-run.ts'
 import { hasAnnotations, nameMarkOf } from './ownership.ts'
 
 /**
@@ -17,13 +18,29 @@ export async function applyChanged<Of extends KubeObject>(
   desired: Of,
   live: Of | undefined,
 ): Promise<Of> {
-  const { apiVersion: _, metadata, ...content } = desired
-  const wanted = { ...content, metadata: { ...metadata, resourceVersion: undefined } }
-  const marks = { [annotation.appliedHash]: digestOf(wanted), ...nameMarkOf(metadata) }
-  if (live !== undefined && hasAnnotations(live.metadata, marks) && isWithin(wanted, live))
-    return live
-  const annotations = { ...metadata.annotations, ...marks }
+  if (live !== undefined && isApplied(desired, live)) return live
+  if (kind.name === deploymentKind.name && live !== undefined) {
+    // With the Recreate strategy, Kubernetes deletes the old pods before it tries a new one.
+    const [next, old] = [desired as KubeObject as Deployment, live as KubeObject as Deployment]
+    if (isWithin({ strategy: { type: 'Recreate' } }, next.spec))
+      await dryRunDeploymentPod(api, next, old)
+  }
+  const { metadata } = desired
+  const annotations = { ...metadata.annotations, ...marksOf(desired) }
   return api.apply(kind, { ...desired, metadata: { ...metadata, annotations } })
+}
+
+export function isApplied(desired: KubeObject, live: KubeObject): boolean {
+  return hasAnnotations(live.metadata, marksOf(desired)) && isWithin(contentOf(desired), live)
+}
+
+function contentOf(object: KubeObject): Fields {
+  const { apiVersion: _, metadata, ...content } = object
+  return { ...content, metadata: { ...metadata, resourceVersion: undefined } }
+}
+
+function marksOf(desired: KubeObject): Labels {
+  return { [annotation.appliedHash]: digestOf(contentOf(desired)), ...nameMarkOf(desired.metadata) }
 }
 
 const quantityFields: readonly string[] = ['requests', 'limits', 'sizeLimit']

@@ -3,7 +3,13 @@ import type { Random, TlsIdentity } from '@samsa/base'
 import { issueCertificate, buildKeystore } from '@samsa/security/issuing'
 import { isInWindow } from '../certificates/maintenance-window.ts'
 import { createPassword } from '../certificates/password.ts'
-import { parseCertificates, identityOf, isIssuedBy, ownCertificateOf } from '../certificates/pem.ts'
+import {
+  parseCertificates,
+  identityOf,
+  isIssuedBy,
+  keyTypeOf,
+  ownCertificateOf,
+} from '../certificates/pem.ts'
 import { needsRenewal, lifetimeOf } from '../certificates/renewal.ts'
 import type { Labels, Secret } from '../kube/objects.ts'
 import { secretData, secretText } from '../kube/secret-data.ts'
@@ -49,12 +55,15 @@ export function certificateData(input: UserCertificateInput): Labels {
   const isKept =
     kept !== undefined &&
     live?.metadata.annotations?.[annotation.forceRenew] !== 'true' &&
-    secretText(live, 'ca.crt') === String(ca.certificate) &&
+    // Strimzi copies the CA's file as it is, which may have a whole chain or other line ends.
+    parseCertificates(secretText(live, 'ca.crt')).some(({ raw }) =>
+      raw.equals(ca.certificate.raw),
+    ) &&
     isIssuedBy(ownCertificateOf(kept), ca.certificate) &&
     !needsRenewal(ownCertificateOf(kept), renewal)
   const { key, chain } = isKept ? kept : issue(input, validityDays)
   const data = secretData({
-    'ca.crt': String(ca.certificate),
+    'ca.crt': isKept ? secretText(live, 'ca.crt')! : String(ca.certificate),
     'user.crt': chain[0]!,
     'user.key': key,
   })
@@ -74,7 +83,8 @@ export function certificateData(input: UserCertificateInput): Labels {
 function issue({ user, ca, nowMs }: UserCertificateInput, days: number): TlsIdentity {
   try {
     const subject = { CN: user.metadata.name }
-    return issueCertificate(ca.identity, { subject, usages: ['client'], nowMs, days })
+    const keyType = keyTypeOf(ca.certificate)
+    return issueCertificate(ca.identity, { subject, usages: ['client'], nowMs, days, keyType })
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
     throw new InvalidResourceError(

@@ -92,10 +92,29 @@ test('a run that cannot start is reported, and only that run is deleted when the
   await story.pass(START_MS_MAX + RESYNC_MS)
   expect(story.backupStatus?.conditions).toMatchObject([{ reason: 'BackupNotStarted' }])
   await story.runJob('running', { pod: { phase: 'Running' } })
+  await story.createClaim('other')
   await story.change(backupKind, 'hourly', { spec: { store: { claimName: 'other' } } })
   expect(story.names(jobKind)).toEqual(['restore', 'running'])
   expect(story.backupStatus?.conditions).toMatchObject([{ type: 'Ready' }])
 })
+
+test.for([
+  [{ claimName: 'other' }, 'PersistentVolumeClaim other'],
+  [{ claimName: undefined, url: 's3://bucket', secretName: 'aws' }, 'Secret aws'],
+] as const)(
+  'a missing store %j makes the backup not ready, and render warns',
+  async ([store, name]) => {
+    const story = await (await new RunStory().withKafka()).start()
+    await story.api.apply(backupKind, backupOf({ store }))
+    await story.settle()
+    expect(story.backupStatus?.conditions).toMatchObject([
+      { type: 'NotReady', reason: 'MissingReference', message: expect.stringContaining(name) },
+    ])
+    expect(renderAll(backupOf({ store })).remarks).toEqual([
+      expect.stringContaining(`warning: ${name}`),
+    ])
+  },
+)
 
 test('without the RBAC rules for Jobs, the controller starts and reports the rejection', async () => {
   const story = new RunStory()

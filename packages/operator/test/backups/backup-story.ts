@@ -5,7 +5,14 @@ import { startBackupOperator } from '../../src/backups/backup-operator.ts'
 import type { AclAdmin } from '../../src/backups/job-access.ts'
 import { startRestoreOperator } from '../../src/backups/restore-operator.ts'
 import { render } from '../../src/install/render.ts'
-import { cronJobKind, jobKind, podKind, secretKind, typeOf } from '../../src/kube/kinds.ts'
+import {
+  claimKind,
+  cronJobKind,
+  jobKind,
+  podKind,
+  secretKind,
+  typeOf,
+} from '../../src/kube/kinds.ts'
 import {
   type CronJob,
   type Fields,
@@ -74,9 +81,15 @@ export class BackupStory extends Story {
   /** Starts the controllers, and applies the backup `hourly`. */
   async start(resourceSelector?: string): Promise<this> {
     await this.startControllers(resourceSelector)
+    await this.createClaim('backups')
     await this.api.apply(backupKind, backupOf())
     await this.settle()
     return this
+  }
+
+  async createClaim(name: string): Promise<void> {
+    const spec = { resources: { requests: { storage: '1Gi' } } }
+    await this.api.apply(claimKind, { ...typeOf(claimKind), metadata: named(name), spec })
   }
 
   async withKafka(spec: Fields = {}): Promise<this> {

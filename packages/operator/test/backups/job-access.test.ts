@@ -2,7 +2,14 @@ import { X509Certificate } from 'node:crypto'
 import type { Acl } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { isIssuedBy, parseCertificates } from '../../src/certificates/pem.ts'
-import { cronJobKind, jobKind, secretKind, typeOf } from '../../src/kube/kinds.ts'
+import {
+  claimKind,
+  configMapKind,
+  cronJobKind,
+  jobKind,
+  secretKind,
+  typeOf,
+} from '../../src/kube/kinds.ts'
 import type { CronJob, Fields, Job } from '../../src/kube/objects.ts'
 import { secretText } from '../../src/kube/secret-data.ts'
 import { backupKind, kafkaKind, restoreKind } from '../../src/resources/kinds.ts'
@@ -142,7 +149,14 @@ const mounted = (source: Fields, mountPath = '/mnt/extra') => ({
 const configMap = { configMap: { name: 'files' } }
 
 function renderContainer(template: Fields): { container: unknown; remarks: readonly string[] } {
-  const { objects, remarks } = renderAll(backupOf({ template }))
+  const referenced = [
+    { ...typeOf(claimKind), metadata: { name: 'backups' } },
+    { ...typeOf(configMapKind), metadata: { name: 'files' } },
+    { ...typeOf(secretKind), metadata: { name: 'bucket' }, data: { k: '' } },
+  ]
+  const rendering = renderAll(backupOf({ template }), ...referenced)
+  const { objects } = rendering
+  const remarks = rendering.remarks.filter((remark) => remark.includes('KafkaBackup'))
   const { spec } = (objects.at(-1) as CronJob).spec.jobTemplate.spec.template
   return { container: spec.containers[0], remarks }
 }

@@ -348,3 +348,55 @@ test('invalid lifetimes and host names are rejected', () => {
   const listener = { ...tls, configuration: { bootstrap: { alternativeNames: ['two words'] } } }
   expect(() => new Cluster({}, [listener]).decide()).toThrow(/"two words" is neither a host name/)
 })
+
+const keyTypesOf = (cluster: Cluster, secrets: readonly (readonly [string, string])[]): unknown[] =>
+  secrets.map(
+    ([name, file]) =>
+      new X509Certificate(cluster.certificates(name, file)[0]!).publicKey.asymmetricKeyType,
+  )
+
+/** A cluster with an RSA CA and a certificate for node 0, as Strimzi leaves it. */
+async function withForeignCertificate(
+  change: Partial<Parameters<typeof issueCertificate>[1]> = {},
+) {
+  const cluster = new Cluster()
+  const { nowMs } = cluster.clock
+  const ca = createCa({ subject: { O: 'io.strimzi', CN: 'cluster-ca v0' }, nowMs, keyType: 'rsa' })
+  const names = new X509Certificate((await running()).certificates('c-p-0', 'c-p-0.crt')[0]!)
+    .subjectAltName!
+  const hosts = [...names.replaceAll('DNS:', '').split(', '), 'more.example.com']
+  const leaf = issueCertificate(ca, {
+    subject: { O: 'io.strimzi', CN: 'c-kafka' },
+    hosts,
+    nowMs,
+    ...change,
+  })
+  await cluster.put('c-cluster-ca', { 'ca.key': ca.key })
+  await cluster.put('c-cluster-ca-cert', { 'ca.crt': ca.chain[0]! })
+  await cluster.put('c-p-0', { 'c-p-0.crt': leaf.chain[0]!, 'c-p-0.key': leaf.key })
+  await cluster.settle()
+  return { cluster, isKept: cluster.certificates('c-p-0', 'c-p-0.crt')[0] === leaf.chain[0] }
+}
+
+test("a valid certificate of another operator is kept, and new keys have the CA's type", async () => {
+  const { cluster, isKept } = await withForeignCertificate()
+  expect([isKept, cluster.restarts]).toEqual([true, 0])
+  const files = [
+    ['c-p-1', 'c-p-1.crt'],
+    ['c-cluster-ca-cert', 'ca.crt'],
+  ] as const
+  expect(keyTypesOf(cluster, files)).toEqual(['rsa', 'rsa'])
+  await cluster.annotate('c-cluster-ca', annotation.forceReplace)
+  await cluster.settle()
+  expect([cluster.generations()[0], ...keyTypesOf(cluster, files)]).toEqual(['1', 'rsa', 'rsa'])
+  expect(keyTypesOf(await running(), files)).toEqual(['ec', 'ec'])
+})
+
+test.for([
+  { hosts: ['c-kafka-bootstrap'] },
+  { subject: { CN: 'c-kafka' } },
+  { usages: ['server'] },
+  { days: 10 },
+] as const)('a certificate of another operator with %j is replaced', async (change) => {
+  expect((await withForeignCertificate(change)).isKept).toBe(false)
+})

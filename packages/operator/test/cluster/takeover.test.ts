@@ -152,7 +152,19 @@ test("a takeover keeps Strimzi's Routes and their hosts", { tags: 'slow' }, asyn
     metadata: { ...named('my-dual-out-4'), labels, ownerReferences },
     spec: { host: 'old.example.com' },
   })
-  await requestTakeover(story)
+  await story.settle()
+  // Strimzi's other Routes are missing, so their hosts are unknown.
+  expect(await requestTakeover(story)).toEqual(['status Kafka kafka/my'])
+  expect(story.condition()?.message).toContain('Let Strimzi reconcile the cluster first.')
+  for (const name of ['my-kafka-out-bootstrap', 'my-dual-out-0', 'my-dual-out-1']) {
+    const spec = { host: `${name}.example.com` }
+    await story.api.create(routeKind, {
+      ...typeOf(routeKind),
+      metadata: { ...named(name), labels, ownerReferences },
+      spec,
+    })
+  }
+  await story.pass(RECHECK_MS)
   expect(story.condition()?.type).toBe('Ready')
   expect((await story.api.get(routeKind, metadata))?.metadata.uid).toBe(metadata.uid)
   const { data } = (await story.api.get(configMapKind, named('my-dual-4')))!

@@ -116,6 +116,7 @@ test('fields win over config keys, and every client gets the login from the Secr
   expect(Object.keys(config).filter((key) => /^kafka\.|port$/.test(key))).toEqual([])
   expect(remarks).toEqual([
     expect.stringMatching(/group\.id .*bootstrap\.servers, .*advertised\.port/),
+    expect.stringContaining('Secret user, referenced in its spec, is not in these files'),
   ])
   for (const prefix of ['', 'producer.', 'consumer.', 'admin.']) {
     expect(config[`${prefix}security.protocol`]).toBe('SASL_SSL')
@@ -153,7 +154,10 @@ test("Samsa's image, the heap, the log level, the rack and external configuratio
       config: SECRETS_PROVIDER,
     }),
   )
-  expect(remarks).toEqual([])
+  expect(remarks).toEqual([
+    expect.stringContaining('Secret db, referenced in volume ext-conf-db, is not in these files'),
+    expect.stringContaining('Secret db, referenced in variable DB, is not in these files'),
+  ])
   expect(container).toMatchObject({
     image: 'example/samsa-plugins:1',
     args: ['connect', 'start', expect.any(String), '--log-level', 'debug'],
@@ -236,6 +240,16 @@ test('a roll replaces an unready pod first, and waits for each pod', async () =>
   expect(story.api.all(podKind).every(isPodReady)).toBe(true)
 })
 
+test('a worker is not replaced while the API server refuses its new pod', async () => {
+  const story = await new ConnectStory().add(connectOf())
+  story.failing.set('dry-run create Pod', 403)
+  const spec = { config: { 'offset.flush.interval.ms': 1 } }
+  expect(
+    deletedPods(await story.writesOf(() => story.change(connectKind, 'my', { spec }))),
+  ).toEqual([])
+  expect(story.connectStatus()?.conditions?.at(-1)?.message).toContain('is not restarted')
+})
+
 test('a changed password and the manual-rolling-update annotation each restart every pod once', async () => {
   const story = new ConnectStory()
   await story.api.apply(secretKind, secretOf('user', { password: 'old' }))
@@ -279,7 +293,12 @@ test("Strimzi's workers and their connectors are left alone until a takeover, wh
   await story.add(connectorOf())
   expect(story.connectStatus()?.conditions?.at(-1)?.reason).toBe('OtherOperator')
   expect(story.connector().status).toBeUndefined()
-  await annotate({ [annotation.takeOver]: 'true' })
+  story.failing.set('dry-run create StrimziPodSet', 403)
+  const writes = await story.writesOf(() => annotate({ [annotation.takeOver]: 'true' }))
+  expect(story.connectStatus()?.conditions?.at(-1)?.reason).toBe('TakeoverBlocked')
+  expect(writes.filter((write) => !write.includes(' KafkaConnect'))).toEqual([])
+  story.failing.clear()
+  await story.pass(RECHECK_MS)
   expect(story.connectStatus()?.conditions?.at(-1)?.message).toContain(
     'my-connect-1 has not stopped',
   )

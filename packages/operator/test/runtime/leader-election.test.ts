@@ -14,7 +14,7 @@ function setUp() {
   const cutOff = new Set<string>()
   const candidate = (identity: string, passes: Promise<void> = Promise.resolve()) => {
     const api = new Proxy<KubeApi>(context.api, {
-      get: (all, method: keyof KubeApi) =>
+      get: (all, method: Exclude<keyof KubeApi, 'dryRun'>) =>
         cutOff.has(identity) ? () => new Promise(() => {}) : all[method].bind(all),
     })
     const election = new LeaderElection({ ...context, api }, { ...lease, identity }, () => {

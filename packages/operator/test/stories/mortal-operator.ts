@@ -12,6 +12,7 @@ import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
 import { startRebalanceOperator } from '../../src/rebalances/rebalance-operator.ts'
 import type { SendHttp } from '../../src/runtime/send-http.ts'
 import type { ResourceController, OperatorContext } from '../../src/runtime/context.ts'
+import { interceptedApi } from '../support/intercepted-api.ts'
 import { type Call, type KillPolicy, neverDies } from './kill-policies.ts'
 import { startConnectOperators } from '../../src/connectors/connect-operators.ts'
 
@@ -152,7 +153,12 @@ function mortalApi(api: KubeApi, incarnation: Incarnation): KubeApi {
     incarnation.before(reading('watch', kind, labels))
     return open()
   }
+  // A dry run changes nothing, so it counts as a read.
+  const { dryRun } = interceptedApi(api, (request, name) =>
+    incarnation.before({ text: `${request} ${name}`, isWrite: false }),
+  )
   return {
+    dryRun,
     watch: (kind, scope, ...rest) => watch(kind, scope, () => api.watch(kind, scope, ...rest)),
     get: (kind, of) => incarnation.send(reading('get', kind, of.name), () => api.get(kind, of)),
     list: (kind, of) =>

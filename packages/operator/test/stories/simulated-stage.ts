@@ -11,9 +11,12 @@ import { DISK_BROKER } from './stories.ts'
 export function simulatedPlayer(
   context: OperatorContext,
   kafka: SimulatedKafka,
-  { namespace, until }: Pick<Stage, 'namespace' | 'until'>,
+  {
+    api = context.api,
+    namespace,
+    until,
+  }: Pick<Stage, 'namespace' | 'until'> & Partial<Pick<Stage, 'api'>>,
 ): { readonly player: Player; readonly operator: MortalOperator } {
-  const { api } = context
   const cluster = { name: CLUSTER, namespace }
   // Create a topic, so that each step of a rolling restart has replicas to wait for.
   kafka.setTopic(cluster, 'orders', [[0, 1, 2]], 2)
@@ -32,6 +35,10 @@ export function simulatedPlayer(
     )
   return {
     player: new Player({ api, namespace, until, valuesOf }),
-    operator: new MortalOperator({ ...context, api: kafka.guarded(api) }, namespace, kafka.connect),
+    operator: new MortalOperator(
+      { ...context, api: kafka.guarded(context.api) },
+      namespace,
+      kafka.connect,
+    ),
   }
 }

@@ -1,6 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type Clock, isoTime } from '@samsa/base'
-import type { KubeApi, Listing, ListScope, Watch, WatchEvent } from '../../src/kube/api.ts'
+import type {
+  KubeApi,
+  KubeWriter,
+  Listing,
+  ListScope,
+  Watch,
+  WatchEvent,
+} from '../../src/kube/api.ts'
 import type { Kind } from '../../src/kube/kinds.ts'
 import { httpStatus, KubeError } from '../../src/kube/kube-error.ts'
 import { type Fields, keyOf, type KubeObject, type ObjectName } from '../../src/kube/objects.ts'
@@ -27,12 +34,20 @@ interface Change {
 export class MemoryApi implements KubeApi {
   /** One entry per Kubernetes API request that changed an object, such as `apply Service kafka/name`. */
   readonly writes: string[] = []
+  readonly dryRun: KubeWriter = {
+    create: (kind, object) => this.#withoutStoring(() => this.create(kind, object)),
+    apply: (kind, object) => this.#withoutStoring(() => this.apply(kind, object)),
+    patch: (kind, name, patch) => this.#withoutStoring(() => this.patch(kind, name, patch)),
+    setStatus: (kind, of, status) => this.#withoutStoring(() => this.setStatus(kind, of, status)),
+    delete: async () => {},
+  }
   readonly #clock: Clock
   readonly #stored = new Map<string, Stored>()
   readonly #watchers = new Map<(change: Change) => void, () => void>()
   #history: Change[] = []
   #forgottenVersion = 0
   #version = 0
+  #isDryRun = false
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -127,6 +142,14 @@ export class MemoryApi implements KubeApi {
     this.#delete(stored)
   }
 
+  /** Relies on each write finishing before its first `await`. */
+  #withoutStoring<Value>(write: () => Promise<Value>): Promise<Value> {
+    this.#isDryRun = true
+    const result = write()
+    this.#isDryRun = false
+    return result
+  }
+
   #delete({ kind, object, applied }: Stored): void {
     const deletionTimestamp = object.metadata.deletionTimestamp ?? isoTime(this.#clock.wallMs())
     const metadata = { ...object.metadata, deletionTimestamp }
@@ -161,6 +184,7 @@ export class MemoryApi implements KubeApi {
       generation: previous === undefined ? 1 : previous.metadata.generation! + Number(isSpecNew),
     }
     if (isDeepStrictEqual({ ...copy, metadata }, previous)) return previous as Of
+    if (this.#isDryRun) return { ...copy, metadata }
     const version = ++this.#version
     const object = freeze({ ...copy, metadata: { ...metadata, resourceVersion: String(version) } })
     const isGone = metadata.deletionTimestamp !== undefined && !metadata.finalizers?.length

@@ -5,6 +5,7 @@ import { selectorOf } from '../../kube/selector.ts'
 import { podHost, ports } from '../../model/names.ts'
 import type { ClusterPlan } from '../../model/plan.ts'
 import { userConfigOf } from '../../model/user-config.ts'
+import { findReplacementRefusal } from '../../pod-sets/check-replacement.ts'
 import { label } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
 import { digestOf } from '../../runtime/digest.ts'
@@ -61,6 +62,8 @@ export async function advanceRoll(
   const pod = pods.find(({ metadata }) => metadata.name === podName)!
   const loss = claimLossOf(pod, reasons, pass.inventory.observed(claimKind))
   if (loss !== undefined) return { message: loss }
+  const refusal = await findReplacementRefusal(pass.context.api, sets, pod)
+  if (refusal !== undefined) return { message: refusal, isBlocked: health?.ok === true }
   if (health?.ok) {
     const returned = youngestBrokers(nodes).filter((broker) => broker !== step.node)
     await restorePreferredLeaders(plan, queryCluster, returned, health.value)
