@@ -2,7 +2,7 @@
  * Tests deleted namespaces and PVCs on a real API server. The operator runs in this process, with a simulated
  * Kafka.
  */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createMetrics, silentLogger } from '@samsa/base'
@@ -36,23 +36,6 @@ function runDocumentedCommands(
   return runCommands(cluster(), namespace, documentedBlock(page, marker), ...variables)
 }
 
-/** Writes a kubeconfig with the RBAC permissions that `install` gave the operator in `namespace`. */
-async function kubeconfigOfOperator(namespace: string): Promise<string> {
-  const token = await cluster().kubectl([
-    '-n',
-    namespace,
-    'create',
-    'token',
-    'samsa-cluster-operator',
-  ])
-  const view = await cluster().kubectl(['config', 'view', '--flatten', '--minify', '-o', 'json'])
-  const config = JSON.parse(view) as { users: { name: string }[] }
-  const users = config.users.map(({ name }) => ({ name, user: { token } }))
-  const path = `${cluster().kubeconfig}-${namespace}`
-  await writeFile(path, JSON.stringify({ ...config, users }))
-  return path
-}
-
 /**
  * Creates a single-node Kafka cluster named `shop` in the given namespace, and an operator that also watches the
  * other given namespaces.
@@ -61,7 +44,9 @@ async function createCluster(namespace: string, ...others: string[]) {
   const watched = [namespace, ...others]
   await cluster().install('--namespace', namespace, '--watch', watched.join())
   const admin = await openKubeApi({ kubeconfig: cluster().kubeconfig })
-  const { api, close } = await openKubeApi({ kubeconfig: await kubeconfigOfOperator(namespace) })
+  const { api, close } = await openKubeApi({
+    kubeconfig: await cluster().writeOperatorKubeconfig(namespace),
+  })
   const { clock, random } = createNodeDoors()
   const context = { api, clock, random, logger: silentLogger, metrics: createMetrics() }
   const operator = new MortalOperator(

@@ -51,9 +51,10 @@ test.concurrent.for(examples.map(({ name, objects }) => [name, objects] as const
     if (!objects.some(({ kind }) => kind === 'Kafka')) return
 
     const { api, close } = await openKubeApi({ kubeconfig: cluster().kubeconfig })
+    const own = await openKubeApi({ kubeconfig: await cluster().installRoles(namespace) })
     const { clock, random } = createNodeDoors()
     const operator = new MortalOperator(
-      { api, clock, random, logger: silentLogger, metrics: createMetrics() },
+      { api: own.api, clock, random, logger: silentLogger, metrics: createMetrics() },
       namespace,
       new SimulatedKafka(api, clock).connect,
     )
@@ -65,6 +66,7 @@ test.concurrent.for(examples.map(({ name, objects }) => [name, objects] as const
       await expect.poll(outcomes, POLL).toEqual(expectedOf(name))
     } finally {
       await operator.stop()
+      own.close()
       close()
     }
   },

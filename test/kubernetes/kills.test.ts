@@ -25,12 +25,15 @@ type OperatorUnderTest = ReturnType<typeof simulatedPlayer>
 
 const cluster = useCluster({ nodes: 'simulated' })
 const operators: OperatorUnderTest[] = []
+const operatorClients: OpenKubeApi[] = []
 let kube: OpenKubeApi | undefined
 
 async function startOperator(name: string, { api }: OpenKubeApi): Promise<OperatorUnderTest> {
   const { clock, random } = createNodeDoors()
-  const context = { api, clock, random, logger: silentLogger, metrics: createMetrics() }
   const namespace = await cluster().newNamespace(name)
+  const own = await openKubeApi({ kubeconfig: await cluster().installRoles(namespace) })
+  operatorClients.push(own)
+  const context = { api: own.api, clock, random, logger: silentLogger, metrics: createMetrics() }
   const kafka = new SimulatedKafka(api, clock)
   const silenceMs = (): number => clock.monotonicMs() - underTest.operator.lastCallMs
   const until: Stage['until'] = async (what, holds) => {
@@ -40,7 +43,7 @@ async function startOperator(name: string, { api }: OpenKubeApi): Promise<Operat
     })
     expect(kafka.harms).toEqual([])
   }
-  const underTest: OperatorUnderTest = simulatedPlayer(context, kafka, { namespace, until })
+  const underTest: OperatorUnderTest = simulatedPlayer(context, kafka, { api, namespace, until })
   return underTest
 }
 
@@ -53,6 +56,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all(operators.map(({ operator }) => operator.stop()))
+  for (const client of operatorClients) client.close()
   kube?.close()
 })
 

@@ -1,7 +1,4 @@
 /** Tests listeners behind a proxy against a real API server. The operator runs in this process, with its own roles. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { createMetrics, silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { manifestsText } from '@samsa/operator/install'
@@ -25,29 +22,11 @@ import { useCluster } from './support/use-cluster.ts'
 const cluster = useCluster({ nodes: 'simulated' })
 const hosts = { bootstrap: { host: 'kafka.example.com' }, hostTemplate: 'b{nodeId}.example.com' }
 
-/** Writes a kubeconfig with a token of the operator's service account. */
-async function operatorKubeconfig(namespace: string): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-routes-'))
-  onTestFinished(() => rm(folder, { recursive: true }))
-  const token = await cluster().kubectl([
-    'create',
-    'token',
-    'samsa-cluster-operator',
-    '-n',
-    namespace,
-  ])
-  const text = await cluster().kubectl(['config', 'view', '--flatten', '--output', 'json'])
-  const config = JSON.parse(text) as { users: { name: string }[] }
-  const users = config.users.map(({ name }) => ({ name, user: { token } }))
-  await writeFile(join(folder, 'kubeconfig'), JSON.stringify({ ...config, users }))
-  return join(folder, 'kubeconfig')
-}
-
 async function startOperator() {
   const namespace = await cluster().newNamespace('routes')
   await cluster().install('--namespace', namespace)
   const { api, close } = await openKubeApi({ kubeconfig: cluster().kubeconfig })
-  const own = await openKubeApi({ kubeconfig: await operatorKubeconfig(namespace) })
+  const own = await openKubeApi({ kubeconfig: await cluster().writeOperatorKubeconfig(namespace) })
   const { clock, random } = createNodeDoors()
   const operator = new MortalOperator(
     { api: own.api, clock, random, logger: silentLogger, metrics: createMetrics() },

@@ -1,12 +1,11 @@
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import type { IncomingMessage } from 'node:http'
 import { Agent, createServer, request } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { pipeline } from 'node:stream'
 import { createCa, issueCertificate } from '@samsa/security/issuing'
-import type { KubeCluster } from './kube-cluster.ts'
 
 type Entry = Readonly<Record<string, string>>
 
@@ -22,11 +21,15 @@ const HOST = '127.0.0.1'
  * rejects are not forwarded and get no response. Returns a function that closes the proxy.
  */
 export async function startApiProxy(
-  cluster: KubeCluster,
+  upstreamKubeconfig: string,
   path: string,
   admits: (call: IncomingMessage) => boolean,
 ): Promise<() => void> {
-  const { server: target, agent } = await upstreamOf(cluster)
+  const {
+    server: target,
+    agent,
+    authorization: upstreamAuthorization,
+  } = await upstreamOf(upstreamKubeconfig)
   const nowMs = Date.now()
   const ca = createCa({ subject: { CN: 'authority' }, nowMs })
   const own = issueCertificate(ca, { subject: { CN: 'proxy' }, hosts: [HOST], nowMs })
@@ -35,7 +38,12 @@ export async function startApiProxy(
     const { authorization, host: _, ...headers } = call.headers
     if (authorization !== `Bearer ${token}`) return void response.writeHead(401).end()
     if (!admits(call)) return
-    const sent = request(target, { path: call.url, method: call.method, headers, agent })
+    const sent = request(target, {
+      path: call.url,
+      method: call.method,
+      headers: { ...headers, authorization: upstreamAuthorization },
+      agent,
+    })
     sent.on('error', () => response.destroy())
     sent.on('response', (upstreamResponse) => {
       // Discard the response if the client was killed while the proxy was forwarding its request.
@@ -64,11 +72,14 @@ export async function startApiProxy(
   }
 }
 
-async function upstreamOf(cluster: KubeCluster): Promise<{ server: string; agent: Agent }> {
-  const text = await cluster.kubectl(['config', 'view', '--flatten', '--output', 'json'])
-  const { clusters, users } = JSON.parse(text) as Kubeconfig
-  const entry = { ...clusters[0].cluster, ...users[0].user }
-  const pem = (key: string): string => atob(entry[`${key}-data`]!)
-  const [ca, cert, key] = ['certificate-authority', 'client-certificate', 'client-key'].map(pem)
-  return { server: entry['server']!, agent: new Agent({ keepAlive: true, ca, cert, key }) }
+/** Reads a kubeconfig in JSON that has a token. */
+async function upstreamOf(
+  path: string,
+): Promise<{ server: string; agent: Agent; authorization: string }> {
+  const {
+    clusters: [{ cluster }],
+    users: [{ user }],
+  } = JSON.parse(await readFile(path, 'utf8')) as Kubeconfig
+  const agent = new Agent({ keepAlive: true, ca: atob(cluster['certificate-authority-data']!) })
+  return { server: cluster['server']!, agent, authorization: `Bearer ${user['token']}` }
 }

@@ -1,7 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { SAMSA_VERSION } from '@samsa/base'
+import { installationOf, manifestsText } from '@samsa/operator/install'
 import { inject } from 'vitest'
 import { installContainerRuntime } from '../../peers/docker/programs.ts'
 import { installKubernetesServers } from '../../peers/kubernetes/install.ts'
@@ -88,16 +90,47 @@ export class KubeCluster {
     await runSamsa(['operator', 'install', ...target, '--image', image, ...options])
   }
 
+  /**
+   * Installs the operator's service account and roles in a namespace, for an operator that runs outside the cluster.
+   * Returns the path of a kubeconfig with only their rights.
+   */
+  async installRoles(namespace: string): Promise<string> {
+    await this.#installKinds(namespace, /^ServiceAccount$|Role/)
+    return this.writeOperatorKubeconfig(namespace)
+  }
+
+  /** Writes a kubeconfig with a token of the operator's service account in `namespace`, and returns its path. */
+  async writeOperatorKubeconfig(namespace: string): Promise<string> {
+    const token = await this.kubectl([
+      'create',
+      'token',
+      'samsa-cluster-operator',
+      '-n',
+      namespace,
+      '--duration=3h',
+    ])
+    const view = await this.kubectl(['config', 'view', '--flatten', '--minify', '-o', 'json'])
+    const config = JSON.parse(view) as { users: { name: string }[] }
+    const users = config.users.map(({ name }) => ({ name, user: { token: token.trim() } }))
+    const path = `${this.kubeconfig}-${namespace}`
+    await writeFile(path, JSON.stringify({ ...config, users }), { mode: 0o600 })
+    return path
+  }
+
   /** Installs only the CRDs, for an operator that runs outside the cluster. */
   async installCrds(): Promise<void> {
-    const chosen = ['--selector', 'strimzi.io/crd-install=true']
-    const all = await runSamsa(['operator', 'install'])
-    await this.kubectl(['apply', '--server-side', '--force-conflicts', ...chosen, '-f', '-'], all)
+    await this.#installKinds('default', /^CustomResourceDefinition$/)
     await eventually('the CRDs are served', async () => {
       const kinds =
         'kafkas,kafkanodepools,kafkatopics,kafkausers,kafkabridges,kafkaconnects,kafkaconnectors,kafkamirrormaker2s,kafkarebalances,strimzipodsets,kafkaschemaregistries,kafkaconsoles,kafkabackups,kafkarestores'
       return this.kubectl(['get', kinds]).catch(() => undefined)
     })
+  }
+
+  async #installKinds(namespace: string, kinds: RegExp): Promise<void> {
+    const all = installationOf({ namespace, watch: undefined, image }).map(({ object }) => object)
+    const text = manifestsText(all.filter(({ kind }) => kinds.test(kind)))
+    await this.kubectl(['apply', '--server-side', '--force-conflicts', '-f', '-'], text)
   }
 
   /** Creates a Kubernetes namespace that enforces the "restricted" Pod Security Standard. */

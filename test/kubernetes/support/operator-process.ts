@@ -33,7 +33,11 @@ export class OperatorProcess {
     const operator = new OperatorProcess()
     const directory = await mkdtemp(join(tmpdir(), 'samsa-operator-'))
     const kubeconfig = join(directory, 'kubeconfig')
-    const closeProxy = await startApiProxy(cluster, kubeconfig, (call) => operator.#admits(call))
+    const closeProxy = await startApiProxy(
+      await cluster.installRoles(namespace),
+      kubeconfig,
+      (call) => operator.#admits(call),
+    )
     operator.#cleanUp = () => {
       closeProxy()
       return rm(directory, { recursive: true })
@@ -62,7 +66,7 @@ export class OperatorProcess {
   #admits({ method, url = '' }: IncomingMessage): boolean {
     if (this.#child!.killed) return false
     this.lastCallMs = performance.now()
-    const kind = method === 'GET' ? 'read' : 'write'
+    const kind = method === 'GET' || url.includes('dryRun=') ? 'read' : 'write'
     if (!this.fatalCalls.delete(`${kind} ${++this.calls[kind]}`)) return true
     this.deaths.push(`${method} ${url.split('?')[0]}`)
     this.lastCallMs = Infinity
