@@ -58,3 +58,9 @@ test('taking ClusterAction from a principal that the brokers may use is a warnin
 test('an ACL for an impossible topic name is a warning', () => {
   expect(warn('create', { resourceName: 'orders, payments' })).toContain('No topic can be named')
 })
+
+test('an ACL for a group has no effect unless a listener supplies groups', () => {
+  const change = { principal: 'Group:analysts' }
+  expect(warn('create', change, { hasLoginGroups: false })).toContain('matches no user')
+  expect(warn('create', change, { hasLoginGroups: true })).toBe('')
+})

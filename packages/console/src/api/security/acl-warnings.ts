@@ -1,5 +1,6 @@
 /** Predicts who loses or gains access through a change of ACLs, besides the principal that the change is meant for. */
 import type { Acl } from '@samsa/client'
+import { ACL_GROUP_PREFIX } from '@samsa/protocol'
 import type { AclAction } from './types.ts'
 
 export interface AclSituation {
@@ -9,6 +10,8 @@ export interface AclSituation {
   readonly superUsers: readonly string[]
   /** `allow.everyone.if.no.acl.found`; undefined if the broker does not report it. */
   readonly allowsWithoutAcl: boolean | undefined
+  /** Whether a listener supplies the groups of its users; undefined if the broker does not say. */
+  readonly hasLoginGroups?: boolean | undefined
 }
 
 export function isSameAcl(one: Acl, other: Acl): boolean {
@@ -33,6 +36,11 @@ export function listAclWarnings(
       warnings.push(
         `No topic can be named "${resourceName}", so this has no effect. Enter one name, or a prefix followed by *.`,
       )
+  const isForGroup = changed.some(({ principal }) => principal.startsWith(ACL_GROUP_PREFIX))
+  if (action === 'create' && isForGroup && situation.hasLoginGroups !== true)
+    warnings.push(
+      'The cluster does not report a listener that supplies groups. Without one, a Group: ACL matches no user, so it neither allows nor denies.',
+    )
   const uncovered = changed.filter((acl) => !others.some((other) => covers(other, acl)))
   if (allowsWithoutAcl !== false && uncovered.length > 0) {
     const resources = [...new Set(uncovered.map(describeResource))].join(' and ')

@@ -53,8 +53,9 @@ export const previewAcls: Operation<SecurityContract['acls.preview']> = {
   async run(change, context) {
     const acls = expandRules(change)
     const { admin } = context.kafka
-    const [existing, configs] = await Promise.all([
+    const [existing, hasLoginGroups, configs] = await Promise.all([
       admin.describeAcls(),
+      admin.hasLoginGroups(),
       orUnknown(context.service.doors.clock, readBrokerConfigs(admin)),
     ])
     const name = findOwnName(context)
@@ -64,6 +65,7 @@ export const previewAcls: Operation<SecurityContract['acls.preview']> = {
     const allows = (reported === undefined ? unset : reported)?.trim().toLowerCase()
     const warnings = listAclWarnings(change.action, acls, {
       existing,
+      hasLoginGroups,
       ownPrincipal: name && `User:${name}`,
       superUsers:
         configs
