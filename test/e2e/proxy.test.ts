@@ -8,8 +8,6 @@ import { HttpTransport, NodeClock, sendHttp } from '@samsa/base/node'
 import { startHttpServer } from '@samsa/connectors/sink-testing'
 import { createCa, issueCertificate } from '@samsa/security/issuing'
 import { PeerClient } from '@samsa/service/http'
-import { isNodeRecovering } from '../../packages/operator/src/node/node-recovery.ts'
-import { sendRestRequest } from '../../packages/operator/src/node/send-http.ts'
 import { listenOnLoopback, resolveToLoopback, startProxy } from './support/proxy.ts'
 
 const nowMs = Date.now()
@@ -182,7 +180,7 @@ test("a server that hangs behind an open tunnel is not the proxy's failure", asy
   expect(proxy.seen).toHaveLength(1)
 })
 
-test('loopback, names in NO_PROXY, peers and the pods of the operator are reached directly', async () => {
+test('loopback, names in NO_PROXY and peers are reached directly', async () => {
   const proxy = await behindProxy()
   const server = await startHttpServer()
   const url = server.url.replace('127.0.0.1', 'near.test')
@@ -191,9 +189,7 @@ test('loopback, names in NO_PROXY, peers and the pods of the operator are reache
   onTestFinished(() => peers.close())
   await sendHttp({ ...limits, url: server.url })
   await peers.send(address, { method: 'GET', path: '/', headers: {}, timeoutMs: 30_000 })
-  await sendRestRequest('GET', url, undefined)
-  await isNodeRecovering(address)
   setProxy(proxy.url, 'near.test')
   await sendHttp({ ...limits, url })
-  expect([proxy.seen, server.requests.length]).toEqual([[], 5])
+  expect([proxy.seen, server.requests.length]).toEqual([[], 3])
 })

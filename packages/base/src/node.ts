@@ -4,7 +4,13 @@ export { NodeCompute, type NodeComputeOptions } from './doors/node-compute.ts'
 export { errorOfReply, isComputeWorker, serveComputeTasks } from './doors/node-compute-worker.ts'
 export { NodeDisk } from './doors/node-disk.ts'
 export { createNodeDoors, type NodeDoors, type NodeDoorsOptions } from './doors/node-doors.ts'
-export { fetchHttp, fetchHttps, type HttpResponse, sendHttp } from './doors/node-https.ts'
+export {
+  fetchHttps,
+  type HttpResponse,
+  readText,
+  sendHttp,
+  sendHttp as fetchHttp,
+} from './doors/node-https.ts'
 export { HttpTransport, timedOut } from './doors/node-http-transport.ts'
 export { type Environment, findProxy, type HttpProxy, parseProxy } from './doors/node-proxy-rule.ts'
 export { NodeNet, type NodeNetOptions } from './doors/node-net.ts'

@@ -4,15 +4,8 @@ import type { AgentOptions, RequestOptions } from 'node:https'
 import type { LookupFunction } from 'node:net'
 import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import { parseIpBits, parseIpNetwork } from '../ip-network.ts'
-import { ProxyError } from './https.ts'
 import { NetError } from './net.ts'
-import {
-  adviseBypass,
-  describeStatus,
-  isForwarded,
-  proxyError,
-  routeThrough,
-} from './node-proxy-agent.ts'
+import { checkForwarded, forwardTo, nameProxy, routeThrough } from './node-proxy-agent.ts'
 import { type Environment, findProxy, hostOf, type HttpProxy } from './node-proxy-rule.ts'
 import { tlsClientOptions } from './node-tls-context.ts'
 import { applyServerRules } from './node-tls-peer.ts'
@@ -38,76 +31,66 @@ export interface TransportOptions {
 export interface HttpExchange {
   /** The caller writes the body, and ends it. */
   readonly outgoing: ClientRequest
-  /** Rejects with `ProxyError` if the proxy has failed, and with the signal's reason after an abort. */
+  /** Rejects with `ProxyError` if the proxy has failed. */
   readonly response: Promise<IncomingMessage>
+  /** Fails the request, or the reading of its response. At a time limit, the reason is `timedOut`. */
+  readonly abort: (reason: Error) => void
 }
 
 /** Opens all of Samsa's HTTP requests, directly or through a proxy. It follows no redirect. */
 export class HttpTransport {
   readonly #options: TransportOptions
   readonly #agents = new Map<string, Agent>()
-  readonly #waiting = new Set<AbortController>()
+  readonly #tunnels = new Set<AbortController>()
 
   constructor(options: TransportOptions = {}) {
     this.#options = options
   }
 
-  /** Returns the agent for a library that sends its own requests. Throws `ProxyError`. */
-  agentFor(target: URL): Agent {
-    return this.#agentOf(target, this.#proxyOf(target))
-  }
-
-  /** Starts a request. The signal also ends the reading of the response; abort it with `timedOut` at a time limit. */
   open(target: URL, { signal, ...options }: RequestOptions): HttpExchange {
-    const { allowsLinkLocal, tls } = this.#options
     signal?.throwIfAborted()
+    const { allowsLinkLocal, env, tls, proxy: chosen = findProxy(target, env) } = this.#options
     // No lookup runs for an IP address.
     if (!allowsLinkLocal && isLinkLocal(hostOf(target))) throw linkLocalError(target.hostname)
-    const proxy = this.#proxyOf(target)
+    const proxy = chosen === 'none' ? undefined : chosen
     const tunnel = new AbortController()
     const more = { agent: this.#agentOf(target, proxy), tunnelSignal: tunnel.signal }
     const outgoing = moduleOf(target).request(target, { ...options, ...more })
+    if (proxy) forwardTo(proxy, target, outgoing)
     const { promise: response, resolve, reject } = Promise.withResolvers<IncomingMessage>()
     let incoming: IncomingMessage | undefined
-    const fail = (error: Error): void => {
+    const abort = (error: Error): void => {
       reject(proxy ? nameProxy(error, proxy, target, outgoing) : error)
       tunnel.abort()
       ;(incoming ?? outgoing).destroy(error)
     }
-    const abort = (): void => fail(signal!.reason as Error)
-    signal?.addEventListener('abort', abort)
-    this.#waiting.add(tunnel)
+    const onSignal = (): void => abort(signal!.reason as Error)
+    signal?.addEventListener('abort', onSignal)
+    this.#tunnels.add(tunnel)
     // A server may respond early and close the connection. The failed write must not discard that response.
-    outgoing.on('error', (error) => incoming ?? fail(error))
+    outgoing.on('error', (error) => incoming ?? abort(error))
     outgoing.once('socket', (socket) => {
-      this.#waiting.delete(tunnel)
       if (tls && target.protocol === 'https:' && !outgoing.reusedSocket)
         applyServerRules(socket as TLSSocket, tls)
     })
     outgoing.on('close', () => {
-      this.#waiting.delete(tunnel)
-      signal?.removeEventListener('abort', abort)
+      this.#tunnels.delete(tunnel)
+      signal?.removeEventListener('abort', onSignal)
       // After a status of 101, Node.js closes the request with neither a response nor an error.
-      if (incoming === undefined) fail(new NetError('NET_IO', 'closed without a response'))
+      if (incoming === undefined) abort(new NetError('NET_IO', 'closed without a response'))
     })
     outgoing.on('response', (message) => {
-      if (!proxy || !isForwarded(proxy, target) || !isFromProxy(message, outgoing))
-        return resolve((incoming = message))
-      const problem = `responded to a request for ${target.host} with ${describeStatus(message.statusCode)}`
-      fail(proxyError(proxy, hostOf(target), problem))
+      const error = proxy && checkForwarded(proxy, target, outgoing, message)
+      if (error) abort(error)
+      else resolve((incoming = message))
     })
-    return { outgoing, response }
+    return { outgoing, response, abort }
   }
 
   /** Closes all connections, which fails the requests in flight. */
   close(): void {
-    for (const tunnel of this.#waiting) tunnel.abort()
+    for (const tunnel of this.#tunnels) tunnel.abort()
     for (const agent of this.#agents.values()) agent.destroy()
-  }
-
-  #proxyOf(target: URL): HttpProxy | undefined {
-    const { env, proxy = findProxy(target, env) } = this.#options
-    return proxy === 'none' ? undefined : proxy
   }
 
   #agentOf(target: URL, proxy: HttpProxy | undefined): Agent {
@@ -137,31 +120,6 @@ const moduleOf = ({ protocol }: URL) =>
   protocol === 'https:'
     ? process.getBuiltinModule('node:https')
     : process.getBuiltinModule('node:http')
-
-/** A time limit that ends before the tunnel is open is the proxy's failure. Later failures keep their code. */
-function nameProxy(error: Error, proxy: HttpProxy, target: URL, { socket }: ClientRequest): Error {
-  const { code, message } = error as NodeJS.ErrnoException
-  if (error instanceof ProxyError || !/^(NET_|E[A-Z]+$)|CERT|SIGNATURE/.test(String(code)))
-    return error
-  const host = hostOf(target)
-  if (!socket) return proxyError(proxy, host, `did not connect to ${target.host}: ${message}`)
-  const route = `(through the proxy ${proxy.url.host})${adviseBypass(proxy, host)}`
-  return Object.assign(new Error(`${message.trim()} ${route}`, { cause: error }), { code })
-}
-
-/**
- * Without a tunnel, the proxy's errors arrive like the server's responses. They are pages for people, whereas an API
- * responds with JSON or XML. A proxy marks what it relays with Via, but Squid also marks its own pages.
- */
-function isFromProxy(
-  { statusCode = 0, headers }: IncomingMessage,
-  { method }: ClientRequest,
-): boolean {
-  const isSigned = 'x-squid-error' in headers || String(headers['server']).startsWith('tinyproxy')
-  if (statusCode === 407 || isSigned) return true
-  const isPage = method !== 'HEAD' && !/json|xml/.test(headers['content-type'] ?? '')
-  return (statusCode === 403 || statusCode >= 500) && isPage && headers.via === undefined
-}
 
 /** Whether an IP address is link-local. Cloud providers serve instance credentials at such addresses. */
 export function isLinkLocal(address: string): boolean {

@@ -5,15 +5,7 @@ import { HttpTransport, timedOut } from './node-http-transport.ts'
 
 /** The production implementation of `FetchHttps`, which sends one HTTPS request. */
 export function fetchHttps(request: HttpsRequest): Promise<HttpsResponse> {
-  return fetchHttp({ ...request, tls: { ...request.tls, checksHostName: true } })
-}
-
-/** Sends one request with the limits of `FetchHttps`. The URL must be `https:` with TLS settings, else `http:`. */
-export async function fetchHttp(
-  request: Omit<HttpsRequest, 'tls'> & { readonly tls: HttpsRequest['tls'] | undefined },
-): Promise<HttpsResponse> {
-  const { status, text } = await sendHttp(request)
-  return { status, text }
+  return sendHttp({ ...request, tls: { ...request.tls, checksHostName: true } })
 }
 
 export interface HttpRequest extends Omit<HttpsRequest, 'tls' | 'body'> {
@@ -34,44 +26,37 @@ export interface HttpResponse extends HttpsResponse {
 
 /** Sends one request. Does not follow redirects or connect to link-local addresses. */
 export async function sendHttp(request: HttpRequest): Promise<HttpResponse> {
-  const { body, headers, proxy, timeMsMax, tls } = request
+  const { body, headers, proxy, signal, timeMsMax, tls } = request
   const { method = body === undefined ? 'GET' : 'POST' } = request
   const url = new URL(request.url)
   if (tls && url.protocol !== 'https:') throw new NetError('NET_TLS', 'TLS needs an https:// URL')
   const transport = request.transport ?? new HttpTransport({ proxy, tls })
-  const ending = new AbortController()
-  const abort = (): void => ending.abort()
-  request.signal?.throwIfAborted()
-  request.signal?.addEventListener('abort', abort)
-  const timer = setTimeout(() => ending.abort(timedOut(timeMsMax)), timeMsMax)
+  const { outgoing, response, abort } = transport.open(url, { method, headers, signal })
+  const timer = setTimeout(() => abort(timedOut(timeMsMax)), timeMsMax)
   try {
-    const { outgoing, response } = transport.open(url, { method, headers, signal: ending.signal })
     outgoing.end(body)
     const incoming = await response
-    const text = await readText(incoming, request)
-    ending.signal.throwIfAborted()
+    const text = await readText(incoming, request.responseBytesMax, request.truncatesResponse)
     if (request.transport === undefined || !outgoing.writableFinished) outgoing.destroy()
     return { status: incoming.statusCode ?? 0, headers: incoming.headers, text }
-  } catch (error) {
-    ending.abort(error)
-    throw error
   } finally {
     clearTimeout(timer)
-    request.signal?.removeEventListener('abort', abort)
   }
 }
 
-async function readText(
-  response: AsyncIterable<Buffer>,
-  { responseBytesMax: bytesMax, truncatesResponse }: HttpRequest,
+/** Reads the body of a response. If that is too large, the connection is closed. */
+export async function readText(
+  body: AsyncIterable<Buffer>,
+  bytesMax: number,
+  truncates = false,
 ): Promise<string> {
   const chunks: Buffer[] = []
   let sizeBytes = 0
-  for await (const chunk of response) {
+  for await (const chunk of body) {
     chunks.push(chunk)
     sizeBytes += chunk.length
     if (sizeBytes <= bytesMax) continue
-    if (truncatesResponse === true) break
+    if (truncates) break
     throw new NetError('NET_IO', `the response is larger than ${bytesMax} bytes`)
   }
   return Buffer.concat(chunks).toString('utf8', 0, bytesMax)

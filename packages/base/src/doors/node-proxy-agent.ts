@@ -21,20 +21,20 @@ const SOCKS_TEXT_BYTES_MAX = 255
 const isSocks = ({ url }: HttpProxy): boolean => url.protocol.startsWith('socks')
 
 /** Whether the proxy gets the request itself. Most proxies refuse a tunnel to a port of plain HTTP. */
-export const isForwarded = (proxy: HttpProxy, { protocol }: URL): boolean =>
+const isForwarded = (proxy: HttpProxy, { protocol }: URL): boolean =>
   protocol === 'http:' && !isSocks(proxy)
 
 /** NO_PROXY does not apply to a proxy that a config file names. */
-export const adviseBypass = ({ setting }: HttpProxy, host: string): string =>
+const adviseBypass = ({ setting }: HttpProxy, host: string): string =>
   /_proxy$/i.test(setting) ? `. To connect directly, add ${host} to NO_PROXY` : ''
 
-export function proxyError(proxy: HttpProxy, host: string, problem: string): ProxyError {
+function proxyError(proxy: HttpProxy, host: string, problem: string): ProxyError {
   const message = `the proxy ${proxy.url.host} (${proxy.setting}) ${problem}`
   return new ProxyError('PROXY_FAILED', message + adviseBypass(proxy, host))
 }
 
 /** Tinyproxy rejects a wrong password with 401 instead of 407. */
-export function describeStatus(status: number | undefined): string {
+function describeStatus(status: number | undefined): string {
   const isLogin = status === 401 || status === 407
   return `HTTP ${status}${isLogin ? ', it requires a valid user name and password' : ''}`
 }
@@ -78,15 +78,41 @@ export function routeThrough(
       )
     return undefined
   }
+}
+
+/** Addresses a request without a tunnel to the proxy. Node.js writes the headers only with the body. */
+export function forwardTo(proxy: HttpProxy, target: URL, outgoing: ClientRequest): void {
   if (!isForwarded(proxy, target)) return
-  // Node.js calls this undocumented method of an agent before it writes a request's headers.
-  const hooks = agent as Agent & { addRequest(sent: ClientRequest, options: RequestOptions): void }
-  const addRequest = hooks.addRequest.bind(agent)
-  hooks.addRequest = (sent, options) => {
-    sent.path = `http://${String(sent.getHeader('host'))}${sent.path}`
-    sent.setHeaders(new Map(Object.entries(loginHeaderOf(proxy.url))))
-    addRequest(sent, options)
-  }
+  outgoing.path = target.origin + outgoing.path
+  outgoing.setHeaders(new Map(Object.entries(loginHeaderOf(proxy.url))))
+}
+
+/**
+ * Without a tunnel, the proxy's errors arrive like the server's responses. They are pages for people, whereas an API
+ * responds with JSON or XML. A proxy marks what it relays with Via, but Squid also marks its own pages.
+ */
+export function checkForwarded(
+  proxy: HttpProxy,
+  target: URL,
+  { method }: ClientRequest,
+  { statusCode: status = 0, headers }: IncomingMessage,
+): ProxyError | undefined {
+  const isSigned = 'x-squid-error' in headers || String(headers['server']).startsWith('tinyproxy')
+  const isPage = method !== 'HEAD' && !/json|xml/.test(headers['content-type'] ?? '')
+  const isOwnPage = (status === 403 || status >= 500) && isPage && headers.via === undefined
+  if (!isForwarded(proxy, target) || !(status === 407 || isSigned || isOwnPage)) return undefined
+  const problem = `responded to a request for ${target.host} with ${describeStatus(status)}`
+  return proxyError(proxy, hostOf(target), problem)
+}
+
+/** A time limit that ends before the tunnel is open is the proxy's failure. Later failures keep their code. */
+export function nameProxy(error: Error, proxy: HttpProxy, target: URL, sent: ClientRequest): Error {
+  const { code, message } = error as NodeJS.ErrnoException
+  if (!/^(NET_|E[A-Z]+$)|CERT|SIGNATURE/.test(String(code))) return error
+  const host = hostOf(target)
+  if (!sent.socket) return proxyError(proxy, host, `did not connect to ${target.host}: ${message}`)
+  const route = `(through the proxy ${proxy.url.host})${adviseBypass(proxy, host)}`
+  return Object.assign(new Error(`${message.trim()} ${route}`, { cause: error }), { code })
 }
 
 function dial(proxy: URL, tls: ConnectionOptions | undefined): [Socket, event: string] {

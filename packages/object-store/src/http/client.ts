@@ -1,7 +1,7 @@
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import tls from 'node:tls'
 import { ProxyError } from '@samsa/base'
-import { type Environment, HttpTransport, timedOut } from '@samsa/base/node'
+import { type Environment, HttpTransport, readText, timedOut } from '@samsa/base/node'
 import { cancelledError, ObjectStoreError, type ReadRange } from '../object-store.ts'
 import { errorOfNetwork, type FailedRequest } from './errors.ts'
 import { readRange } from './read-range.ts'
@@ -110,7 +110,6 @@ export class HttpClient {
       const reading = readResponse(incoming, request, subject)
       incoming.on('data', () => watchdog.recordProgress(0))
       const response = await reading
-      ending.signal.throwIfAborted()
       if (!exchange.outgoing.writableFinished) exchange.outgoing.destroy()
       return response
     } catch (error) {
@@ -234,14 +233,7 @@ async function readResponse(
   const head = { subject, status, headers }
   if (range !== undefined && (status === 200 || status === 206))
     return { ...head, text: '', bytes: await readRange(incoming, range, subject) }
-  const pieces = []
-  let sizeBytes = 0
-  for await (const piece of incoming as AsyncIterable<Buffer>) {
-    if ((sizeBytes += piece.length) > TEXT_BYTES_MAX)
-      throw new Error(`the response is larger than ${TEXT_BYTES_MAX} bytes`)
-    pieces.push(piece)
-  }
-  let text = Buffer.concat(pieces).toString()
+  let text = await readText(incoming, TEXT_BYTES_MAX)
   for (const secret of status < 300 ? [] : secrets)
     if (secret !== undefined && secret.length >= SECRET_LENGTH_MIN)
       text = text.replaceAll(secret, '[hidden]').replaceAll(encodeStrictly(secret), '[hidden]')

@@ -6,19 +6,15 @@ const REQUEST_MS_MAX = 45_000
 const RESPONSE_BYTES_MAX = 8 * 1024 * 1024
 
 /** Calls the REST API of Kafka Connect or of the balancer. They are the operator's own pods, so no proxy is used. */
-export const sendRestRequest: SendHttp = async (method, url, body, options = {}) => {
+export const sendRestRequest: SendHttp = (method, url, body, options = {}) => {
   const { headers, trusted, responseBytesMax = RESPONSE_BYTES_MAX } = options
-  const response = await sendHttp({
+  return sendHttp({
     method,
     url,
     body,
     headers: { ...headers, ...(body !== undefined && { 'content-type': 'application/json' }) },
     transport: new HttpTransport({ proxy: 'none', agentOptions: () => ({ ca: trusted }) }),
     timeMsMax: REQUEST_MS_MAX,
-    // One byte more than the limit shows that a response is too large.
-    responseBytesMax: responseBytesMax + 1,
-    truncatesResponse: true,
+    responseBytesMax,
   })
-  if (Buffer.byteLength(response.text) <= responseBytesMax) return response
-  throw new Error(`the response exceeds ${responseBytesMax} bytes`)
 }

@@ -1,15 +1,20 @@
+import dns from 'node:dns'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { createServer as createHttpServer } from 'node:http'
+import { syncBuiltinESMExports } from 'node:module'
+import { type AddressInfo, connect, createServer, type LookupFunction, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { createServer as createTlsServer } from 'node:tls'
 import { issueCertificate } from '@samsa/security/issuing'
 import { until } from '@samsa/testkit/by-hand'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { podKind } from '../../src/kube/kinds.ts'
 import { chooseProxy } from '../../src/node/choose-proxy.ts'
 import { KubeconfigEntry } from '../../src/node/kubeconfig.ts'
+import { isNodeRecovering } from '../../src/node/node-recovery.ts'
 import { openKubeApi } from '../../src/node/open-kube-api.ts'
+import { sendRestRequest } from '../../src/node/send-http.ts'
 import { httpsServer, kubeconfigText, temporaryDirectory } from './https-server.ts'
 
 const ESTABLISHED = 'HTTP/1.1 200 OK\r\n\r\n'
@@ -111,6 +116,28 @@ test.for(['http', 'socks5'])('close aborts a request whose %s proxy hangs', asyn
   await until(() => received.length === 1, 'the handshake')
   close()
   await expect(got).rejects.toThrow('closed')
+})
+
+test("requests to the operator's own pods ignore HTTP_PROXY", async () => {
+  const paths: unknown[] = []
+  const server = createHttpServer(({ url }, response) => response.end(String(paths.push(url))))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = server.address() as AddressInfo
+  const real = dns.lookup as LookupFunction
+  const lookup: LookupFunction = (_, options, done) => real('127.0.0.1', options, done)
+  const spy = vi.spyOn(dns, 'lookup').mockImplementation(lookup as typeof dns.lookup)
+  syncBuiltinESMExports()
+  onTestFinished(() => {
+    server.close()
+    vi.unstubAllEnvs()
+    spy.mockRestore()
+    syncBuiltinESMExports()
+  })
+  // The server is also the proxy, which would get whole URLs instead of paths.
+  vi.stubEnv('http_proxy', `127.0.0.1:${port}`).stubEnv('no_proxy', 'other.test')
+  await sendRestRequest('GET', `http://pod.test:${port}/connectors`, undefined)
+  await isNodeRecovering({ host: 'pod.test', port })
+  expect(paths).toEqual(['/connectors', '/readyz'])
 })
 
 test.for([

@@ -18,5 +18,5 @@ test('a response may reach the size limit, but not exceed it', async () => {
     sendRestRequest('GET', url.href, undefined, { trusted, responseBytesMax })
   expect((await get(6)).text).toBe('ééé')
   for (const limit of [2, 5])
-    await expect(get(limit)).rejects.toThrow(`the response exceeds ${limit} bytes`)
+    await expect(get(limit)).rejects.toThrow(`the response is larger than ${limit} bytes`)
 })

@@ -1,6 +1,5 @@
 import { X509Certificate } from 'node:crypto'
 import { lookup } from 'node:dns/promises'
-import { once } from 'node:events'
 import type { IncomingHttpHeaders } from 'node:http'
 import { connect, type Socket } from 'node:net'
 import {
@@ -11,7 +10,7 @@ import {
   type TLSSocket,
 } from 'node:tls'
 import { type Address, addressText, type Clock, waitAtMost } from '@samsa/base'
-import { HttpTransport, timedOut } from '@samsa/base/node'
+import { HttpTransport, readText, timedOut } from '@samsa/base/node'
 import type { HttpTls } from './options.ts'
 
 const CONNECT_MS_MAX = 2000
@@ -107,21 +106,12 @@ export class PeerClient {
     try {
       // The scheme is the same with TLS, which `#connect` adds.
       const url = new URL(`http://${addressText(to)}`)
-      const { outgoing, response } = this.#transport.open(url, {
-        method,
-        path,
-        headers,
-        signal: ending.signal,
-      })
+      const request = { method, path, headers, signal: ending.signal }
+      const { outgoing, response } = this.#transport.open(url, request)
       if (confirmsDelivery) outgoing.flushHeaders()
       else outgoing.end(options.body)
       const incoming = await response
-      let body = ''
-      incoming.setEncoding('utf8').on('data', (text: string) => {
-        body += text
-        if (body.length > RESPONSE_BYTES_MAX) ending.abort(new Error('the response is too large'))
-      })
-      await once(incoming, 'end')
+      const body = await readText(incoming, RESPONSE_BYTES_MAX)
       const confirm = (isDelivered: boolean): void =>
         void (isDelivered ? outgoing.end() : outgoing.destroy())
       return { status: incoming.statusCode!, headers: incoming.headers, body, confirm }
