@@ -305,7 +305,8 @@ describe('a client', () => {
       propertiesWith({ 'sasl.oauthbearer.token.endpoint.url': url, ...more }),
       environment,
     )
-    return async () => Buffer.from((await login.begin().respond(new Uint8Array()))!).toString()
+    return async () =>
+      Buffer.from((await login.begin('broker').respond(new Uint8Array()))!).toString()
   }
 
   test('requests a token with its credentials, and again after a fraction of its lifetime', async () => {
@@ -349,6 +350,13 @@ describe('a client', () => {
     expect(await next()).toContain(token)
     files.set('/token', 'a private note')
     await expect(next()).rejects.toThrow(/^the OAuth token is not a JWT$/)
+  })
+
+  test("a refusal names the login provider and its error, but not the error's description", async () => {
+    respondWith(401, { error: 'invalid_client', error_description: 'the secret is wrong' })
+    await expect(client()()).rejects.toThrow(
+      /^the login provider at https:\S+ returned HTTP status 401 \(invalid_client\)$/,
+    )
   })
 
   test('follows no redirects, and limits the size and time of a response', async () => {
