@@ -1,4 +1,4 @@
-import { type Address, addressText, BrokerError } from '@samsa/base'
+import { type Address, addressText, BrokerError, escapeUnprintable } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import type { Admin, ClusterOptions, ProducerOptions } from '@samsa/client'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/client/node'
@@ -90,6 +90,12 @@ export async function connect(
       const reason = isTls ? `${(cause.cause as Error).message}.` : cause.message
       throw new CommandError(`${reason} ${remedy(isTls ? 'ssl.*' : 'sasl.*')}`, { cause })
     }
+    const login = findLoginError(cause)
+    if (login !== undefined)
+      throw new CommandError(
+        `cannot log in: ${escapeUnprintable(login.message).replace(/\.$/, '')}.`,
+        { cause },
+      )
     if (!isHangUp(cause)) throw unreachableError(given, flags, where, cause)
     const kind = security?.tls === undefined ? 'with' : 'without'
     throw new CommandError(
@@ -105,6 +111,12 @@ export async function connect(
     `${where} requires authentication with ${protocol} (${mechanisms.join(', ')}). ` +
       `${remedy('security.protocol, sasl.mechanism and sasl.jaas.config')}`,
   )
+}
+
+/** A login provider that is down ends the connection too, but that is not the broker's failure. */
+function findLoginError(error: unknown): BrokerError | undefined {
+  if (!(error instanceof BrokerError)) return undefined
+  return error.code === 'SASL_LOGIN_FAILED' ? error : findLoginError(error.cause)
 }
 
 function isHangUp(error: unknown): boolean {

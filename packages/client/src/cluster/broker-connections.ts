@@ -1,4 +1,5 @@
 import { type Address, addressText, backoffMs, type Timer } from '@samsa/base'
+import { SaslLoginError } from '@samsa/security'
 import { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
 import type { ClusterSettings } from './options.ts'
@@ -138,7 +139,11 @@ export class BrokerConnections {
     const late = new Promise<never>((_, reject) => {
       timer = clock.setTimer(connectMsMax, () => {
         const what = `${addressText(connection.address)}: connection timed out after ${connectMsMax} ms.`
-        reject(new ClientError('CLIENT_TIMED_OUT', what))
+        reject(
+          connection.isAwaitingToken
+            ? tokenTimedOut(connectMsMax)
+            : new ClientError('CLIENT_TIMED_OUT', what),
+        )
         connection.close()
       })
     })
@@ -148,6 +153,13 @@ export class BrokerConnections {
       timer?.cancel()
     }
   }
+}
+
+function tokenTimedOut(limitMs: number): ClientError {
+  const problem = `the login provider sent no token within ${limitMs} ms. Check that it is reachable, either through the proxy in HTTPS_PROXY or as a host in NO_PROXY`
+  return new ClientError('CLIENT_TIMED_OUT', `${problem}.`, 0, {
+    cause: new SaslLoginError(problem, true),
+  })
 }
 
 function closed(): ClientError {

@@ -170,6 +170,14 @@ export class ClientConnection {
     return this.#closed === undefined
   }
 
+  /** Whether the login waits for a token, and not for the broker. */
+  get isAwaitingToken(): boolean {
+    const usesToken = /^(OAUTHBEARER|AWS_MSK_IAM)$/.test(
+      this.#options.security?.login?.mechanism ?? '',
+    )
+    return usesToken && this.#held !== undefined && this.#inFlight.length === 0
+  }
+
   get inFlight(): number {
     return this.#inFlight.length + (this.#held?.length ?? 0)
   }

@@ -24,15 +24,21 @@ export interface LoginChannel {
 export async function logIn(login: SaslLogin, channel: LoginChannel): Promise<number> {
   const { mechanism } = login
   const client = login.begin(channel.host)
-  const failure = (reason: string, errorCode: number, isRetriable = false): ClientError =>
+  const failure = (
+    reason: string,
+    errorCode: number,
+    isRetriable = false,
+    cause?: Error,
+  ): ClientError =>
     new ClientError(
       isRetriable ? 'CLIENT_DISCONNECTED' : 'CLIENT_AUTHENTICATION_FAILED',
       `${channel.name}: ${mechanism} authentication failed: ${escapeUnprintable(reason).replace(/\.$/, '')}.`,
       errorCode,
+      cause && { cause },
     )
   const respond = (challenge: Uint8Array): Promise<Uint8Array | undefined> =>
-    client.respond(challenge).catch(({ isRetriable, message }: SaslLoginError) => {
-      throw failure(message, ErrorCode.NONE, isRetriable)
+    client.respond(challenge).catch((error: SaslLoginError) => {
+      throw failure(error.message, ErrorCode.NONE, error.isRetriable, error)
     })
 
   const { errorCode, mechanisms } = await channel.send(
