@@ -80,7 +80,8 @@ function writeOutputs(results: readonly BuiltScripts[]): void {
 
 function withLoadedScripts(script: string): readonly string[] {
   // Any node's config can enable tiered storage, and `samsa dev` can start from a backup.
-  if (script === 'node') return [script, 'remote', 'remote-worker', ...credentialScripts, 'tier']
+  if (script === 'node')
+    return [script, 'remote', 'remote-worker', 'tier', 'aws-identity', ...credentialScripts]
   return [script, ...(services[script]?.loads ?? [])]
 }
 

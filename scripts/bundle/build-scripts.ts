@@ -25,6 +25,7 @@ export const scriptNames: readonly string[] = [
   'fault-test',
   'remote',
   'remote-worker',
+  'aws-identity',
   ...credentialScripts,
   LAUNCHER,
 ]
@@ -40,6 +41,7 @@ const specialEntries: Readonly<Record<string, string>> = {
   'fault-test': 'packages/samsa/src/fault-test/index.ts',
   remote: 'packages/remote/src/node/index.ts',
   'remote-worker': 'packages/remote/src/node/remote-worker.ts',
+  'aws-identity': 'packages/object-store/src/s3/aws-identity.ts',
   ...Object.fromEntries(
     credentialScripts.map((name) => [name, `packages/object-store/src/libraries/${name}.ts`]),
   ),
@@ -254,6 +256,11 @@ const siblingScriptsPlugin: Plugin = {
     // Only a node with tiered storage, and the commands that read a bucket, load this script.
     build.onResolve({ filter: /^@samsa\/remote\/node$/ }, () => ({
       path: './remote.cjs',
+      external: true,
+    }))
+    // Only a client that logs in to Amazon MSK loads this script.
+    build.onResolve({ filter: /^@samsa\/object-store\/aws-identity$/ }, () => ({
+      path: './aws-identity.cjs',
       external: true,
     }))
     // Only a local cluster that starts from a backup loads the code that restores it.

@@ -38,12 +38,16 @@ export function buildNotices(
     .flatMap(({ inputs }) => Object.keys(inputs))
     .flatMap((path) => /^[^:]*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? [])
   const directories = [...new Set([...bundled, ...copiedPackages])]
-  // npm may install one version in several directories.
-  const notices = new Set(directories.map((directory) => formatNotice(resolve(root, directory))))
-  return `${[INTRODUCTION, ...[...notices].toSorted()].join(`\n\n${RULE}\n`)}\n`
+  const packages = directories.map((directory) => readNotice(resolve(root, directory)))
+  // The dozens of packages of one vendor share a text, and npm may install one version in several directories.
+  const notices = [...Map.groupBy(packages, ({ text }) => text)].map(([text, sharing]) => {
+    const headings = new Set(sharing.map(({ heading }) => heading))
+    return [...[...headings].toSorted(), text].join('\n\n')
+  })
+  return `${[INTRODUCTION, ...notices.toSorted()].join(`\n\n${RULE}\n`)}\n`
 }
 
-function formatNotice(directory: string): string {
+function readNotice(directory: string): { readonly heading: string; readonly text: string } {
   const read = (file: string): string => readFileSync(join(directory, file), 'utf8')
   const { name, version, license, author } = JSON.parse(read('package.json')) as Manifest
   if (typeof license !== 'string' || !permissiveLicences.includes(license)) {
@@ -63,5 +67,5 @@ function formatNotice(directory: string): string {
     `The package has no licence file. For the terms, see https://spdx.org/licenses/${license}.html`,
   ].join('\n')
   const heading = `${name} ${version}\nLicence: ${license}`
-  return [heading, ...(texts.length > 0 ? texts : [reference])].join('\n\n')
+  return { heading, text: texts.join('\n\n') || reference }
 }

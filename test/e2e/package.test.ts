@@ -24,6 +24,7 @@ import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { SAMSA_VERSION } from '@samsa/base'
+import { startHttpServer } from '@samsa/connectors/sink-testing'
 import { build } from 'esbuild'
 import { startKafka } from 'samsa/testing'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
@@ -72,7 +73,7 @@ test('the package is small and has no required dependencies or install scripts',
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(34.25 * MIB)
+  expect(bytes).toBeLessThan(37 * MIB)
 })
 
 test('a starting broker loads little code', async () => {
@@ -99,6 +100,7 @@ test('a starting broker loads little code', async () => {
   await run(directory, [...samsa, 'broker', 'start', '-c', 'node.properties', '--format'])
   const loaded = [...new Set(readFileSync(list, 'utf8').trim().split('\n'))]
   expect(loaded.map((path) => basename(path))).toContain('node.cjs')
+  expect(loaded.filter((path) => /^(aws|google|azure)-/.test(basename(path)))).toEqual([])
   const bytes = loaded.reduce((sum, path) => sum + statSync(path).size, 0)
   expect(bytes, loaded.join('\n')).toBeLessThan(5.25 * MIB)
 })
@@ -120,6 +122,10 @@ const marksByScript = {
   remote: [],
   tier: [],
   'remote-worker': [],
+  'aws-identity': [],
+  'aws-worker': ['AssumeRoleWithWebIdentity'],
+  'google-worker': ['x-goog-api-client'],
+  'azure-worker': ['x-client-SKU'],
   connectors: ['pg_replication_slots'],
   schemas: [],
   'fault-test': ['skipped to the end of the log'],
@@ -284,6 +290,46 @@ test(
     await runSmokeTest(inNewDirectory(), [installed('samsa.mjs')])
     const tiered = [installed('samsa.mjs'), 'dev', '--port', '0', '--tier', 'tier']
     await expect(run(inNewDirectory(), tiered)).rejects.toThrow('remote.cjs')
+  },
+)
+
+test(
+  "each vendor's library runs from its own script, and static keys need none of them",
+  { tags: 'slow' },
+  async () => {
+    // This server is the bucket and every metadata service, and denies everything.
+    const { url, requests } = await startHttpServer(() => ({ status: 400, body: '{}' }))
+    const list = (scheme: string, variables: readonly string[]): Promise<string> => {
+      const isolated = [
+        '-i',
+        'AWS_REGION=r',
+        ...variables,
+        process.execPath,
+        installed('samsa.mjs'),
+      ]
+      const command = ['env', ...isolated, 'backup', 'list', `${scheme}://b/?endpoint=${url}`]
+      return run(shell, command).then(({ stdout }) => stdout, String)
+    }
+    expect(await list('s3', [`AWS_EC2_METADATA_SERVICE_ENDPOINT=${url}`])).toContain(
+      "EC2's instance role",
+    )
+    expect(await list('gs', [`GCE_METADATA_HOST=${url}`])).toContain('/computeMetadata/v1/')
+    expect(await list('az', [`AZURE_POD_IDENTITY_AUTHORITY_HOST=${url}`])).toContain(
+      '/metadata/identity/',
+    )
+    for (const script of ['aws', 'google', 'azure'].map((name) =>
+      installed(`${name}-worker.cjs`),
+    )) {
+      renameSync(script, `${script}.hidden`)
+      onTestFinished(() => renameSync(`${script}.hidden`, script))
+    }
+    await runSmokeTest(inNewDirectory(), [installed('samsa.mjs')])
+    await list('s3', [
+      'AWS_EC2_METADATA_DISABLED=true',
+      'AWS_ACCESS_KEY_ID=own',
+      'AWS_SECRET_ACCESS_KEY=s',
+    ])
+    expect(requests.at(-1)!.headers.authorization).toContain('Credential=own/')
   },
 )
 

@@ -92,6 +92,7 @@ beforeEach(() => {
     'packages/object-store/src/libraries/aws-worker.ts': '',
     'packages/object-store/src/libraries/azure-worker.ts': '',
     'packages/object-store/src/libraries/google-worker.ts': '',
+    'packages/object-store/src/s3/aws-identity.ts': '',
     'packages/serde/package.json': '{"type": "module"}',
     'packages/serde/src/text.ts': '',
     'pnpm-lock.yaml': '',

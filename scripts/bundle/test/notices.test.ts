@@ -51,6 +51,20 @@ test('each version of a bundled or copied package is listed once, with its licen
   ])
 })
 
+test('packages with the same licence text share one copy of it', () => {
+  const filesOf = (name: string) =>
+    packageFiles(
+      `node_modules/${name}`,
+      { name, version: '1.0.0', license: 'MIT' },
+      { LICENSE: 'Terms' },
+    )
+  expect(
+    noticesOf({ ...filesOf('b'), ...filesOf('a') })
+      .split(/\n+=+\n/)
+      .slice(1),
+  ).toEqual(['a 1.0.0\nLicence: MIT\n\nb 1.0.0\nLicence: MIT\n\nTerms\n'])
+})
+
 test.for([
   ['GPL-3.0-only', '"GPL-3.0-only"'],
   ['MIT AND GPL-3.0-only', '"MIT AND GPL-3.0-only"'],

@@ -14,6 +14,12 @@ import type { LibraryCalls, LibraryReply, LibraryRequest, Vendor } from './messa
 /** Longer than the retries that Azure's library makes while a new identity is not yet known. */
 const CALL_MS_MAX = 90_000
 
+const WORKER_SOURCES: Readonly<Record<Vendor, URL>> = {
+  aws: new URL('./aws-worker.ts', import.meta.url),
+  google: new URL('./google-worker.ts', import.meta.url),
+  azure: new URL('./azure-worker.ts', import.meta.url),
+}
+
 export type LibraryCall<Name extends Vendor> = (
   input: LibraryCalls[Name]['input'],
 ) => Promise<Session<LibraryCalls[Name]['value']>>
@@ -43,7 +49,7 @@ async function runThread<Name extends Vendor>(
   vendor: Name,
   { env, input }: LibraryRequest<Name>,
 ): Promise<LibraryReply<Name>> {
-  const source = new URL(`./${vendor}-worker.ts`, import.meta.url)
+  const source = WORKER_SOURCES[vendor]
   const entry = existsSync(source) ? source : new URL(`./${vendor}-worker.cjs`, import.meta.url)
   const workerData = { env: { ...env }, input }
   // The libraries' warnings are dropped, because they are not JSON and may repeat a secret.
