@@ -39,7 +39,7 @@ test("a web identity's session token is signed in every request of an upload", a
   await upload.addPart(Uint8Array.of(1))
   await upload.complete()
   expect(sts.requests).toMatchObject([
-    { body: expect.stringMatching(/RoleArn=role.*WebIdentityToken=jwt$/) },
+    { body: expect.stringMatching(/RoleArn=role.*WebIdentityToken=jwt(&|$)/) },
   ])
   const headers = {
     'x-amz-security-token': 'session',

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { rootCertificates } from 'node:tls'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { type Received, type Reply, startHttpServer } from '@samsa/connectors/sink-testing'
 import { NodeClock, NodeRandom } from '@samsa/base/node'
@@ -310,6 +311,18 @@ describe('Azure', () => {
       'workload identity',
       () => ({ AZURE_FEDERATED_TOKEN_FILE: write('aks', 'jwt') }),
       /client_assertion=jwt(&|$)/,
+    ],
+    [
+      'a certificate',
+      () => {
+        const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
+        const key = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
+        // Only Entra ID would notice that the certificate is not the key's.
+        return {
+          AZURE_CLIENT_CERTIFICATE_PATH: write('azure.pem', `${rootCertificates[0]}\n${key}`),
+        }
+      },
+      /client_assertion=ey/,
     ],
     [
       "a machine's identity",
