@@ -42,7 +42,6 @@ describe.each(['2.1.1', '2.7.2', '3.9.1'])(
     afterAll(() => {
       admin.close()
       broker[Symbol.dispose]()
-      expect(broker.unknown).toEqual([])
     })
 
     test('is recognized by its API versions, and describes its cluster', async () => {
@@ -128,6 +127,10 @@ describe.each(['2.1.1', '2.7.2', '3.9.1'])(
         onCorruptBatch: (offset, _, reason) => void read.push({ offset, reason }),
       })
       expect(read).toEqual(written.map((record, offset) => ({ ...record, offset })))
+    })
+
+    test('has received only requests that are in the recording', () => {
+      expect(broker.unknown).toEqual([])
     })
   },
 )

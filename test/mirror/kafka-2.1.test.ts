@@ -1,0 +1,3 @@
+import { testOldSource } from './support/old-source.ts'
+
+testOldSource('2.1.1')
