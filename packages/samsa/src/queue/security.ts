@@ -101,7 +101,7 @@ function checkObject(name: string, value: unknown): void {
 }
 
 function createBearerLogin(provider: () => Promise<{ readonly value: string }>): SaslLogin {
-  const beginWithToken = async (): Promise<SaslClient> => {
+  const beginWithToken = async (host: string): Promise<SaslClient> => {
     let token: string
     try {
       token = (await provider()).value
@@ -112,14 +112,14 @@ function createBearerLogin(provider: () => Promise<{ readonly value: string }>):
     if (!/^[\w.~+/-]+=*$/.test(token)) {
       throw new SaslLoginError('the token has characters that RFC 6750 does not allow')
     }
-    return bearerLogin(token).begin()
+    return bearerLogin(token).begin(host)
   }
   return {
     mechanism: 'OAUTHBEARER',
-    begin() {
+    begin(host) {
       let client: Promise<SaslClient> | undefined
       return {
-        respond: async (challenge) => (await (client ??= beginWithToken())).respond(challenge),
+        respond: async (challenge) => (await (client ??= beginWithToken(host))).respond(challenge),
       }
     },
   }
