@@ -392,7 +392,7 @@ export const commands: readonly CommandEntry[] = [
   {
     words: ['migrate', 'check'],
     summary: 'show how a running Kafka cluster can move to Samsa',
-    script: 'tier',
+    script: 'node',
     module: './commands/migrate-check.ts',
   },
   {

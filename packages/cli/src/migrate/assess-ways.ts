@@ -3,7 +3,6 @@ import { formatCount, formatList, KAFKA_VERSION } from '@samsa/base'
 import { findUnsupportedConfigs } from '@samsa/broker'
 import { supportedFeatures } from '@samsa/broker/server'
 import { compareReleases } from '@samsa/client'
-import { MANAGER_CLASS, MANAGER_KEY } from '@samsa/remote/tools'
 import { quoteShellWord } from '../frame/text.ts'
 import type { SourceIdentity } from './identify-source.ts'
 import type { Source, SourceTopic } from './read-source.ts'
@@ -12,6 +11,7 @@ import type { Source, SourceTopic } from './read-source.ts'
 const MIXED_RELEASE_MIN = '4.3'
 /** A backup recognizes a recreated topic by its ID. */
 const TOPIC_IDS_RELEASE = '2.8'
+const AIVEN_TIERING = /^io\.aiven\.kafka\.tieredstorage\./
 const BUILT_IN_ASSIGNOR = /^(uniform|range|org\.apache\.kafka\..*)$/
 const NAMES_MAX = 3
 
@@ -54,7 +54,7 @@ function assessNodeByNode(cluster: Cluster): Way {
   const name = 'node-by-node'
   const obstacle = explainNoMixedCluster(cluster)
   if (obstacle !== undefined) return { name, blockers: [obstacle], warnings: [], commands: [] }
-  const managers = listConfigValues(cluster, MANAGER_KEY)
+  const managers = listConfigValues(cluster, 'remote.log.storage.manager.class.name')
   const isTiered = listConfigValues(cluster, 'remote.log.storage.system.enable').includes('true')
   const assignors = listConfigValues(cluster, 'group.consumer.assignors')
     .flatMap((list) => list.split(','))
@@ -71,7 +71,7 @@ function assessNodeByNode(cluster: Cluster): Way {
       listUnsupported(cluster).length > 0 &&
         'A node does not start with the unsupported settings. Replace them first.',
       isTiered &&
-        managers.some((it) => it !== MANAGER_CLASS) &&
+        managers.some((it) => !AIVEN_TIERING.test(it)) &&
         `Samsa cannot read the tiered segments of ${managers.join(', ')}. Do not turn off tiering, which deletes them.`,
       ...cluster.problems.map((it) => `Repair this before any node restarts: ${it}`),
     ),

@@ -5,12 +5,7 @@ export {
   probeStore,
   withRetryGuard,
 } from '@samsa/object-store'
-export {
-  MANAGER_CLASS,
-  MANAGER_KEY,
-  readStoreConfig,
-  storePropertiesOf,
-} from '@samsa/object-store/config'
+export { readStoreConfig, storePropertiesOf } from '@samsa/object-store/config'
 export { checkStore, type CheckResult } from '../check/check-store.ts'
 export {
   listStoredTopics,
