@@ -1,5 +1,5 @@
 import { type Doors, LogThrottle, type NamedLoggers } from '@samsa/base'
-import { fetchHttp, fetchHttps } from '@samsa/base/node'
+import { fetchHttps, sendHttp } from '@samsa/base/node'
 import { type ConfigLayers, type Endpoint, usesSasl } from '@samsa/config'
 import type { ClientSecurity } from '@samsa/security'
 import { readJaasFile } from '../security/sasl/jaas-file.ts'
@@ -123,7 +123,7 @@ export class NodeSecurity {
     const logger = loggers.get('kafka.network')
     const readFile = (path: string): Promise<Uint8Array> =>
       doors.disk.readFile(path, TRUSTSTORE_BYTES_MAX)
-    const oauth = { fetchHttp, fetchHttps, readFile }
+    const oauth = { fetchHttp: sendHttp, fetchHttps, readFile }
     const { signal } = this.#closed
     this.#sasl = new NodeSasl({ ...doors, oauth, signal, config, logger, jaasFile, stored })
   }

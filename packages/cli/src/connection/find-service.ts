@@ -3,7 +3,7 @@
  * addresses. A usual port is never tried blindly, because the server on it may belong to another cluster.
  */
 import { escapeControls, messageOf, tryParseObject } from '@samsa/base'
-import { fetchHttp } from '@samsa/base/node'
+import { sendHttp } from '@samsa/base/node'
 import type { Admin, GroupDescription, GroupMember } from '@samsa/client'
 import { withRemedy } from '../admin/failures.ts'
 import { pollUntil } from '../admin/poll-until.ts'
@@ -200,7 +200,7 @@ function listUrls(service: Service, { members }: GroupDescription, cluster: Clus
 }
 
 async function fetchIdentity(url: string): Promise<Identity> {
-  const { status, text } = await fetchHttp({
+  const { status, text } = await sendHttp({
     url,
     headers: { accept: 'application/json' },
     tls: undefined,
