@@ -32,7 +32,7 @@ function assess(broker: Partial<SourceBroker>, rest: Partial<Source> = {}) {
 
 const toConfigs = (configs: Record<string, string>) => new Map(Object.entries(configs))
 
-test('a healthy KRaft cluster can take every way, and is told what the mirror leaves out', async () => {
+test('a healthy KRaft cluster can take every way, and the report lists what the mirror leaves out', async () => {
   expect(await node.json('migrate check')).toMatchObject({
     release: '4.4',
     metadata: 'kraft',
