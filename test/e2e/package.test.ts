@@ -73,7 +73,7 @@ test('the package is small and has no required dependencies or install scripts',
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(37 * MIB)
+  expect(bytes).toBeLessThan(36.25 * MIB)
 })
 
 test('a starting broker loads little code', async () => {
