@@ -1,5 +1,5 @@
 /** Tests a mirror source task between two simulated clusters. */
-import { offset, sleep } from '@samsa/base'
+import { offset, sleep, ZERO_UUID } from '@samsa/base'
 import { BatchReader, type ConsumedRecord, Producer } from '@samsa/client'
 import type { Properties } from '@samsa/connect/api'
 import {
@@ -7,6 +7,8 @@ import {
   ErrorCode,
   fetchApi,
   type FetchResponse,
+  metadataApi,
+  type MetadataResponse,
   produceApi,
 } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
@@ -50,6 +52,16 @@ async function readBatches(side: Side, topic: string): Promise<readonly BatchVie
 async function recreate(side: Side, topic: string, configs: Properties = {}): Promise<void> {
   await side.admin.deleteTopic(topic)
   await side.create(topic, 1, configs)
+}
+
+/** Imitates Kafka 2.7, which has no topic IDs, but whose Fetch reports a diverging epoch. */
+function hideTopicIds({ options }: Side): TamperingNet {
+  return new TamperingNet(options, {
+    onResponse({ api }, response) {
+      if (api !== metadataApi) return
+      for (const topic of (response as MetadataResponse).topics) topic.topicId = ZERO_UUID
+    },
+  })
 }
 
 /** Runs a task until `a.t-0` has this end offset, and stops it. */
@@ -206,6 +218,36 @@ describe('a change on the source', () => {
         [2, null],
         [3, null],
       ])
+    }))
+
+  test('a recreated topic without an ID is copied from its start, not from where its log diverges', () =>
+    inCopyWorld(async (world) => {
+      const net = hideTopicIds(world.a)
+      await world.a.write([numbers(0, 5)])
+      const first = world.mirror({}, {}, net)
+      await world.untilCopied(5)
+      await first.stop()
+      await recreate(world.a, 't')
+      await world.a.write([numbers(5, 7)])
+      const task = world.mirror({}, {}, net)
+      await world.until(() => task.seen.warnings.length > 0)
+      expect(task.seen.warnings).toEqual([expect.stringMatching(/recreated.* at offset 0\./)])
+      await world.untilCopied(7)
+      await task.stop()
+      expect(await world.copied()).toEqual(numbers(0, 7))
+    }))
+
+  test('an empty partition without a topic ID resumes at offset 0, even with auto.offset.reset=latest', () =>
+    inCopyWorld(async (world) => {
+      const config = { 'source.consumer.auto.offset.reset': 'latest' }
+      const first = world.mirror(config, {}, hideTopicIds(world.a))
+      await world.until(() => world.offsets.get(0)?.['offset'] === -1)
+      await first.stop()
+      await world.a.write([numbers(0, 2)])
+      const task = world.mirror(config, {}, hideTopicIds(world.a))
+      await world.untilCopied(2)
+      await task.stop()
+      expect(await world.copied()).toEqual(numbers(0, 2))
     }))
 
   test('records of a topic that is deleted before they are copied are reported', () =>

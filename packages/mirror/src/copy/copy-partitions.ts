@@ -239,10 +239,13 @@ class Copier {
     const outOfRange: PartitionCopy[] = []
     const moved = new Set(copies)
     for (const [index, copy] of copies.entries()) {
-      const { lastEpoch } = stopped[index]!
+      const { lastEpoch, logStartOffset } = stopped[index]!
       const stop = stopped[index]!.stop!
       if (stop.kind === 'corrupt') this.#skipCorrupt(copy, stop.nextOffset, stop.reason)
-      else if (stop.kind === 'truncated') {
+      else if (stop.kind === 'truncated' && copy.route.topicId === '') {
+        // Without a topic ID, the leader's epochs may be those of a new topic that shares no record with the old one.
+        this.#rewind(copy, Math.max(0, logStartOffset), 'was truncated or recreated')
+      } else if (stop.kind === 'truncated') {
         // After truncation, the leader reports where the last epoch that it shares with this task ends. The task may
         // have read records of a newer epoch before that offset, in which case the logs diverge where that epoch began.
         const nextStart = copy.epochStarts.find(({ epoch }) => epoch > stop.epoch)?.offset

@@ -33,8 +33,9 @@ export function decodePosition(fields: OffsetFields | undefined): StoredPosition
   const { offset, samsa_topic_id, samsa_remote_topic_id, samsa_leader_epoch } = fields ?? {}
   const topicId = typeof samsa_topic_id === 'string' ? samsa_topic_id : undefined
   // Apache's MirrorMaker treats a negative stored offset as no offset. Samsa stores -1 to mean "resume at offset 0",
-  // and recognizes its own offsets by the topic ID that is stored with them.
-  if (typeof offset !== 'number' || offset < (topicId === undefined ? 0 : -1)) return undefined
+  // and recognizes its own offsets by the fields that are stored with them. An old source has no topic ID.
+  const isOwn = topicId !== undefined || samsa_leader_epoch !== undefined
+  if (typeof offset !== 'number' || offset < (isOwn ? -1 : 0)) return undefined
   return {
     nextOffset: offset + 1,
     lastEpoch: typeof samsa_leader_epoch === 'number' ? samsa_leader_epoch : -1,
