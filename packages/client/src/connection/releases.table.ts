@@ -8,7 +8,7 @@ export const apiReleases: Readonly<Record<string, Readonly<Record<number, string
   AlterPartitionReassignments: { 0: '2.4', 1: '4.1' },
   AlterShareGroupOffsets: { 0: '4.1' },
   AlterUserScramCredentials: { 0: '2.7' },
-  ConsumerGroupDescribe: { 0: '3.7' },
+  ConsumerGroupDescribe: { 0: '3.8' },
   ConsumerGroupHeartbeat: { 0: '3.7', 1: '4.0' },
   CreateDelegationToken: { 3: '3.3' },
   // Version 4 lets the broker choose the partition count and the replication factor (KIP-464).
