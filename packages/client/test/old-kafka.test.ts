@@ -93,6 +93,11 @@ describe.each(['2.1.1', '2.7.2', '3.9.1'])(
       expect(() => valueOf(group!)).toThrow('no group configs, which need Kafka 4.0 or later')
       const [newest] = await admin.listOffsets([{ topic: 'orders', partition: 0, at: 'newest' }])
       if (isBefore('3.0')) expect(() => valueOf(newest!)).toThrow('needs Kafka 3.0 or later')
+      if (isBefore('2.3')) {
+        const change = { type: 'broker', name: '1', set: { 'num.io.threads': '9' } } as const
+        const [altered] = await admin.alterConfigs([change])
+        expect(() => valueOf(altered!)).toThrow(/2\.3 or later.*kafka-configs/)
+      }
       if (isBefore('2.6'))
         await expect(admin.describeClientQuotas()).rejects.toThrow(/2\.6 or later.*kafka-configs/)
     })

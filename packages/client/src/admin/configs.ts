@@ -215,14 +215,16 @@ function ensureKnownTypes(
   }
 }
 
+/**
+ * A broker describes a topic's configs from ZooKeeper, but its own from a cache that lags. Replacing those would undo
+ * the previous change.
+ */
 function canReplace({ type, append, subtract }: ConfigChange): boolean {
-  return (
-    (type === 'topic' || type === 'broker') && Object.keys({ ...append, ...subtract }).length === 0
-  )
+  return type === 'topic' && Object.keys({ ...append, ...subtract }).length === 0
 }
 
 /**
- * Before Kafka 2.3, AlterConfigs replaces all of a resource's configs (KIP-339), so the unchanged ones are read and
+ * Before Kafka 2.3, AlterConfigs replaces all of a topic's configs (KIP-339), so the unchanged ones are read and
  * sent too. As with the tools of those releases, a change by another client in between is lost.
  */
 async function replaceConfigs(
@@ -234,10 +236,11 @@ async function replaceConfigs(
   const { type, name, set = {}, remove = [] } = change
   const [current] = await describeConfigs(cluster, [{ type, name }])
   if (!current!.ok) return current!
-  const ofBroker = name === '' ? 'DYNAMIC_DEFAULT_BROKER_CONFIG' : 'DYNAMIC_BROKER_CONFIG'
-  const source = type === 'topic' ? 'DYNAMIC_TOPIC_CONFIG' : ofBroker
   const kept = current!.value.filter(
-    (it) => it.source === source && !Object.hasOwn(set, it.name) && !remove.includes(it.name),
+    (it) =>
+      it.source === 'DYNAMIC_TOPIC_CONFIG' &&
+      !Object.hasOwn(set, it.name) &&
+      !remove.includes(it.name),
   )
   const hidden = kept.find(({ value }) => value === null)
   if (hidden !== undefined) {
