@@ -69,7 +69,7 @@ class Cluster {
       const hosts = [host, '*', this.hasNetworks && host.startsWith('10.') && NETWORK]
       const found = ofTopic.filter(
         (acl) =>
-          [principal, 'User:*'].includes(acl.principal) &&
+          [principal, 'User:*', principal === 'User:x' && 'Group:of-x'].includes(acl.principal) &&
           hosts.includes(acl.host) &&
           ([operation, 'all'].includes(acl.operation) ||
             (acl.permission === 'allow' && implied[acl.operation] === operation)),
@@ -125,7 +125,7 @@ const anyAcl = fc
   .record({
     resourceName: fc.constantFrom(...TOPICS, '*'),
     patternType: fc.constantFrom('literal', 'prefixed'),
-    principal: fc.constantFrom('User:x', 'User:y', 'User:*'),
+    principal: fc.constantFrom('User:x', 'User:y', 'User:*', 'Group:of-x'),
     host: fc.constantFrom('*', '10.0.0.1', NETWORK),
     operation: fc.constantFrom(...OPERATIONS, 'all'),
     permission: fc.constantFrom('allow', 'deny'),
@@ -224,6 +224,25 @@ test.for<[Partial<Acl>, string[]]>([
   await sync()
   expect(target.acls.map(format)).toEqual(expected)
 })
+
+test.for([
+  ['Group:of-x', 'User:x'],
+  ['User:x', 'Group:of-x'],
+] as const)(
+  'a DENY pattern for %s is copied with an ALLOW rule for %s',
+  async ([denied, allowed]) => {
+    const { source, sync, target } = createMirror()
+    source.acls.push(
+      aclOf({ resourceName: '*', principal: denied, operation: 'delete', permission: 'deny' }),
+      aclOf({ principal: allowed, operation: 'delete' }),
+    )
+    await sync()
+    expect(target.acls.map((acl) => `${format(acl)} ${acl.principal}`)).toEqual([
+      `A.b deny delete * ${denied}`,
+      `A.b allow delete * ${allowed}`,
+    ])
+  },
+)
 
 test('a DENY pattern denies Read, and other operations only to those whom a copied rule allows them', async () => {
   const { source, sync, target } = createMirror()

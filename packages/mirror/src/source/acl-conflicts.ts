@@ -1,5 +1,6 @@
 /** Compares the ACLs that apply to a topic on one cluster with those on the other. No I/O. */
 import type { Acl } from '@samsa/client'
+import { ACL_GROUP_PREFIX } from '@samsa/protocol'
 
 /** Matches every resource as a literal name, and every client as a host. */
 export const WILDCARD = '*'
@@ -10,7 +11,7 @@ const OPERATIONS = ['read', 'create', 'delete', 'alter', 'describeConfigs', 'alt
 export type Access = Pick<Acl, 'principal' | 'host' | 'operation'>
 
 export interface Conflict extends Access {
-  /** False if the two rules name different hosts, one of which is a network that may contain the other. */
+  /** False if the two rules name different hosts or principals, one of which is a network or a group that may contain the other. */
   readonly isCertain: boolean
 }
 
@@ -52,14 +53,18 @@ export function deniesRead(acl: Acl): boolean {
 
 function intersect(grant: Acl, denial: Acl): Conflict[] {
   const principal = denial.principal === ANY_PRINCIPAL ? grant.principal : denial.principal
-  if (![principal, ANY_PRINCIPAL].includes(grant.principal)) return []
+  const isSamePrincipal = [principal, ANY_PRINCIPAL].includes(grant.principal)
+  if (!isSamePrincipal && !isForGroup(grant) && !isForGroup(denial)) return []
   const host = denial.host === WILDCARD ? grant.host : denial.host
-  const isCertain = [host, WILDCARD].includes(grant.host)
-  if (!isCertain && !host.includes('/') && !grant.host.includes('/')) return []
+  const isSameHost = [host, WILDCARD].includes(grant.host)
+  if (!isSameHost && !host.includes('/') && !grant.host.includes('/')) return []
+  const isCertain = isSamePrincipal && isSameHost
   return OPERATIONS.filter(
     (operation) => [operation, 'all'].includes(denial.operation) && allows(grant, operation),
   ).map((operation) => ({ principal, host, operation, isCertain }))
 }
+
+const isForGroup = ({ principal }: Acl): boolean => principal.startsWith(ACL_GROUP_PREFIX)
 
 function allows({ operation }: Acl, other: Acl['operation']): boolean {
   if (other === 'describeConfigs' && operation === 'alterConfigs') return true
