@@ -62,6 +62,13 @@ test('every page that it suggests exists', async () => {
     expect((await node.samsa(page.replace('samsa ', ''))).code, page).toBe(0)
 })
 
+test('topics without IDs block a backup, whatever the release', () => {
+  const topics = source.topics.map((topic) => ({ ...topic, hasId: false }))
+  expect(assess({}, { topics }).backup.blockers).toEqual([
+    expect.stringContaining('inter.broker.protocol.version'),
+  ])
+})
+
 test('a managed service is sent to the mirror, with the login file quoted', () => {
   const { nodeByNode, mirror } = assess({
     host: 'b-1.shop.a1b2c3.c2.kafka.eu-west-1.amazonaws.com',

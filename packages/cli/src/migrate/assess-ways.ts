@@ -138,12 +138,12 @@ function assessMirror(cluster: Cluster, connection: string): Way {
 }
 
 function assessBackup(cluster: Cluster, connection: string): Way {
-  const { release, userCount } = cluster
+  const { release, topics, userCount } = cluster
   return {
     name: 'backup',
     blockers: sentences(
-      compareReleases(release, TOPIC_IDS_RELEASE) < 0 &&
-        `Backups need the topic IDs of Apache Kafka ${TOPIC_IDS_RELEASE} or later.`,
+      (compareReleases(release, TOPIC_IDS_RELEASE) < 0 || topics.some(({ hasId }) => !hasId)) &&
+        `Backups need the topic IDs of Apache Kafka ${TOPIC_IDS_RELEASE} or later, also as inter.broker.protocol.version.`,
       ...listUnreadable(cluster),
     ),
     warnings: sentences(

@@ -1,5 +1,5 @@
 /** Reads what decides how a cluster can move to Samsa. It sends no request that changes anything. */
-import { BrokerError, escapeUnprintable } from '@samsa/base'
+import { BrokerError, escapeUnprintable, ZERO_UUID } from '@samsa/base'
 import {
   type Admin,
   type BrokerDescription,
@@ -31,6 +31,8 @@ export interface SourceBroker extends BrokerDescription {
 export interface SourceTopic {
   readonly name: string
   readonly isInternal: boolean
+  /** False with ZooKeeper, until `inter.broker.protocol.version` is 2.8. */
+  readonly hasId: boolean
   readonly partitionCount: number
   readonly replicaCountMin: number
   /** The values of `TOPIC_KEYS`. Undefined if the user may not describe them. */
@@ -113,12 +115,13 @@ async function readTopics(admin: Admin): Promise<SourceTopic[]> {
     admin.describeConfigs(names.map((name) => ({ type: 'topic', name, keys: TOPIC_KEYS }))),
     admin.describeTopicOperations(names),
   ])
-  return topics.flatMap(({ name, isInternal, partitions }, index) => {
+  return topics.flatMap(({ name, isInternal, partitions, topicId }, index) => {
     const [outcome, allowed] = [outcomes[index]!, operations.get(name)!]
     if (failedWith('UNKNOWN_TOPIC_OR_PARTITION', outcome)) return []
     return {
       name,
       isInternal,
+      hasId: topicId !== ZERO_UUID,
       partitionCount: partitions.length,
       replicaCountMin: partitions.reduce((min, it) => Math.min(min, it.replicas.length), Infinity),
       configs: toConfigs(outcome, () => true),
