@@ -1,6 +1,6 @@
 /** Each vendor's credentials. Every store, token service and metadata service here is a mock on loopback. */
 import { generateKeyPairSync, hash, verify } from 'node:crypto'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -131,6 +131,63 @@ describe('AWS', () => {
       { headers },
       { headers, path: '/latest/meta-data/iam/security-credentials/name' },
     ])
+  })
+
+  test('stores that start together share one request', async () => {
+    const sts = await startHttpServer((request, index) => grantRole(request, `key-${index}`))
+    const env = webIdentity(sts.url)
+    const reads = await Promise.all([1, 2, 3].map(() => connect('s3', env)))
+    expect(await Promise.all(reads.map((read) => read()))).toEqual(['key-0', 'key-0', 'key-0'])
+    expect(await identify('s3', env)).toBe('key-1')
+  })
+
+  test.for([
+    ['the default chain', ''],
+    ['a profile', 'credential_source = Ec2InstanceMetadata'],
+    ["a container's profile", 'credential_source = EcsContainer'],
+  ])('a busy metadata service behind %s is retriable', { tags: 'slow' }, async ([, source]) => {
+    const { url } = await startHttpServer(({ path }) => ({
+      // An instance that requires IMDSv2 rejects each request without a token.
+      status: path.includes('/meta-data/') ? 401 : 503,
+    }))
+    const env = {
+      AWS_EC2_METADATA_SERVICE_ENDPOINT: url,
+      AWS_ENDPOINT_URL_STS: url,
+      ...(source && {
+        AWS_CONTAINER_CREDENTIALS_FULL_URI: url,
+        AWS_CONFIG_FILE: write('busy', `[default]\nrole_arn = arn\n${source}`),
+      }),
+    }
+    await expect(identify('s3', env)).rejects.toMatchObject({
+      code: 'STORE_UNAVAILABLE',
+      message: expect.stringContaining('HTTP 503'),
+    })
+  })
+
+  test('a chain of roles may start with a web identity', async () => {
+    const sts = await startHttpServer((request, index) => grantRole(request, `key-${index}`))
+    const config = [
+      '[default]\nrole_arn = second\nsource_profile = pod\nduration_seconds = 900',
+      `[profile pod]\nrole_arn = first\nweb_identity_token_file = ${write('pod-jwt', 'jwt\n')}`,
+    ]
+    const env = {
+      AWS_CONFIG_FILE: write('chain', config.join('\n')),
+      AWS_ENDPOINT_URL_STS: sts.url,
+    }
+    expect(await identify('s3', env)).toBe('key-1')
+    expect(sts.requests.map(formOf)).toMatchObject([
+      { RoleArn: 'first', WebIdentityToken: 'jwt', RoleSessionName: 'samsa' },
+      { RoleArn: 'second', DurationSeconds: '900' },
+    ])
+  })
+
+  test('a credential_process that hangs is ended', { tags: 'slow', timeout: 120_000 }, async () => {
+    const pidFile = join(folder, 'pid')
+    const config = `[default]\ncredential_process = echo $$ >${pidFile} && exec sleep 200`
+    await expect(identify('s3', { AWS_CONFIG_FILE: write('hanging', config) })).rejects.toThrow(
+      'credential_process failed',
+    )
+    expect(() => process.kill(Number(readFileSync(pidFile, 'utf8')), 0)).toThrow('ESRCH')
   })
 
   test("EKS Pod Identity sends the pod's token", async () => {

@@ -145,6 +145,17 @@ test('awsRoleArn is assumed once, and again under the same session name before i
   expect(requests).toMatchObject([request, request])
 })
 
+test('clients with the same options share their credentials', async () => {
+  const requests = await startSts()
+  const keyFor = async (arn: string) => keyOf(await readLogin(iamFile(`awsRoleArn="${arn}"`)))
+  expect([await keyFor('a'), await keyFor('b'), await keyFor('a')]).toEqual([
+    'role1',
+    'role2',
+    'role1',
+  ])
+  expect(requests).toHaveLength(2)
+})
+
 test("the role's options reach STS", async () => {
   const requests = await startSts()
   const options = `awsRoleArn="arn" awsRoleSessionName="mirror" awsStsRegion="us-west-2"

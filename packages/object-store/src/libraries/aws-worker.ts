@@ -1,5 +1,7 @@
 /** The thread of the AWS SDK's credential providers. */
-import nodeHttp from 'node:http'
+import type { ChildProcess } from 'node:child_process'
+import { subscribe } from 'node:diagnostics_channel'
+import nodeHttp, { type ClientRequest, type IncomingMessage } from 'node:http'
 import {
   fromHttp,
   fromIni,
@@ -14,7 +16,7 @@ import { errorOfStatus } from '../http/errors.ts'
 import { ObjectStoreError } from '../object-store.ts'
 import { errorOfAws } from '../s3/errors.ts'
 import { readCaBundle } from '../s3/shared-config.ts'
-import type { AwsSource, Role } from './messages.ts'
+import type { AwsSource } from './messages.ts'
 import { type LibraryHttp, plainHeadersOf, serveRequest } from './serve-request.ts'
 
 type Identity = Awaited<ReturnType<ReturnType<typeof fromIni>>>
@@ -31,6 +33,7 @@ interface SdkRequest {
 }
 
 const METADATA_MS_MAX = 2500
+const PROCESS_MS_MAX = 60_000
 
 function createRequestHandler(http: LibraryHttp) {
   return {
@@ -57,62 +60,49 @@ function createRequestHandler(http: LibraryHttp) {
   }
 }
 
-/**
- * The SDK's default has the time in it. Amazon MSK rejects a re-authentication under another session name, because that
- * is part of the principal.
- */
-function keepSessionName(name: string | undefined): string {
-  return name && !/^aws-sdk-js-(session-)?\d+$/.test(name) ? name : 'samsa'
-}
-
 function requestFromSts(
   source: Extract<AwsSource, { region: string }>,
   http: LibraryHttp,
 ): Promise<Identity> {
   const requestHandler = createRequestHandler(http)
+  if (source.kind === 'profile') {
+    subscribe('child_process', (event) => limitTime((event as { process: ChildProcess }).process))
+    // Single sign-on has its own region.
+    return fromIni({ profile: source.name, clientConfig: { requestHandler } })({
+      callerClientConfig: { requestHandler, region: () => Promise.resolve(source.region) },
+    }).catch(hideCommand)
+  }
   const clientConfig = { requestHandler, region: source.region }
-  const assume = (
-    masterCredentials: Identity,
-    { arn, sessionName, externalId }: Role,
-    seconds?: number,
-  ) =>
-    fromTemporaryCredentials({
-      masterCredentials,
-      clientConfig,
-      params: {
-        RoleArn: arn,
-        RoleSessionName: keepSessionName(sessionName),
-        ExternalId: externalId || undefined,
-        DurationSeconds: seconds,
-      },
-    })()
-  const assumeWithToken = (token: string, { arn, sessionName }: Role) =>
-    fromWebToken({
+  const { arn, externalId, lifetimeSeconds } = source.role
+  // The SDK's default has the time in it. Amazon MSK rejects a re-authentication under another session name, because
+  // that is part of the principal.
+  const sessionName = source.role.sessionName || 'samsa'
+  if (source.kind === 'webIdentity')
+    return fromWebToken({
       clientConfig,
       roleArn: arn,
-      roleSessionName: keepSessionName(sessionName),
-      webIdentityToken: token.trim(),
+      roleSessionName: sessionName,
+      webIdentityToken: source.token,
     })()
-  if (source.kind === 'role') return assume(source.caller as Identity, source.role)
-  if (source.kind === 'webIdentity') return assumeWithToken(source.token, source.role)
-  return fromIni({
-    profile: source.name,
-    // Single sign-on has its own region.
-    clientConfig: { requestHandler },
-    roleAssumer: (caller, { RoleArn: arn, RoleSessionName: sessionName, ...more }) =>
-      assume(
-        caller,
-        { arn, sessionName, externalId: more.ExternalId },
-        (more as { DurationSeconds?: number }).DurationSeconds,
-      ),
-    roleAssumerWithWebIdentity: ({
+  return fromTemporaryCredentials({
+    masterCredentials: source.caller as Identity,
+    clientConfig,
+    params: {
       RoleArn: arn,
       RoleSessionName: sessionName,
-      WebIdentityToken,
-    }) => assumeWithToken(WebIdentityToken, { arn, sessionName }),
-  })({
-    callerClientConfig: { requestHandler, region: () => Promise.resolve(source.region) },
-  }).catch(hideCommand)
+      ExternalId: externalId || undefined,
+      DurationSeconds: lifetimeSeconds,
+    },
+  })()
+}
+
+/** The SDK waits for a `credential_process` without end, and one that hangs would outlive this thread. */
+function limitTime(child: ChildProcess): void {
+  setTimeout(() => {
+    child.kill()
+    // The children of the shell keep its pipes open.
+    for (const stream of child.stdio) stream?.destroy()
+  }, PROCESS_MS_MAX)
 }
 
 /** The command of a `credential_process` and its output may be secret. */
@@ -126,6 +116,12 @@ async function requestFromMetadata(
   source: Exclude<AwsSource, { region: string }>,
   http: LibraryHttp,
 ): Promise<Identity> {
+  // If the SDK gets no token for IMDSv2, it tries without one and reports only the HTTP 401 that follows.
+  let tokenStatus: number | undefined
+  subscribe('http.client.response.finish', (event) => {
+    const { request, response } = event as { request: ClientRequest; response: IncomingMessage }
+    if (request.method === 'PUT') tokenStatus = response.statusCode
+  })
   try {
     if (source.kind === 'instance')
       return await fromInstanceMetadata({ timeout: METADATA_MS_MAX })()
@@ -134,9 +130,12 @@ async function requestFromMetadata(
     const token = source.token && { awsContainerAuthorizationToken: source.token }
     return await fromHttp({ ...token, timeout: METADATA_MS_MAX, maxRetries: 1 })()
   } catch (error) {
-    const [subject, text] = ['the request', messageOf(error)]
     const { statusCode } = error as { statusCode?: number }
-    const status = statusCode ?? Number(/status: (\d+)/.exec(text)?.[1])
+    const lacksToken = source.kind === 'instance' && statusCode === 401 && tokenStatus !== 200
+    const subject = lacksToken ? 'the request for a token' : 'the request'
+    const text = lacksToken ? 'no connection or a timeout' : messageOf(error)
+    const status =
+      (lacksToken ? tokenStatus : statusCode) ?? Number(/status: (\d+)/.exec(text)?.[1])
     http.hasResponded = status > 0
     if (status > 0) throw errorOfStatus({ subject, status }, { details: [] })
     if (!/connect|timeout|socket|ECONN|EAI_AGAIN/i.test(text)) throw error

@@ -20,6 +20,8 @@ const WORKER_SOURCES: Readonly<Record<Vendor, URL>> = {
   azure: new URL('./azure-worker.ts', import.meta.url),
 }
 
+const pending = new Map<string, Promise<unknown>>()
+
 export type LibraryCall<Name extends Vendor> = (
   input: LibraryCalls[Name]['input'],
 ) => Promise<Session<LibraryCalls[Name]['value']>>
@@ -36,13 +38,24 @@ export function useLibrary<Name extends Vendor>(
 ): LibraryCall<Name> {
   let hasResponded = false
   return async (input) => {
-    const reply = await runThread(vendor, { env, input })
+    const reply = await shareThread(vendor, { env, input })
     hasResponded ||= 'session' in reply || reply.hasResponded
     if ('session' in reply) return reply.session
     if (advice !== undefined && (!hasResponded || reply.code === 'STORE_REFUSED'))
       rejectCredentials(`${advice} The metadata service was tried too: ${reply.message}`)
     throw new ObjectStoreError(reply.code, reply.message)
   }
+}
+
+/** A thread takes about 20 MB, and the tasks of a connector all request the same credentials when they start. */
+function shareThread<Name extends Vendor>(
+  vendor: Name,
+  request: LibraryRequest<Name>,
+): Promise<LibraryReply<Name>> {
+  const key = JSON.stringify([vendor, request])
+  const reply = pending.get(key) ?? runThread(vendor, request).finally(() => pending.delete(key))
+  pending.set(key, reply)
+  return reply as Promise<LibraryReply<Name>>
 }
 
 async function runThread<Name extends Vendor>(

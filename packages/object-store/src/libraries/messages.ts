@@ -7,6 +7,7 @@ export interface Role {
   readonly arn: string
   readonly sessionName: string | undefined
   readonly externalId?: string | undefined
+  readonly lifetimeSeconds?: number | undefined
 }
 
 /** `region` is that of STS. */

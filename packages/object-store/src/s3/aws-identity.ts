@@ -41,12 +41,13 @@ export function openAwsIdentity(options: IdentityOptions, variables: Environment
       : (findCredentials(forSts, region) ?? rejectCredentials(ADVICE))
     return role === undefined ? own : assumeRole(own, role, forSts, region)
   }
-  let supply: CredentialsSource | undefined
+  const byRegion = new Map<string, CredentialsSource>()
   return {
     region: findRegion(env)?.trim(),
     async presign(url, scope) {
-      const keys = await (supply ??= find(scope.region))()
-      return presignUrl(url, keys, { ...scope, timeMs: Date.now() })
+      const supply = byRegion.get(scope.region) ?? find(scope.region)
+      byRegion.set(scope.region, supply)
+      return presignUrl(url, await supply(), { ...scope, timeMs: Date.now() })
     },
   }
 }

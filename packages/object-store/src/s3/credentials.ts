@@ -13,7 +13,13 @@ import {
 } from '../http/credentials.ts'
 import { type Profile, profileNameOf, readProfile } from './shared-config.ts'
 import type { AccessKeys } from './signature.ts'
-import { type CredentialsSource, stsRegionOf, useAwsSdk } from './sts.ts'
+import {
+  assumeRole,
+  assumeRoleWithToken,
+  type CredentialsSource,
+  stsRegionOf,
+  useAwsSdk,
+} from './sts.ts'
 
 interface Provider {
   /** Throws `ObjectStoreError` if the provider is set up wrongly, since the next one would be another identity. */
@@ -24,13 +30,7 @@ interface Provider {
 
 const ACCESS_KEYS = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
 /** A profile with one of these settings has credentials that the SDK can obtain. */
-const PROVIDER_SETTINGS = [
-  'role_arn',
-  'credential_process',
-  'sso_session',
-  'sso_start_url',
-  'login_session',
-]
+const PROVIDER_SETTINGS = ['credential_process', 'sso_session', 'sso_start_url', 'login_session']
 const CREDENTIAL_SOURCES = new Map([
   ['Environment', findAccessKeys],
   ['EcsContainer', findContainerRole],
@@ -76,52 +76,55 @@ function findAccessKeys(env: Environment): CredentialsSource | undefined {
 function findWebIdentity(env: Environment, region: string): CredentialsSource | undefined {
   const { AWS_WEB_IDENTITY_TOKEN_FILE: path, AWS_ROLE_ARN: arn } = env
   if (!path || !arn) return undefined
-  const role = { arn, sessionName: env['AWS_ROLE_SESSION_NAME'] }
-  return cacheSession(async () => {
-    // Kubernetes rotates the web identity token before it expires, so its file is read for each STS request.
-    const token = await readSecretFile(path, 'AWS_WEB_IDENTITY_TOKEN_FILE')
-    return useAwsSdk(env)({ kind: 'webIdentity', role, token, region: stsRegionOf(env, region) })
-  })
-}
-
-export function findProfile(env: Environment, region: string): CredentialsSource | undefined {
-  const name = profileNameOf(env)
-  const profile = readProfile(env, name)
-  if (keysOf(profile) !== undefined && !profile.has('role_arn'))
-    return cacheSession(async () => ({
-      value: keysOf(readProfile(env, name)) ?? rejectProfile(name, 'no longer has access keys'),
-    }))
-  checkProfile(env, name, [])
-  if (!PROVIDER_SETTINGS.some((key) => profile.has(key))) return undefined
-  // The SDK knows only the longer names of the variables, which `credential_source = Environment` reads.
-  const request = useAwsSdk({
-    ...env,
-    AWS_ACCESS_KEY_ID: env['AWS_ACCESS_KEY_ID'] || env['AWS_ACCESS_KEY'],
-    AWS_SECRET_ACCESS_KEY: env['AWS_SECRET_ACCESS_KEY'] || env['AWS_SECRET_KEY'],
-  })
-  return cacheSession(() => request({ kind: 'profile', name, region: stsRegionOf(env, region) }))
+  return assumeRoleWithToken(path, { arn, sessionName: env['AWS_ROLE_SESSION_NAME'] }, env, region)
 }
 
 /**
- * Follows `source_profile`, so that a mistake shows when a store is opened, and because the SDK would contact the
- * metadata service for a `credential_source` even if that is disabled. `referrers` have led to this profile.
+ * The SDK could follow the source of a role too, but it would contact a metadata service that is disabled, and report a
+ * busy one like a mistake in the profile. `referrers` are the profiles whose `source_profile` has led to this one.
  */
-function checkProfile(env: Environment, name: string, referrers: readonly string[]): void {
+export function findProfile(
+  env: Environment,
+  region: string,
+  name: string = profileNameOf(env),
+  referrers: readonly string[] = [],
+): CredentialsSource | undefined {
   const profile = readProfile(env, name)
+  const arn = profile.get('role_arn')
   if (profile.size === 0 && name !== 'default')
     rejectProfile(name, 'is in no readable file. Check AWS_PROFILE and ~/.aws')
-  if (referrers.length > 0 && keysOf(profile) !== undefined) return
+  if (keysOf(profile) !== undefined && (arn === undefined || referrers.length > 0))
+    return cacheSession(async () => ({
+      value: keysOf(readProfile(env, name)) ?? rejectProfile(name, 'no longer has access keys'),
+    }))
   if (referrers.includes(name)) rejectProfile(name, 'is its own source_profile')
-  if (profile.has('role_arn') && profile.has('mfa_serial'))
+  const findSource = () => CREDENTIAL_SOURCES.get(profile.get('credential_source') ?? '')?.(env)
+  if (arn === undefined) {
+    if (!PROVIDER_SETTINGS.some((key) => profile.has(key)))
+      return referrers.length > 0 ? findSource() : undefined
+    const request = useAwsSdk(env)
+    return cacheSession(() => request({ kind: 'profile', name, region: stsRegionOf(env, region) }))
+  }
+  if (profile.has('mfa_serial'))
     rejectProfile(
       name,
       `needs an MFA code, which Samsa cannot ask for. Use another profile with credential_process = aws configure export-credentials --profile ${name}`,
     )
-  const [source, kind] = [profile.get('source_profile'), profile.get('credential_source')]
-  const needsCaller = profile.has('role_arn') && !profile.has('web_identity_token_file')
-  if (needsCaller && source !== undefined) return checkProfile(env, source, [...referrers, name])
-  if ((needsCaller || kind) && CREDENTIAL_SOURCES.get(kind ?? '')?.(env) === undefined)
-    rejectProfile(name, 'needs a source_profile or credential_source that has credentials')
+  const role = {
+    arn,
+    sessionName: profile.get('role_session_name'),
+    externalId: profile.get('external_id'),
+    lifetimeSeconds: Number(profile.get('duration_seconds')) || undefined,
+  }
+  const [tokenPath, source] = [
+    profile.get('web_identity_token_file'),
+    profile.get('source_profile'),
+  ]
+  if (tokenPath !== undefined) return assumeRoleWithToken(tokenPath, role, env, region)
+  const caller =
+    source === undefined ? findSource() : findProfile(env, region, source, [...referrers, name])
+  if (caller !== undefined) return assumeRole(caller, role, env, region)
+  return rejectProfile(name, 'needs a source_profile or credential_source that has credentials')
 }
 
 function rejectProfile(name: string, problem: string): never {

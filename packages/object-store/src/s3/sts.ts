@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Environment } from '@samsa/base/node'
-import { cacheSession, type Supplier } from '../http/credentials.ts'
+import { cacheSession, readSecretFile, type Supplier } from '../http/credentials.ts'
 import { type LibraryCall, useLibrary } from '../libraries/call-library.ts'
 import type { Role } from '../libraries/messages.ts'
 import { isStoreError } from '../object-store.ts'
@@ -39,5 +39,18 @@ export function assumeRole(
       if (isDeepStrictEqual(renewed, used)) throw error
       return request(renewed)
     })
+  })
+}
+
+export function assumeRoleWithToken(
+  path: string,
+  role: Role,
+  env: Environment,
+  region: string,
+): CredentialsSource {
+  return cacheSession(async () => {
+    // Kubernetes rotates the web identity token before it expires, so its file is read for each STS request.
+    const token = await readSecretFile(path, 'AWS_WEB_IDENTITY_TOKEN_FILE or the profile')
+    return useAwsSdk(env)({ kind: 'webIdentity', role, token, region: stsRegionOf(env, region) })
   })
 }
