@@ -65,6 +65,8 @@ test('render warns of each class that is not built in, and knows short names', a
     'transforms.unused.type': 'com.example.Unused',
     predicates: 'own',
     'predicates.own.type': 'com.example.IsCard',
+    'producer.override.partitioner.class': 'com.example.ByTenant',
+    'replication.policy.class': 'io.strimzi.kafka.connect.mirror.IdentityReplicationPolicy',
   }
   expect(
     await renderWarnings(['KafkaConnector', { spec: { class: 'FileStreamSink', config } }]),
@@ -72,6 +74,7 @@ test('render warns of each class that is not built in, and knows short names', a
     'Class com.example.Ledger, referenced in value.converter, is not built in.',
     'Class com.example.Mask, referenced in transforms.own.type, is not built in.',
     'Class com.example.IsCard, referenced in predicates.own.type, is not built in.',
+    'Class com.example.ByTenant, referenced in producer.override.partitioner.class, is not built in.',
   ])
   expect(await renderWarnings(['KafkaConnector', { spec: { class: 'StringConverter' } }])).toEqual([
     'Class StringConverter, referenced in connector.class, is not built in.',

@@ -19,6 +19,7 @@ export const flowKeys = {
     oneOf: [
       'org.apache.kafka.connect.mirror.DefaultReplicationPolicy',
       'org.apache.kafka.connect.mirror.IdentityReplicationPolicy',
+      'io.strimzi.kafka.connect.mirror.IdentityReplicationPolicy',
     ],
     about: "Whether a remote topic's name starts with the source's alias, or stays the same.",
   },

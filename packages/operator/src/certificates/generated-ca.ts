@@ -16,6 +16,7 @@ import {
   ORGANIZATION,
   trustBundleName,
 } from '../model/names.ts'
+import { configText } from '../resources/config-text.ts'
 import { annotation } from '../resources/labels.ts'
 import { canonicalJson } from '../runtime/digest.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
@@ -79,11 +80,12 @@ function decideKey(
   const name = caKeySecretName(plan.name, role)
   const secret = secrets.get(name)
   const key = secretText(secret, 'ca.key')
+  const keyType = allowsOnlyRsa(plan) ? 'rsa' : keyTypeOf(known[0])
   if (secret === undefined) {
     const generations = known.map(({ subject }) =>
       Number(/-ca v(\d{1,9})$/m.exec(subject)?.[1] ?? 0),
     )
-    return { key: createKey(keyTypeOf(known[0])), keyGeneration: Math.max(-1, ...generations) + 1 }
+    return { key: createKey(keyType), keyGeneration: Math.max(-1, ...generations) + 1 }
   }
   if (key === undefined || !isPrivateKey(key)) {
     throw new InvalidResourceError(
@@ -97,7 +99,13 @@ function decideKey(
     identity !== undefined &&
     needsRenewal(ownCertificateOf(identity), renewal)
   if (!expires && !isRequested(secret, annotation.forceReplace)) return { key, keyGeneration }
-  return { key: createKey(keyTypeOf(known[0])), keyGeneration: keyGeneration + 1 }
+  return { key: createKey(keyType), keyGeneration: keyGeneration + 1 }
+}
+
+/** Whether the pinned cipher suites of TLS 1.2 need an RSA certificate, as lists that were written for Strimzi do. */
+function allowsOnlyRsa({ spec }: CertificateInput['plan']): boolean {
+  const suites = configText(spec.kafka.config?.['ssl.cipher.suites']) ?? ''
+  return suites.includes('_RSA_') && !suites.includes('_ECDSA_')
 }
 
 function isRequested(secret: Secret | undefined, request: string): boolean {

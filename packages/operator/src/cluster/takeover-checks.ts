@@ -9,10 +9,12 @@ import { operatorTlsOf } from '../certificates/operator-tls.ts'
 import { identityOf, parseCertificates } from '../certificates/pem.ts'
 import { TAKEOVER_BLOCKED } from '../component/strimzi-objects.ts'
 import { secretKind } from '../kube/kinds.ts'
+import type { Fields, Pod } from '../kube/objects.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { LEFT_OUT } from '../model/left-out-listeners.ts'
 import { bootstrapServiceName, caCertSecretName, componentSecretName } from '../model/names.ts'
 import type { ClusterPlan, NodePlan } from '../model/plan.ts'
+import { leavesIdsToPlatform } from '../model/pod-defaults.ts'
 import { rememberedVoters } from '../model/remembered-pools.ts'
 import { featureLevelOf, metadataVersionOf, NEWEST } from '../model/versions.ts'
 import { dataVolumesOf, isPersistent } from '../model/volumes.ts'
@@ -29,11 +31,13 @@ export async function checkTakeover(
   pass: ClusterPass,
   plan: ClusterPlan,
   podSets: readonly StrimziPodSet[],
+  pods: readonly Pod[],
 ): Promise<void> {
   if (rememberedVoters(podSets).size === 0) {
     throw blocked('It has no KRaft controllers. Migrate it from ZooKeeper with Strimzi first.')
   }
   checkSpec(plan)
+  checkVolumeAccess(plan, pods)
   const query = createClusterQuery(pass, plan, await readStrimziTls(pass, plan))
   const response = await query(brokersOf(plan), (admin) => admin.describeFeatures())
   if (!response.ok) throw blocked(`Its feature levels are unknown. ${response.failure.message}`)
@@ -57,6 +61,20 @@ export async function checkTakeover(
 function checkSpec({ warnings }: ClusterPlan): void {
   const lost = warnings.find(({ reason }) => reason === LEFT_OUT)
   if (lost !== undefined) throw blocked(lost.message)
+}
+
+/** Strimzi's files belong to another user than Samsa's. Only an `fsGroup` makes them writable, and OpenShift assigns one. */
+function checkVolumeAccess({ nodes }: ClusterPlan, pods: readonly Pod[]): void {
+  for (const { podName, pool } of nodes) {
+    const given = pool.spec.template?.['pod']?.['securityContext'] as Fields | undefined
+    if (given === undefined || !leavesIdsToPlatform(given)) continue
+    if (!dataVolumesOf(pool.spec.storage).some(isPersistent)) continue
+    const pod = pods.find(({ metadata }) => metadata.name === podName)
+    if ((pod?.spec['securityContext'] as Fields | undefined)?.['fsGroup'] !== undefined) continue
+    throw blocked(
+      `Pod ${podName} has no fsGroup, so Samsa could not write Strimzi's files. Add fsGroup: 1000 to template.pod.securityContext.`,
+    )
+  }
 }
 
 /**

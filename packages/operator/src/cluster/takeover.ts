@@ -85,7 +85,7 @@ async function prepareTakeover(pass: ClusterPass): Promise<Adoption[]> {
     settings,
     unavailableTypes,
   })
-  await checkTakeover(pass, plan, podSets)
+  await checkTakeover(pass, plan, podSets, ofKind(podKind, all))
   try {
     const objects = [
       ...all.filter((one) => isAdoptable(plan, one)),

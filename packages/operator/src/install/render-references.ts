@@ -70,8 +70,16 @@ function describeMissingObjects(
 /** Recognizes a KafkaUser, a SealedSecret or ExternalSecret, and cert-manager's Certificate. */
 function createsSecret({ kind, metadata, spec }: KubeObject, name: string): boolean {
   if (kind === 'Certificate') return (spec as Fields | undefined)?.['secretName'] === name
-  return (kind === userKind.name || /.Secret$/.test(kind)) && metadata.name === name
+  const target = (spec as Fields | undefined)?.['target'] as Fields | undefined
+  return (
+    (kind === userKind.name || /.Secret$/.test(kind)) &&
+    (target?.['name'] ?? metadata.name) === name
+  )
 }
+
+/** The settings whose class no JavaScript plug-in can replace. */
+const JAVA_ONLY_KEY = /(^|\.)(partitioner|replication\.policy|config\.providers\.[^.]+)\.class$/
+const BUILT_IN_CLASS = /^\s*($|org\.apache\.kafka\.|io\.strimzi\.kafka\.|\$\{)/
 
 export function warnOfMissingClasses(
   config: Fields | undefined,
@@ -81,9 +89,16 @@ export function warnOfMissingClasses(
   const texts = Object.entries(config ?? {}).map(
     ([key, value]) => [key, configText(value) ?? ''] as const,
   )
-  return describeMissingClasses(Object.fromEntries(texts), hasPlugin).map((problem) => ({
-    message: `${problem} Samsa loads no Java plug-ins, so the resource is not ready unless the workers have a JavaScript plug-in of that name.`,
-  }))
+  return [
+    ...describeMissingClasses(Object.fromEntries(texts), hasPlugin).map((problem) => ({
+      message: `${problem} Samsa loads no Java plug-ins, so the resource is not ready unless the workers have a JavaScript plug-in of that name.`,
+    })),
+    ...texts
+      .filter(([key, name]) => JAVA_ONLY_KEY.test(key) && !BUILT_IN_CLASS.test(name))
+      .map(([key, name]) => ({
+        message: `Class ${name}, referenced in ${key}, is not built in. Samsa loads no Java classes, so remove the setting or use one of Kafka's own classes.`,
+      })),
+  ]
 }
 
 /** The configs of a KafkaConnect's workers, or of a KafkaMirrorMaker2's workers and connectors. */

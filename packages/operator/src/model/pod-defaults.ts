@@ -39,12 +39,13 @@ export function addPodDefaults(
   const needsRoot = contexts.some((context) => context['runAsUser'] === 0)
   const own = contextOf(spec)
   const { runAsNonRoot, ...rest } = leavesIdsToPlatform(own) ? RESTRICTIONS : POD_SECURITY_CONTEXT
+  const addDefaults = (container: Container): Container => addContainerDefaults(container, own)
   return {
     ...spec,
     imagePullSecrets: [...given, ...added.map((name) => ({ name }))],
     securityContext: { ...rest, ...(!needsRoot && { runAsNonRoot }), ...own },
-    ...(initContainers && { initContainers: initContainers.map(addContainerDefaults) }),
-    containers: spec.containers.map(addContainerDefaults),
+    ...(initContainers && { initContainers: initContainers.map(addDefaults) }),
+    containers: spec.containers.map(addDefaults),
   }
 }
 
@@ -53,15 +54,18 @@ function contextOf(owner: Fields): Fields {
 }
 
 /**
- * Whether the security context is empty or only repeats the restrictions. Its one purpose is then to drop the user
- * and group IDs, as OpenShift requires.
+ * Whether a template's security context has nothing but the restrictions, and the fields that tune what OpenShift
+ * assigns. It then drops the user and group IDs, as OpenShift requires.
  */
-function leavesIdsToPlatform(context: Fields): boolean {
-  return canonicalJson({ ...RESTRICTIONS, ...context }) === canonicalJson(RESTRICTIONS)
+export function leavesIdsToPlatform(context: Fields): boolean {
+  const { fsGroupChangePolicy: _policy, seLinuxOptions: _options, ...rest } = context
+  return canonicalJson({ ...RESTRICTIONS, ...rest }) === canonicalJson(RESTRICTIONS)
 }
 
-function addContainerDefaults(container: Container): Container {
+function addContainerDefaults(container: Container, podContext: Fields): Container {
   const own = contextOf(container)
+  // Templates choose root to write the files of other users, which it cannot without this capability.
+  const isRoot = (own['runAsUser'] ?? podContext['runAsUser']) === 0
   const capabilities = own['capabilities'] as { readonly add?: readonly string[] } | undefined
   // The API server rejects these together with `allowPrivilegeEscalation: false`.
   const escalates =
@@ -70,7 +74,11 @@ function addContainerDefaults(container: Container): Container {
     ...CONTAINER_SECURITY_CONTEXT,
     ...(escalates && { allowPrivilegeEscalation: true }),
     ...own,
-    capabilities: { ...(CONTAINER_SECURITY_CONTEXT['capabilities'] as Fields), ...capabilities },
+    capabilities: {
+      ...(CONTAINER_SECURITY_CONTEXT['capabilities'] as Fields),
+      ...(isRoot && { add: ['DAC_OVERRIDE'] }),
+      ...capabilities,
+    },
   }
   return { ...container, securityContext }
 }

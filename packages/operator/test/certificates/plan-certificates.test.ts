@@ -392,6 +392,14 @@ test("a valid certificate of another operator is kept, and new keys have the CA'
   expect(keyTypesOf(await running(), files)).toEqual(['ec', 'ec'])
 })
 
+test('a new cluster whose cipher suites need RSA gets RSA keys', async () => {
+  const config = {
+    'ssl.cipher.suites': 'TLS_AES_256_GCM_SHA384,TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384',
+  }
+  const cluster = await running({ kafka: { listeners: [tls], config } })
+  expect(keyTypesOf(cluster, [['c-p-0', 'c-p-0.crt']])).toEqual(['rsa'])
+})
+
 test.for([
   { hosts: ['c-kafka-bootstrap'] },
   { subject: { CN: 'c-kafka' } },

@@ -180,6 +180,14 @@ test.for<[string, (story: Story) => unknown]>([
       }),
   ],
   ['only controller has ephemeral storage', (story) => useEphemeralStorage(story, 1)],
+  [
+    'has no fsGroup',
+    async ({ api }) => {
+      const template = { pod: { securityContext: { runAsNonRoot: true } } }
+      await api.patch(nodePoolKind, named('dual'), { spec: { template } })
+      await api.patch(podKind, named(PODS[0]!), { spec: { securityContext: null } })
+    },
+  ],
   ['newer than 4.4-IV2', (story) => (story.kafka.memoryOf(cluster).featureLevel = 34)],
   [
     'cannot reach the brokers',

@@ -41,8 +41,12 @@ test('the same holds for the pods of a Deployment', () => {
   expect(spec.template.spec['securityContext']).toEqual({ ...DEFAULTS, runAsUser: 1001 })
 })
 
-test.for([{}, RESTRICTIONS])('the security context %j leaves the IDs to OpenShift', (given) => {
-  expect(podContextOf(given)).toEqual(RESTRICTIONS)
+test.for([
+  {},
+  RESTRICTIONS,
+  { fsGroupChangePolicy: 'OnRootMismatch', seLinuxOptions: { type: 'spc_t' } },
+])('the security context %j leaves the IDs to OpenShift', (given) => {
+  expect(podContextOf(given)).toEqual({ ...RESTRICTIONS, ...given })
 })
 
 test("a container's security context adds to the defaults", () => {
@@ -55,6 +59,9 @@ test("a container's security context adds to the defaults", () => {
 
 test('a default that contradicts the template is left out', () => {
   expect(podContextOf({ runAsUser: 0 })).not.toHaveProperty('runAsNonRoot')
+  expect(containerContextOf({ runAsUser: 0 })).toMatchObject({
+    capabilities: { drop: ['ALL'], add: ['DAC_OVERRIDE'] },
+  })
   for (const given of [{ privileged: true }, { capabilities: { add: ['SYS_ADMIN'] } }])
     expect(containerContextOf(given)).toMatchObject({ allowPrivilegeEscalation: true })
 })
