@@ -160,3 +160,27 @@ test('a full ResourceQuota blocks only a pod that needs more than the one it rep
   await expect.poll(condition, POLL).toMatch(/is not restarted.*exceeded quota/s)
   expect(await podUids()).toEqual(uids)
 })
+
+test('a full ResourceQuota lets the Entity Operator be replaced if a LimitRange sets its resources', async () => {
+  const { api, shop, kubectl, requestTakeover, condition, images } = await replay('defaults', {})
+  await requestTakeover()
+  await expect.poll(condition, POLL).toBe('Ready')
+  await cluster().apply({
+    apiVersion: 'v1',
+    kind: 'LimitRange',
+    metadata: { name: 'defaults', namespace: 'defaults' },
+    spec: { limits: [{ type: 'Container', defaultRequest: { memory: '100Mi' } }] },
+  })
+  await kubectl('delete pod -l strimzi.io/name=shop-entity-operator')
+  await expect.poll(images, POLL).toEqual(SAMSAS)
+  await kubectl('create quota full --hard=requests.memory=250Mi')
+  await expect
+    .poll(() => kubectl('get quota full -o jsonpath={.status.used}'), POLL)
+    .toMatch('200Mi')
+
+  await api.patch(kafkaKind, shop, {
+    spec: { entityOperator: { topicOperator: { image: 'samsa:next' } } },
+  })
+  await expect.poll(images, { ...POLL, timeout: 45_000 }).toContain('samsa:next')
+  await expect.poll(condition, POLL).toBe('Ready')
+})

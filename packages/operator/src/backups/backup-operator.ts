@@ -147,7 +147,6 @@ async function reconcileBackup(
       const references = listJobReferences(
         owner,
         'backup',
-
         planned.map(({ object }) => object),
       )
       await rejectMissingReferences(new Inventory(context.api, owner, []), namespace, references)

@@ -4,8 +4,10 @@ import { deploymentKind, type Kind, podKind, roleBindingKind } from '../kube/kin
 import { keyOf, type KubeObject, type Labels, type ObjectName } from '../kube/objects.ts'
 import { selectorOf } from '../kube/selector.ts'
 import type { DesiredObject } from '../model/plan.ts'
+import { dryRunChangedPods } from '../pod-sets/check-replacement.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { managedSelector } from '../resources/labels.ts'
+import type { StrimziPodSet } from '../resources/pod-set.ts'
 import { applyChanged, isApplied } from '../runtime/apply-changed.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { awaitAll } from '../runtime/await-all.ts'
@@ -107,6 +109,8 @@ export class Inventory {
     this.#wanted.add(text)
     const before = this.#live.get(text)
     if (earlier && before && isApplied(earlier, before)) return { kind, object: before }
+    if (kind === podSetKind && before && !isApplied(object, before))
+      await dryRunChangedPods(this.#api, object as StrimziPodSet, before as StrimziPodSet)
     const live = await applyChanged(this.#api, kind, object, before)
     this.#live.set(text, live)
     return { kind, object: live }

@@ -4,6 +4,7 @@ import type { KubeApi, KubeWriter } from '../kube/api.ts'
 import { type Kind, podKind, typeOf } from '../kube/kinds.ts'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import {
+  type Container,
   type Deployment,
   keyOf,
   type KubeObject,
@@ -12,6 +13,7 @@ import {
   type Pod,
 } from '../kube/objects.ts'
 import { parseQuantity } from '../kube/quantity.ts'
+import { selectorOf } from '../kube/selector.ts'
 import type { OperatorContext } from './context.ts'
 
 type Quantities = Readonly<Record<string, unknown>>
@@ -87,7 +89,17 @@ export async function dryRunDeploymentPod(
     metadata: { ...template.metadata, name, namespace, ownerReferences: [ownerReferenceTo(old)] },
     spec: template.spec,
   })
-  if (next.spec.replicas !== 0) await dryRunReplacement(api, podKind, podOf(next), podOf(old))
+  if (next.spec.replicas === 0) return
+  // A quota also counts what a LimitRange or a webhook has added to the pod, which the template does not show.
+  const { items } = await api.list(podKind, {
+    namespace: old.metadata.namespace,
+    labels: selectorOf(old.spec.template.metadata.labels ?? {}),
+  })
+  await dryRunReplacement(api, podKind, podOf(next), items[0] ?? podOf(old))
+}
+
+export function exceedsQuota(error: unknown): boolean {
+  return hasStatus(error, httpStatus.forbidden) && EXCEEDED_QUOTA.test(error.message)
 }
 
 /** Whether the refusal is that of a ResourceQuota which has enough room once `old` is deleted. */
@@ -98,7 +110,8 @@ function fitsQuotaWithout(old: KubeObject, refusal: string): boolean {
   if (requested === undefined) return false
   return Object.entries(requested).every(([resource, amount]) => {
     const growth = parseQuantity(amount) - (usageOf(old, resource) ?? parseQuantity(amount))
-    return growth <= 0 || parseQuantity(used[resource]) + growth <= parseQuantity(limited[resource])
+    // Kubernetes counts in thousandths, and a sum such as 0.1 + 0.2 CPUs is not exact here.
+    return parseQuantity(used[resource]) + growth - parseQuantity(limited[resource]) < 0.0005
   })
 }
 
@@ -107,8 +120,18 @@ function usageOf({ kind, spec }: KubeObject, resource: string): number | undefin
   const match = /^(?:(requests|limits)\.)?(cpu|memory|ephemeral-storage)$/.exec(resource)
   if (kind !== podKind.name || match === null) return undefined
   const [, section = 'requests', name = ''] = match
-  return (spec as Pod['spec']).containers.reduce((sum, container) => {
+  const pod = spec as Pod['spec']
+  const amountOf = (container: Container): number => {
     const resources = container['resources'] as Readonly<Record<string, Quantities>> | undefined
-    return sum + parseQuantity(resources?.[section]?.[name] ?? resources?.['limits']?.[name] ?? 0)
-  }, 0)
+    return parseQuantity(resources?.[section]?.[name] ?? resources?.['limits']?.[name] ?? 0)
+  }
+  // An init container that keeps running (a sidecar) adds to all later containers. Any other one runs before them.
+  let [sidecars, startup] = [0, 0]
+  for (const container of (pod['initContainers'] ?? []) as readonly Container[]) {
+    if (container['restartPolicy'] === 'Always') sidecars += amountOf(container)
+    else startup = Math.max(startup, sidecars + amountOf(container))
+  }
+  const running = pod.containers.reduce((sum, container) => sum + amountOf(container), sidecars)
+  const overhead = parseQuantity((pod['overhead'] as Quantities | undefined)?.[name] ?? 0)
+  return Math.max(running, startup) + overhead
 }
