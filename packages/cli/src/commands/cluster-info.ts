@@ -28,7 +28,7 @@ const json = object('', {
   clusterId: string('', 'J8dvM2RcQ1y0xGqEgY2a3A'),
   brokers: list('online brokers, sorted by ID', brokerShape),
   quorum: nullable(
-    object('the KRaft quorum; null if the cluster uses ZooKeeper', {
+    object('the KRaft quorum; null if the cluster reports none, as with ZooKeeper', {
       leader: number('node ID of the active controller', 1),
       leaderEpoch: number('', 4),
       highWatermark: number('high watermark of the metadata log', 4711),
@@ -86,7 +86,7 @@ function infoText({ clusterId, brokers, quorum, features }: Info, controllerId: 
     [
       'controller',
       quorum === null
-        ? `${elected}, with ZooKeeper`
+        ? `${elected}, no KRaft quorum reported`
         : `node ${quorum.leader}, epoch ${quorum.leaderEpoch}`,
     ],
   ])

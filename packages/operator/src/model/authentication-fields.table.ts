@@ -81,7 +81,10 @@ export const authentication: FieldSupport<ClusterPlan> = section({
     'enableECDSA enableMetrics failFast httpRetries httpRetryPauseMs jwksMinRefreshPauseSeconds',
     oauth(LIBRARY_TUNING),
   ),
-  ...all('groupsClaim groupsClaimDelimiter', oauth(noted('ACLs do not use groups'))),
+  ...all(
+    'groupsClaim groupsClaimDelimiter',
+    oauth(noted('as with Strimzi, its groups do not count in ACLs')),
+  ),
   ...all(
     'clientAudience clientGrantType clientScope tokenEndpointUri',
     oauth(noted('only OAuth over PLAIN uses them')),
