@@ -103,6 +103,15 @@ test('a failed login names the missing credentials, STS or the broker', async ()
   )
 })
 
+test('a command that has timed out does not wait for STS', async () => {
+  const sts = await startHttpServer(() => null)
+  vi.stubEnv('AWS_ENDPOINT_URL_STS', sts.url)
+  const output = await samsa('topic list --timeout 10s', iamFile('awsRoleArn="reader"'))
+  expect(output).toContain('the login provider sent no token')
+  // The request to STS would end after 30 s.
+  expect(performance.now() - sts.requests[0]!.atMs).toBeLessThan(25_000)
+})
+
 test("the bridge's connection re-authenticates with the role's new credentials", async () => {
   const sts = await startHttpServer((request, index) => grantRole(request, `role${index}`, 4000))
   vi.stubEnv('AWS_ENDPOINT_URL_STS', sts.url)

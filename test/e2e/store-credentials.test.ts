@@ -105,6 +105,14 @@ describe('AWS', () => {
     await expect(read()).rejects.toThrow('HTTP 403')
   })
 
+  test('while STS refuses, it gets at most one request per second', async () => {
+    const sts = await startHttpServer(() => denyRole(403, 'AccessDenied'))
+    const read = await connect('s3', webIdentity(sts.url))
+    await expect(read()).rejects.toThrow('AccessDenied')
+    await expect(read()).rejects.toThrow('AccessDenied')
+    expect(sts.requests[1]!.atMs - sts.requests[0]!.atMs).toBeGreaterThan(1000)
+  })
+
   test('ExpiredToken renews the keys and repeats the request', async () => {
     const sts = await startHttpServer((request, index) => grantRole(request, `key-${index}`))
     const expired = { status: 400, body: '<Error><Code>ExpiredToken</Code></Error>' }
@@ -131,14 +139,6 @@ describe('AWS', () => {
       { headers },
       { headers, path: '/latest/meta-data/iam/security-credentials/name' },
     ])
-  })
-
-  test('stores that start together share one request', async () => {
-    const sts = await startHttpServer((request, index) => grantRole(request, `key-${index}`))
-    const env = webIdentity(sts.url)
-    const reads = await Promise.all([1, 2, 3].map(() => connect('s3', env)))
-    expect(await Promise.all(reads.map((read) => read()))).toEqual(['key-0', 'key-0', 'key-0'])
-    expect(await identify('s3', env)).toBe('key-1')
   })
 
   test.for([

@@ -10,7 +10,7 @@ import { NodeClock, NodeRandom } from '@samsa/base/node'
 import { denyRole, grantRole } from '@samsa/object-store/mock-sts'
 import { loginModules, mskClasses, readClientSecurity, type SaslLogin } from '@samsa/security'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import { nodeCredentialAccess } from '../src/node/index.ts'
+import { createCredentialAccess } from '../src/node/index.ts'
 
 type Fields = Record<string, string>
 
@@ -50,9 +50,9 @@ const bearerFile = (options = ''): Fields => ({
   'sasl.client.callback.handler.class': mskClasses.bearerHandler,
 })
 
-async function readLogin(file: Fields): Promise<SaslLogin> {
+async function readLogin(file: Fields, access = createCredentialAccess()): Promise<SaslLogin> {
   const properties = new Map(Object.entries({ 'security.protocol': 'SASL_PLAINTEXT', ...file }))
-  const doors = { ...nodeCredentialAccess, clock: new NodeClock(), random: new NodeRandom() }
+  const doors = { ...access, clock: new NodeClock(), random: new NodeRandom() }
   return (await readClientSecurity(properties, doors)).login!
 }
 
@@ -147,7 +147,9 @@ test('awsRoleArn is assumed once, and again under the same session name before i
 
 test('clients with the same options share their credentials', async () => {
   const requests = await startSts()
-  const keyFor = async (arn: string) => keyOf(await readLogin(iamFile(`awsRoleArn="${arn}"`)))
+  const access = createCredentialAccess()
+  const keyFor = async (arn: string) =>
+    keyOf(await readLogin(iamFile(`awsRoleArn="${arn}"`), access))
   expect([await keyFor('a'), await keyFor('b'), await keyFor('a')]).toEqual([
     'role1',
     'role2',

@@ -1,6 +1,6 @@
 import { type Address, type Doors, parseProperties } from '@samsa/base'
 import { readSmallFileSync } from '@samsa/base/node'
-import { nodeCredentialAccess } from '@samsa/client/node'
+import { createCredentialAccess } from '@samsa/client/node'
 import {
   type ClientSecurity,
   readClientSecurity,
@@ -113,7 +113,11 @@ async function parseCommandConfig(
     throw new CommandError(`${path}: client.id is longer than ${CLIENT_ID_BYTES_MAX} bytes.`)
   }
   return {
-    security: await readClientSecurity(given, { ...doors, ...nodeCredentialAccess }, process.env),
+    security: await readClientSecurity(
+      given,
+      { ...doors, ...createCredentialAccess() },
+      process.env,
+    ),
     bootstrap:
       servers === undefined
         ? undefined

@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises'
 import type { ConsumerOptions, ProducerOptions } from '@samsa/client'
-import { createBatchTools, loadNodeAccelerators, nodeCredentialAccess } from '@samsa/client/node'
+import { createBatchTools, loadNodeAccelerators, createCredentialAccess } from '@samsa/client/node'
 import {
   type ClientOptionsByKind,
   ClientPropertyError,
@@ -150,7 +150,7 @@ async function buildOptions<Kind extends 'producer' | 'consumer'>(
   const tools = createBatchTools(loadNodeAccelerators())
   const byKind = await readClientOptions(
     { admin: none, producer: none, consumer: none, [kind]: others },
-    { net, clock, random, tools, clientId, ...nodeCredentialAccess },
+    { net, clock, random, tools, clientId, ...createCredentialAccess() },
   ).catch((error: unknown) => {
     if (!(error instanceof ClientPropertyError)) throw error
     throw configException(`Invalid value for configuration ${error.message}`)

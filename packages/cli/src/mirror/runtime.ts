@@ -4,7 +4,7 @@
  */
 import type { Logger } from '@samsa/base'
 import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
-import { createBatchTools, loadNodeAccelerators, nodeCredentialAccess } from '@samsa/client/node'
+import { createBatchTools, loadNodeAccelerators, createCredentialAccess } from '@samsa/client/node'
 import {
   type ClientEnvironment,
   type ClientKind,
@@ -36,7 +36,7 @@ export {
 
 export class MirrorRuntime {
   readonly #clients: ClientEnvironment = {
-    ...nodeCredentialAccess,
+    ...createCredentialAccess(),
     clock: new NodeClock(),
     net: new NodeNet(),
     random: new NodeRandom(),

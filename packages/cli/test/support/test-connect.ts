@@ -1,4 +1,4 @@
-import { createBatchTools, loadNodeAccelerators, nodeCredentialAccess } from '@samsa/client/node'
+import { createBatchTools, loadNodeAccelerators, createCredentialAccess } from '@samsa/client/node'
 import { createConnectService } from '@samsa/connect'
 import { defineSource } from '@samsa/connect/api'
 import { createLocalHost } from '@samsa/connect/host'
@@ -29,7 +29,7 @@ export function createTestConnect(downHosts: ReadonlySet<string>): ServiceDefini
   return createConnectService((worker, { doors, logger, version }) => {
     const clients = {
       ...doors,
-      ...nodeCredentialAccess,
+      ...createCredentialAccess(),
       tools: createBatchTools(loadNodeAccelerators()),
     }
     return createLocalHost({ plugins: [ledger, ...corePlugins], worker, logger, version, clients })

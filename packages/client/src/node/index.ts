@@ -5,4 +5,4 @@ export {
   loadNodeAccelerators,
   type NodeAccelerators,
 } from './batch-tools.ts'
-export { nodeCredentialAccess } from './credential-access.ts'
+export { createCredentialAccess } from './credential-access.ts'

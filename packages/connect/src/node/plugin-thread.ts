@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { entryLogger, type LogEntry, messageOf, splitList } from '@samsa/base'
 import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
-import { createBatchTools, loadNodeAccelerators, nodeCredentialAccess } from '@samsa/client/node'
+import { createBatchTools, loadNodeAccelerators, createCredentialAccess } from '@samsa/client/node'
 import type { Plugin, Properties } from '../api/index.ts'
 import { findPlugin } from '../common/index.ts'
 import type { HostEnvironment } from '../host/environment.ts'
@@ -58,7 +58,7 @@ class PluginThread {
     this.channel = new Channel(parentPort!, (call) => this.#handle(call))
     const logger = entryLogger(logLevel, (entry) => this.#log(entry))
     const clients = {
-      ...nodeCredentialAccess,
+      ...createCredentialAccess(),
       clock: new NodeClock(),
       net: new NodeNet(),
       random: new NodeRandom(),

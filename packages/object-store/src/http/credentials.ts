@@ -1,4 +1,5 @@
 /** What the credentials of all vendors share: renewal, secret files and the choice of a metadata service. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { type Environment, readSmallFile } from '@samsa/base/node'
 import { ObjectStoreError } from '../object-store.ts'
@@ -15,6 +16,8 @@ export interface Session<Value> {
 
 const RENEWAL_MARGIN_MS = 5 * 60_000
 const RECHECK_MS = 10_000
+/** Each request starts a thread, so callers that retry at once would keep a core busy during an outage. */
+const RETRY_MS = 1000
 /** Amazon MSK rejects a login with credentials that are about to expire. */
 const USABLE_MS_MIN = 60_000
 
@@ -23,8 +26,13 @@ export function cacheSession<Value>(request: () => Promise<Session<Value>>): Sup
   let current: { readonly value: Value; readonly expiresAtMs: number } | undefined
   let pending: Promise<Value> | undefined
   let renewAtMs = 0
+  let pause: Promise<void> | undefined
   const renew = (): Promise<Value> =>
-    (pending ??= request()
+    (pending ??= (pause?.then(request) ?? request())
+      .catch((error: unknown) => {
+        pause = sleep(RETRY_MS, undefined, { ref: false })
+        throw error
+      })
       .finally(() => {
         pending = undefined
         renewAtMs = Date.now() + RECHECK_MS
@@ -51,11 +59,17 @@ export async function sendWithCredentials<Value>(
   send: (credentials: Value) => Promise<HttpResponse>,
   isExpired: (response: HttpResponse) => boolean = ({ status }) => status === 401,
 ): Promise<HttpResponse> {
-  const used = await supply()
+  const used = await keepAlive(supply())
   const response = await send(used)
   if (!isExpired(response)) return response
-  const renewed = await supply(used)
+  const renewed = await keepAlive(supply(used))
   return isDeepStrictEqual(renewed, used) ? response : send(renewed)
+}
+
+/** Keeps the process alive while it waits, which a request for credentials does not. */
+function keepAlive<Value>(credentials: Promise<Value>): Promise<Value> {
+  const timer = setInterval(() => {}, RECHECK_MS)
+  return credentials.finally(() => clearInterval(timer))
 }
 
 export function rejectCredentials(message: string): never {

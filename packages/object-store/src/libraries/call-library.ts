@@ -20,8 +20,6 @@ const WORKER_SOURCES: Readonly<Record<Vendor, URL>> = {
   azure: new URL('./azure-worker.ts', import.meta.url),
 }
 
-const pending = new Map<string, Promise<unknown>>()
-
 export type LibraryCall<Name extends Vendor> = (
   input: LibraryCalls[Name]['input'],
 ) => Promise<Session<LibraryCalls[Name]['value']>>
@@ -29,7 +27,7 @@ export type LibraryCall<Name extends Vendor> = (
 /**
  * Returns a function that requests credentials, and rejects with `ObjectStoreError`. Pass `advice` on other credentials
  * for the metadata service at the end of a default chain. If that has never responded, the machine probably has none,
- * so the error is not retriable.
+ * so the error is not retriable. A request does not keep the process alive.
  */
 export function useLibrary<Name extends Vendor>(
   vendor: Name,
@@ -38,24 +36,13 @@ export function useLibrary<Name extends Vendor>(
 ): LibraryCall<Name> {
   let hasResponded = false
   return async (input) => {
-    const reply = await shareThread(vendor, { env, input })
+    const reply = await runThread(vendor, { env, input })
     hasResponded ||= 'session' in reply || reply.hasResponded
     if ('session' in reply) return reply.session
     if (advice !== undefined && (!hasResponded || reply.code === 'STORE_REFUSED'))
       rejectCredentials(`${advice} The metadata service was tried too: ${reply.message}`)
     throw new ObjectStoreError(reply.code, reply.message)
   }
-}
-
-/** A thread takes about 20 MB, and the tasks of a connector all request the same credentials when they start. */
-function shareThread<Name extends Vendor>(
-  vendor: Name,
-  request: LibraryRequest<Name>,
-): Promise<LibraryReply<Name>> {
-  const key = JSON.stringify([vendor, request])
-  const reply = pending.get(key) ?? runThread(vendor, request).finally(() => pending.delete(key))
-  pending.set(key, reply)
-  return reply as Promise<LibraryReply<Name>>
 }
 
 async function runThread<Name extends Vendor>(
@@ -71,10 +58,12 @@ async function runThread<Name extends Vendor>(
   const { promise, resolve, reject } = Promise.withResolvers<LibraryReply<Name>>()
   const fail = (reason: string): void =>
     reject(new ObjectStoreError('STORE_UNAVAILABLE', `The request for ${name} failed: ${reason}.`))
-  const timer = setTimeout(fail, CALL_MS_MAX, `no result within ${CALL_MS_MAX} ms`)
+  const timer = setTimeout(fail, CALL_MS_MAX, `no result within ${CALL_MS_MAX} ms`).unref()
   worker.on('message', resolve)
   worker.on('error', (error) => fail(messageOf(error)))
   worker.on('exit', () => fail('its thread ended'))
+  // A renewal in the background, or a login that has timed out, must not keep a command from exiting.
+  worker.unref()
   try {
     return await promise
   } finally {

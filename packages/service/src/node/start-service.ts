@@ -1,6 +1,6 @@
 import { addressText, type Logger } from '@samsa/base'
 import { NodeClock, NodeNet, NodeRandom, readSmallFileSync } from '@samsa/base/node'
-import { createBatchTools, loadNodeAccelerators, nodeCredentialAccess } from '@samsa/client/node'
+import { createBatchTools, loadNodeAccelerators, createCredentialAccess } from '@samsa/client/node'
 import { NodeProcessStats } from '@samsa/monitor/node'
 import { createServiceContext } from '../context.ts'
 import type { RunningService, ServiceDefinition } from '../definition.ts'
@@ -25,7 +25,7 @@ export async function startService(
   const settings = readSettings(definition, { ...sources, readFile: readSmallFileSync })
   const processStats = new NodeProcessStats()
   const context = await createServiceContext({
-    ...nodeCredentialAccess,
+    ...createCredentialAccess(),
     settings,
     doors: { clock: new NodeClock(), net: new NodeNet(), random: new NodeRandom() },
     tools: createBatchTools(loadNodeAccelerators()),
