@@ -8,6 +8,7 @@ import {
   fetchApi,
   type FetchResponse,
   metadataApi,
+  type MetadataRequest,
   type MetadataResponse,
   produceApi,
 } from '@samsa/protocol'
@@ -270,6 +271,36 @@ describe('a change on the source', () => {
         expect.stringMatching(/t-0 offsets 1 to 4 .* was deleted/),
       ])
       expect((await world.readMap()).lost).toEqual([[1, null]])
+    }))
+
+  test('a source that knows no topics just after its start has not deleted them', () =>
+    inCopyWorld(async (world) => {
+      const { a } = world
+      await a.write([['0']])
+      let isStarting = false
+      const net = new TamperingNet(a.options, {
+        onResponse({ api, request }, response) {
+          const result = api === fetchApi && (response as FetchResponse).responses[0]?.partitions[0]
+          if (result) result.highWatermark = offset(5)
+          if (api !== metadataApi || !isStarting) return
+          const metadata = response as MetadataResponse
+          if ((request as MetadataRequest).topics === null) metadata.topics = []
+          for (const topic of metadata.topics)
+            Object.assign(topic, {
+              errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+              partitions: [],
+            })
+        },
+      })
+      const task = world.mirror({}, {}, net)
+      await world.untilCopied(1)
+      // The task checks its topics every five seconds.
+      for (const state of [true, false, false]) {
+        isStarting = state
+        await sleep(a.options.clock, 5000)
+      }
+      await task.stop()
+      expect(task.seen.warnings).toEqual([])
     }))
 
   test('records that DeleteRecords removed before they were copied are reported', () =>

@@ -107,8 +107,8 @@ class Progress {
   describe(): string | undefined {
     const { sourceError, topics = [] } = this.status ?? {}
     if (topics.length === 0 && this.#counts.size === 0) return undefined
-    if (sourceError !== null || topics.some(({ lagRecords }) => lagRecords === null))
-      return this.describeCopied()
+    const isUnknown = topics.length === 0 || topics.some(({ lagRecords }) => lagRecords === null)
+    if (sourceError !== null || isUnknown) return this.describeCopied()
     const lag = topics.reduce((total, { lagRecords }) => total + lagRecords!, 0)
     const state = lag === 0 ? 'up to date' : `${lag.toLocaleString('en-US')} behind`
     return `${this.describeCopied()}; ${formatCount(topics.length, 'topic')}, ${state}`

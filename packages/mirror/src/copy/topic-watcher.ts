@@ -48,6 +48,7 @@ export class TopicWatcher {
   #waiting: readonly TopicPartition[]
   #hasMap: boolean | undefined
   #mapChecksCount = 0
+  #wasSourceEmpty = false
 
   constructor(task: CopyTask, source: Admin, listener: WatcherListener) {
     const { config, properties, signal } = task.context
@@ -90,21 +91,36 @@ export class TopicWatcher {
       this.roundTripMs = Math.min(this.roundTripMs, clock.monotonicMs() - sentAtMs)
     }
     for (const route of this.#started.values()) this.#compare(route, sources, targets)
+    await this.#findDeleted(sources)
     const isMapDecided = this.#decideOnMap(mapTopic, targets.get(mapTopic)?.ok === true)
     if (isMapDecided && this.restartCause === undefined) await this.#startReady(sources, targets)
   }
 
   #compare(route: Route, sources: Topics, targets: Topics): void {
     const { source, target } = this.#task.flow
-    const change = changeOf(sources, route.topic, route.topicId)
-    if (change === 'deleted') this.deleted.add(route.topic)
-    if (change === 'recreated')
+    if (changeOf(sources, route.topic, route.topicId) === 'recreated')
       this.restartCause = `Topic ${route.topic} on ${source.alias} was recreated.`
     const remote = this.#isRouted
       ? undefined
       : changeOf(targets, route.remoteTopic, route.remoteTopicId)
     if (remote !== undefined)
       this.restartCause = `Topic ${route.remoteTopic} on ${target.alias} was ${remote}.`
+  }
+
+  /** A broker with ZooKeeper knows no topics just after its start, so only a second empty listing shows a deletion. */
+  async #findDeleted(sources: Topics): Promise<void> {
+    const wasEmpty = this.#wasSourceEmpty
+    this.#wasSourceEmpty = false
+    const missing = [...this.#started.values()].filter(
+      ({ topic, topicId }) =>
+        !this.deleted.has(topic) && changeOf(sources, topic, topicId) === 'deleted',
+    )
+    if (missing.length === 0) return
+    const listed = new Map((await this.#source.listTopics()).map((it) => [it.name, it.topicId]))
+    this.#wasSourceEmpty = listed.size === 0
+    if (this.#wasSourceEmpty && !wasEmpty) return
+    for (const { topic, topicId } of missing)
+      if (listed.get(topic) !== toUuid(topicId)) this.deleted.add(topic)
   }
 
   #decideOnMap(topic: string, exists: boolean): boolean {
