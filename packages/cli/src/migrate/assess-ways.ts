@@ -123,6 +123,8 @@ function assessMirror(cluster: Cluster, connection: string): Way {
     blockers: listUnreadable(cluster),
     warnings: sentences(
       'Records get new offsets. Those of consumer groups are translated, but not those that applications store elsewhere.',
+      aclCount === undefined &&
+        'The check before the switch fails unless the user may Describe the cluster.',
       missing.length > 0 && `Create on the new cluster what is not copied: ${missing.join(', ')}.`,
       shareGroupIds.length > 0 &&
         `Share groups are not mirrored, so let them finish first: ${formatList(shareGroupIds, NAMES_MAX)}.`,

@@ -75,17 +75,24 @@ export async function readSource(admin: Admin, nowMs: number): Promise<Source> {
     unchecked.push(
       `the configs of broker ${hidden.map(({ nodeId }) => nodeId).join(', ')}: that needs DescribeConfigs on the cluster, and some services refuse it.`,
     )
+  if (topics.every(({ isInternal }) => isInternal))
+    unchecked.push('topics: the cluster lists none, but ACLs may hide them from this user.')
   const acls = await orUnchecked('ACLs', admin.describeAcls().catch(noneWithoutAuthorizer))
   const quotas = await orUnchecked('quotas', admin.describeClientQuotas())
   const credentials = await orUnchecked('SCRAM users', admin.describeScramCredentials())
   // The report comes last, because its DescribeQuorum blocks the connection if no controller responds.
   const report = await orUnchecked("the cluster's health", fetchHealthReport(admin, nowMs))
+  const directories = report?.directories ?? []
   return {
     clusterId,
     brokers: described,
     topics,
     problems: report === undefined ? [] : listProblems(report, nowMs),
-    usedBytes: report?.directories.reduce((sum, { usedBytes }) => sum + usedBytes, 0),
+    // An old broker lists no directories to a user without Describe on the cluster.
+    usedBytes:
+      directories.length === 0
+        ? undefined
+        : directories.reduce((sum, { usedBytes }) => sum + usedBytes, 0),
     shareGroupIds: (report?.groups ?? []).flatMap((it) => (it.type === 'share' ? it.groupId : [])),
     aclCount: acls?.length,
     quotaCount: quotas?.length,
