@@ -67,6 +67,7 @@ export const commandCases: Readonly<Record<string, CommandCase>> = {
     exemption: 'V8 cannot pause while it starts its profiler',
   },
   'cluster info': { args: '' },
+  'migrate check': { args: '' },
   'cluster downgrade': { args: '--feature eligible.leader.replicas.version=0 --yes' },
   'cluster upgrade': { args: '--feature eligible.leader.replicas.version=1 --yes' },
   'broker fill': { args: '1' },
