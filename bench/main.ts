@@ -34,6 +34,7 @@ import { compareSecurity } from './security/command.ts'
 import { compareShares } from './shares/command.ts'
 import { starts } from './starts/command.ts'
 import { compareTargets } from './targets/command.ts'
+import { measurePartitions } from './targets/partitions-command.ts'
 import { threads } from './threads/command.ts'
 import { measureTiered } from './tiered/command.ts'
 
@@ -41,6 +42,7 @@ const USAGE = `usage: pnpm bench COMMAND [--help]
   micro                microbenchmarks of the hot paths
   saturate             maximum throughput of a broker, with pre-encoded requests
   batch-cost           CPU time per small batch, for several builds of Samsa
+  partitions           creating, stopping and starting 4,000 partitions, beside a flat script for their files
   commands             run time of CLI commands, including process start
   records              throughput of samsa produce and samsa consume
   threads              several nodes in one process: startup, memory, CPU, isolation
@@ -103,6 +105,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['micro', micro],
   ['saturate', saturate],
   ['batch-cost', batchCost],
+  ['partitions', withProgramOptions(measurePartitions)],
   ['commands', timeCommands],
   ['records', records],
   ['threads', threads],

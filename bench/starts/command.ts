@@ -1,13 +1,16 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { loneNodeConfig } from '@samsa/broker'
-import { formatStorage } from '@samsa/broker/server'
 import { median } from '../median.ts'
 import { describeSetup, markdownTable, writeSection } from '../compare/markdown.ts'
-import { createTopic, fill, freePort } from './served-topic.ts'
-import { type BrokerName, type DataDirectory, StartedBroker } from './started-broker.ts'
+import { createTopic, fill } from './served-topic.ts'
+import {
+  type BrokerName,
+  type DataDirectory,
+  formatDirectory,
+  StartedBroker,
+} from './started-broker.ts'
 
 const USAGE = `usage: pnpm bench starts
 Measures the time from process start until all partitions are online, and the memory per idle partition.
@@ -90,7 +93,7 @@ async function afterKills(
   gigabytes: number,
   partitions: number,
 ): Promise<StartFigures> {
-  const directory = await format(folder, 'killed')
+  const directory = await formatDirectory(folder)
   const writer = await startWithTopic(directory, partitions)
   const bytesEach = (gigabytes * 1e9) / partitions
   const batchesEach = Math.ceil(bytesEach / (BATCH_RECORDS * RECORD_BYTES))
@@ -126,7 +129,7 @@ export async function measureCleanStarts(
   rounds: number,
   idle: number,
 ): Promise<CleanFigures> {
-  const [full, small] = [await format(folder, 'idle'), await format(folder, 'small')]
+  const [full, small] = [await formatDirectory(folder), await formatDirectory(folder)]
   const writer = await startWithTopic(full, idle)
   await fill(full.port, TOPIC, idle, 1, 10)
   await writer.stop()
@@ -167,13 +170,6 @@ async function idleMemory(
   await broker.stop()
   const { startMs, loadMs } = broker
   return { startMs, loadMs, resident, held }
-}
-
-async function format(folder: string, name: string): Promise<DataDirectory> {
-  const path = join(folder, name)
-  mkdirSync(path)
-  await formatStorage({ config: loneNodeConfig({ logDir: path }) })
-  return { path, port: await freePort() }
 }
 
 /** Starts Samsa on a new directory and creates the empty topic. */

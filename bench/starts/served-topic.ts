@@ -9,9 +9,10 @@ import {
   createTopicsRequest,
   createTopicsRequestTopic,
   ErrorCode,
-  metadataApi,
-  metadataRequest,
-  metadataRequestTopic,
+  listOffsetsApi,
+  listOffsetsRequest,
+  listOffsetsRequestTopic,
+  listOffsetsRequestTopicPartition,
   produceApi,
   produceRequest,
   produceRequestTopic,
@@ -23,7 +24,7 @@ import type { ClientSecurity } from '@samsa/security'
 const POLL_MS = 10
 const SERVING_MS_MAX = 600_000
 /** API versions that both brokers support and that identify topics by name. */
-const METADATA_VERSION = 9
+const LIST_OFFSETS_VERSION = 7
 const PRODUCE_VERSION = 9
 const REQUESTS_IN_FLIGHT = 4
 
@@ -46,7 +47,7 @@ export function connectTo(
   )
 }
 
-/** Resolves once Metadata reports a leader for every partition. Rejects if `isAlive` returns false first. */
+/** Resolves once every partition responds to ListOffsets. Rejects if `isAlive` returns false first. */
 export async function waitUntilServing(
   port: number,
   topic: string,
@@ -62,15 +63,22 @@ export async function waitUntilServing(
   }
 }
 
-async function isServing(port: number, topic: string, partitions: number): Promise<boolean> {
+async function isServing(port: number, name: string, count: number): Promise<boolean> {
   let connection: ClientConnection | undefined
+  const areOnline = async (first: number): Promise<boolean> => {
+    const partitions = Array.from({ length: count - first }, (_, at) =>
+      listOffsetsRequestTopicPartition({ partitionIndex: first + at, timestamp: -1n }),
+    )
+    const topics = [listOffsetsRequestTopic({ name, partitions })]
+    const request = listOffsetsRequest({ replicaId: -1, topics })
+    const response = await connection!.send(listOffsetsApi, LIST_OFFSETS_VERSION, request)
+    const results = response.topics[0]?.partitions ?? []
+    return results.filter(({ errorCode }) => errorCode === 0).length === partitions.length
+  }
   try {
     connection = await connectTo(port)
-    const topics = [metadataRequestTopic({ name: topic })]
-    const request = metadataRequest({ topics, allowAutoTopicCreation: false })
-    const answer = await connection.send(metadataApi, METADATA_VERSION, request)
-    const led = answer.topics[0]?.partitions.filter(({ leaderId }) => leaderId >= 0) ?? []
-    return led.length === partitions
+    // Polling thousands of partitions would slow the broker down, so the last one must be online first.
+    return (await areOnline(Math.max(0, count - 1))) && (await areOnline(0))
   } catch {
     return false
   } finally {

@@ -1,10 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { loneNodeConfig } from '@samsa/broker'
+import { formatStorage } from '@samsa/broker/server'
 import { apacheRelease } from '../compare/apache-release.ts'
-import { samsaProgram } from '../compare/samsa-program.ts'
+import { type SamsaProgram, samsaProgram } from '../compare/samsa-program.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
-import { waitUntilServing } from './served-topic.ts'
+import { freePort, waitUntilServing } from './served-topic.ts'
 
 export type BrokerName = 'samsa' | 'apache'
 
@@ -16,6 +19,13 @@ const STOP_MS_MAX = 120_000
 export interface DataDirectory {
   readonly path: string
   readonly port: number
+}
+
+/** Creates and formats a data directory in `folder`. */
+export async function formatDirectory(folder: string): Promise<DataDirectory> {
+  const path = mkdtempSync(join(folder, 'data-'))
+  await formatStorage({ config: loneNodeConfig({ logDir: path }) })
+  return { path, port: await freePort() }
 }
 
 /** Returns the server.properties text, which is the same for Samsa and Apache Kafka. */
@@ -40,7 +50,7 @@ const LOADED = /Loaded \d+ logs in (\d+)ms|"tookMs":(\d+)[^\n]*"msg":"logs loade
 
 /** A broker process that has started on a data directory and has all partitions online. */
 export class StartedBroker {
-  /** Time from process start until every partition had a leader. */
+  /** Time from process start until every partition responded to ListOffsets. */
   readonly startMs: number
   /** The part of the startup time spent loading logs, according to the broker's log output. */
   readonly loadMs: number
@@ -55,9 +65,12 @@ export class StartedBroker {
     this.#memoryFile = memoryFile
   }
 
-  /** Starts the broker and resolves once the given number of partitions of `topic` are online. */
+  /**
+   * Starts the broker and resolves once the given number of partitions of `topic` are online. `samsa` is the chosen
+   * build with the hook for `heldMegabytes`, which takes time and memory itself. A given build runs without it.
+   */
   static async start(
-    name: BrokerName,
+    broker: BrokerName | SamsaProgram,
     directory: DataDirectory,
     topic: string,
     partitions: number,
@@ -65,18 +78,8 @@ export class StartedBroker {
     const file = `${directory.path}.properties`
     const memoryFile = `${directory.path}.memory.json`
     writeFileSync(file, `${propertiesOf(directory)}\n`)
-    const [command, args] =
-      name === 'samsa'
-        ? [
-            process.execPath,
-            [
-              '--expose-gc',
-              `--import=${memoryWatch}`,
-              (await samsaProgram()).entry,
-              ...samsaArgs(file),
-            ],
-          ]
-        : (await apacheRelease()).tool('kafka-server-start', [file], { heap: ['-Xmx1g'] })
+    const name = broker === 'apache' ? 'Apache Kafka' : 'Samsa'
+    const [command, args] = await buildCommand(broker, file)
     const startMs = performance.now()
     const child = spawn(command, args, {
       // Use a new process group, so that the child's own child processes are killed with it.
@@ -137,7 +140,18 @@ export class StartedBroker {
   }
 }
 
-const samsaArgs = (file: string): string[] => ['broker', 'start', '-c', file]
+async function buildCommand(
+  broker: BrokerName | SamsaProgram,
+  file: string,
+): Promise<readonly [string, readonly string[]]> {
+  if (broker === 'apache')
+    return (await apacheRelease()).tool('kafka-server-start', [file], { heap: ['-Xmx1g'] })
+  const script =
+    broker === 'samsa'
+      ? ['--expose-gc', `--import=${memoryWatch}`, (await samsaProgram()).entry]
+      : [broker.entry]
+  return [process.execPath, [...script, 'broker', 'start', '-c', file]]
+}
 
 function endGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   try {

@@ -112,7 +112,7 @@ function formatTarget(
 }
 
 /** A target is undecided if it lies within the ratio's confidence interval. */
-function checkTarget(
+export function checkTarget(
   { range }: RatioEstimate,
   isMet: (ratio: number) => boolean,
 ): 'met' | 'missed' | 'undecided' {
