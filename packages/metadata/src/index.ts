@@ -1,4 +1,4 @@
-export { type AclFilter, matchesAclFilter } from './acls/acl-filter.ts'
+export { type AclFilter, findAclCandidates, matchesAclFilter } from './acls/acl-filter.ts'
 export {
   type AlteredResource,
   alterResource,
@@ -175,8 +175,9 @@ export {
   partitionsByDirectory,
   PlacedPartitions,
 } from './image/placed-partitions.ts'
-export { scramKey } from './image/record-keys.ts'
+export { listAddressQuotas, scramKey } from './image/record-keys.ts'
 export { MetadataReplay } from './image/replay.ts'
+export type { Change } from './image/sorted-map.ts'
 export {
   inspectStorage,
   inspectLogDirectory,

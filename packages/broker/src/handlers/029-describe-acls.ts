@@ -5,7 +5,7 @@ import {
   respondWith,
   type Steps,
 } from '@samsa/base'
-import { matchesAclFilter, type ApiError } from '@samsa/metadata'
+import { findAclCandidates, matchesAclFilter, type ApiError } from '@samsa/metadata'
 import {
   describeAclsApi,
   type DescribeAclsRequest,
@@ -48,7 +48,7 @@ export const describeAclsHandler: SharedHandler<DescribeAclsRequest, DescribeAcl
       )
     }
     const byPattern = new Map<string, DescribeAclsResponseResource>()
-    for (const acl of metadata.image().acls.values()) {
+    for (const acl of findAclCandidates(filter, metadata.image().acls)) {
       yield
       if (!matchesAclFilter(filter, acl)) continue
       const {

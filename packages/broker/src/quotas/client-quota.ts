@@ -1,5 +1,5 @@
 import type { MemoryAccount } from '@samsa/base'
-import { entityNameOf } from '@samsa/metadata'
+import { type Change, entityNameOf } from '@samsa/metadata'
 import type { RateWindow } from '@samsa/network'
 import type { ClientQuotaRecord } from '@samsa/protocol'
 import { Meter, meterIdleMsMax } from './meter.ts'
@@ -37,22 +37,25 @@ export class ClientQuota {
     return this.#settings.size > 0
   }
 
-  /** Replaces all configured limits of this quota type, and keeps the clients' recorded usage. */
-  configure(records: readonly ClientQuotaRecord[]): void {
-    this.#settings.clear()
-    for (const { entity, value } of records) {
+  /** Applies changes to the configured limits of this quota type, and keeps the clients' recorded usage. */
+  update(changes: readonly Change<ClientQuotaRecord>[]): void {
+    for (const { before, after } of changes) {
+      const { entity } = (after ?? before)!
       const user = entityNameOf(entity, 'user')
       const clientId = entityNameOf(entity, 'client-id')
-      // Apache Kafka accepts Infinity and NaN as quota values. Treat them as unlimited, because they would break
-      // the throttle time calculation.
-      const limit = Number.isFinite(value) ? value : Number.MAX_SAFE_INTEGER
       const ofUser = this.#settings.get(user) ?? new Map<Name, Setting>()
-      ofUser.set(clientId, {
-        limit,
-        isByUser: user !== undefined,
-        isByClientId: clientId !== undefined,
-      })
-      this.#settings.set(user, ofUser)
+      if (after === undefined) ofUser.delete(clientId)
+      else {
+        ofUser.set(clientId, {
+          // Apache Kafka accepts Infinity and NaN as quota values. Treat them as unlimited, because they would break
+          // the throttle time calculation.
+          limit: Number.isFinite(after.value) ? after.value : Number.MAX_SAFE_INTEGER,
+          isByUser: user !== undefined,
+          isByClientId: clientId !== undefined,
+        })
+      }
+      if (ofUser.size === 0) this.#settings.delete(user)
+      else this.#settings.set(user, ofUser)
     }
     if (!this.isSet) this.#meters.clear()
   }

@@ -2,6 +2,7 @@ import type { Clock, Logger, MemoryAccount } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
 import {
   emptyImage,
+  listAddressQuotas,
   type MetadataDelta,
   type MetadataImage,
   type MetadataPublisher,
@@ -68,10 +69,16 @@ export class NodeQuotas
 
   publish(_delta: MetadataDelta, { clientQuotas }: MetadataImage): void {
     if (clientQuotas === this.#records) return
+    const changes = Map.groupBy(
+      clientQuotas.changesSince(this.#records),
+      ({ before, after }) => (after ?? before)!.key,
+    )
     this.#records = clientQuotas
-    const byKey = Map.groupBy(clientQuotas.values(), ({ key }) => key)
     const ofClients = [this.produce, this.fetch, this.request, this.mutation]
-    for (const quota of [...ofClients, this.addresses]) quota.configure(byKey.get(quota.key) ?? [])
+    for (const quota of ofClients) quota.update(changes.get(quota.key) ?? [])
+    // Two entities can spell the same address, so one of them cannot be removed without reading the others.
+    if (changes.has(this.addresses.key))
+      this.addresses.configure([...listAddressQuotas(clientQuotas)])
     this.isActive = ofClients.some(({ isSet }) => isSet)
     // Defer resuming throttled connections until all other metadata subscribers have seen this update.
     this.#clock.endOfTurn(() => this.throttled.resumeRelieved())

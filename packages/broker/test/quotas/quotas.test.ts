@@ -53,7 +53,7 @@ function quotaOf(records: readonly ClientQuotaRecord[]): ClientQuota {
     { samplesMax: 11, sampleMs: 1000 },
     new MemoryAccount('quotas', 16 * 2 ** 20),
   )
-  quota.configure(records)
+  quota.update(records.map((after) => ({ before: undefined, after })))
   return quota
 }
 
@@ -63,6 +63,15 @@ describe('the quota of a client', () => {
       const records = levels.filter((_, index) => (chosen & (1 << index)) !== 0)
       expect(quotaOf(records).limitOf(alice)).toBe(records[0]?.value ?? Infinity)
     }
+  })
+
+  test('when a quota is removed, the next level applies, and none after the last', () => {
+    const quota = quotaOf(levels)
+    for (const before of levels) {
+      expect(quota.limitOf(alice)).toBe(before.value)
+      quota.update([{ before, after: undefined }])
+    }
+    expect(quota.isSet).toBe(false)
   })
 
   test('clients share a quota only if they differ in a part that its entity lacks', () => {
@@ -169,7 +178,9 @@ describe('altering quotas', () => {
 
 describe('describing quotas', () => {
   const [EXACT, DEFAULT, SPECIFIED] = [0, 1, 2]
-  const clientQuotas = new Map(levels.map((record) => [String(record.value), record]))
+  const clientQuotas = emptyImage.clientQuotas.with(
+    levels.map((record) => [String(record.value), record]),
+  )
 
   /**
    * Runs a DescribeClientQuotas filter. Returns the matching entities' positions in Kafka's quota precedence order,

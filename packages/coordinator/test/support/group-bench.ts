@@ -284,7 +284,7 @@ export class GroupBench {
       type === resourceType.group && other === name
         ? new Map(Object.entries(configs))
         : before.configs.of(type, other)
-    this.#image = { ...before, configs: { of, resources: () => [] } }
+    this.#image = { ...before, configs: { of, resources: () => [], changesSince: () => [] } }
     this.#notify(before, [], [])
   }
 

@@ -6,9 +6,20 @@ import {
   aclPatternTypes,
   type DeleteAclsRequestFilter,
 } from '@samsa/protocol'
+import type { AclsImage } from '../image/acls-image.ts'
 
 /** An ACL filter. A DescribeAcls request has one, a DeleteAcls request has several. */
 export type AclFilter = DeleteAclsRequestFilter
+
+/** Returns the ACLs to compare with a filter. That is all ACLs, unless the filter demands one resource name. */
+export function findAclCandidates(
+  { patternTypeFilter, principalFilter, resourceNameFilter: name }: AclFilter,
+  acls: AclsImage,
+): Iterable<AccessControlEntryRecord> {
+  return name === null || patternTypeFilter === ACL_MATCH
+    ? acls.values()
+    : acls.find(name, principalFilter)
+}
 
 /** Principal, host and operation are compared literally: a filter for `User:a` does not match `User:*`. */
 export function matchesAclFilter(filter: AclFilter, acl: AccessControlEntryRecord): boolean {

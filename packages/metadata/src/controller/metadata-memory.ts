@@ -20,8 +20,10 @@ import {
 } from '@samsa/protocol'
 import type { MetadataRecord } from '@samsa/raft'
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../image/configs-image.ts'
+import { emptyImage } from '../image/empty-image.ts'
 import type { MetadataImage } from '../image/image.ts'
 import { quotaKey, scramKey } from '../image/record-keys.ts'
+import type { Change } from '../image/sorted-map.ts'
 
 /** Heap sizes. An entry is an ACL, quota, credential, token or configured resource, with its keys and indexes. */
 const TOPIC_BYTES = 1000
@@ -32,6 +34,14 @@ const SMALL_VALUE_LENGTH = 1024
 const RECOUNT_MS = 2000
 /** Topics stop at this part of the limit, so that an administrator can still add an ACL or quota against their creator. */
 const TOPICS_SHARE = 0.9
+const PARTS = [
+  'topics',
+  'configs',
+  'acls',
+  'clientQuotas',
+  'scramCredentials',
+  'delegationTokens',
+] as const
 
 export const METADATA_FULL =
   'This change does not fit into the memory for cluster metadata. Request less, delete unused topics, ACLs or users, or add memory. See "samsa docs sizing"'
@@ -43,8 +53,10 @@ export class MetadataMemory {
   readonly #nodeId: NodeId
   readonly #clock: Clock
   readonly #wheel: Wheel
-  /** The sizes of the parts of recent images. An image shares its unchanged parts with the one before. */
-  readonly #sizes = new WeakMap<object, number>()
+  /** The image of the last count. The next count weighs only the entries that have changed since. */
+  #counted: MetadataImage = emptyImage
+  #topicBytes = 0
+  #entryBytes = 0
   #uncounted: MetadataImage | undefined = undefined
   #isCounting = false
 
@@ -56,7 +68,7 @@ export class MetadataMemory {
   }
 
   publish(_delta: unknown, image: MetadataImage): void {
-    if (!this.#isCounting && listParts(image).every((part) => this.#sizes.has(part))) return
+    if (!this.#isCounting && PARTS.every((part) => image[part] === this.#counted[part])) return
     this.#uncounted = image
     if (!this.#isCounting) void inSlices(this.#clock, this.#count(image))
   }
@@ -95,14 +107,14 @@ export class MetadataMemory {
     const account = this.#account
     this.#isCounting = true
     this.#uncounted = undefined
-    let change = -account.usedBytes
-    change += yield* this.#sum(image.topics, image.topics.values(), ({ partitions }) =>
-      partitions.reduce((sum, partition) => sum + this.#weighPartition(partition), TOPIC_BYTES),
-    )
-    change += yield* this.#sum(image.configs, image.configs.resources(), weighEntry)
-    for (const part of listEntryMaps(image))
-      change += yield* this.#sum(part, part.values(), weighEntry)
-    account.add(change)
+    const usedBytes = account.usedBytes
+    if (image.topics !== this.#counted.topics) this.#topicBytes = yield* this.#weighTopics(image)
+    for (const { before, after } of listChangedEntries(this.#counted, image)) {
+      this.#entryBytes += weighEntry(after) - weighEntry(before)
+      yield
+    }
+    this.#counted = image
+    account.add(this.#topicBytes + this.#entryBytes - usedBytes)
     if (account.freeBytes === 0)
       account.warn(
         'this node has more replicas and metadata than its memory allows for. See "samsa docs sizing"',
@@ -116,27 +128,29 @@ export class MetadataMemory {
     })
   }
 
-  *#sum<Item>(part: object, items: Iterable<Item>, weigh: (item: Item) => number): Steps<number> {
-    let bytes = this.#sizes.get(part)
-    if (bytes !== undefined) return bytes
-    bytes = 0
-    for (const item of items) {
-      bytes += weigh(item)
+  *#weighTopics({ topics }: MetadataImage): Steps<number> {
+    let bytes = 0
+    for (const { partitions } of topics.values()) {
+      bytes += TOPIC_BYTES
+      for (const partition of partitions) bytes += this.#weighPartition(partition)
       yield
     }
-    this.#sizes.set(part, bytes)
     return bytes
   }
 }
 
-const weighEntry = (entry: object): number => ENTRY_BYTES + estimateBytes(entry)
+const weighEntry = (entry: object | undefined): number =>
+  entry === undefined ? 0 : ENTRY_BYTES + estimateBytes(entry)
 
-function listEntryMaps(image: MetadataImage): ReadonlyMap<string, object>[] {
-  return [image.acls, image.clientQuotas, image.scramCredentials, image.delegationTokens]
-}
-
-function listParts(image: MetadataImage): object[] {
-  return [image.topics, image.configs, ...listEntryMaps(image)]
+function* listChangedEntries(
+  before: MetadataImage,
+  after: MetadataImage,
+): Iterable<Change<object>> {
+  yield* after.configs.changesSince(before.configs)
+  yield* after.acls.changesSince(before.acls)
+  yield* after.clientQuotas.changesSince(before.clientQuotas)
+  yield* after.scramCredentials.changesSince(before.scramCredentials)
+  yield* after.delegationTokens.changesSince(before.delegationTokens)
 }
 
 function read<Message>(schema: RecordSchema<Message>, record: MetadataRecord): Message | undefined {

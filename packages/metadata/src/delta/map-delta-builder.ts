@@ -1,25 +1,26 @@
-/** Copy-on-write builder for one map of the metadata image. Returns the original map if no record changed it. */
-export class MapDeltaBuilder<Key, Value> {
-  readonly #before: ReadonlyMap<Key, Value>
-  #changed: Map<Key, Value> | undefined = undefined
+/** An immutable part of the metadata image whose modified copy costs as much as its changes, whatever its size. */
+interface ImageMap<Key, Value, Self> {
+  with(changes: ReadonlyMap<Key, Value | undefined>): Self
+}
 
-  constructor(before: ReadonlyMap<Key, Value>) {
+/** Collects the changes to one map of the metadata image. Returns the original map if no record changed it. */
+export class MapDeltaBuilder<Key, Value, Part extends ImageMap<Key, Value, Part>> {
+  readonly #before: Part
+  readonly #changes = new Map<Key, Value | undefined>()
+
+  constructor(before: Part) {
     this.#before = before
   }
 
   put(key: Key, value: Value): void {
-    this.#own().set(key, value)
+    this.#changes.set(key, value)
   }
 
   remove(key: Key): void {
-    this.#own().delete(key)
+    this.#changes.set(key, undefined)
   }
 
-  build(): ReadonlyMap<Key, Value> {
-    return this.#changed ?? this.#before
-  }
-
-  #own(): Map<Key, Value> {
-    return (this.#changed ??= new Map(this.#before))
+  build(): Part {
+    return this.#changes.size === 0 ? this.#before : this.#before.with(this.#changes)
   }
 }

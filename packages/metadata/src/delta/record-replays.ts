@@ -34,23 +34,27 @@ import {
   type ZkMigrationStateRecord,
   zkMigrationStateRecordSchema,
 } from '@samsa/protocol'
+import type { AclsImage } from '../image/acls-image.ts'
 import { TOPIC_RESOURCE } from '../image/configs-image.ts'
 import { MetadataReplayError } from '../image/errors.ts'
 import { quotaKey, scramKey } from '../image/record-keys.ts'
+import type { SortedMap } from '../image/sorted-map.ts'
 import type { ClusterDeltaBuilder } from './cluster-delta-builder.ts'
 import type { ConfigsDeltaBuilder } from './configs-delta-builder.ts'
 import type { MapDeltaBuilder } from './map-delta-builder.ts'
 import type { TopicsDeltaBuilder } from './topics-delta-builder.ts'
+
+type SortedMapBuilder<Value> = MapDeltaBuilder<string, Value, SortedMap<Value>>
 
 /** Collects the changes that metadata records make to each part of the metadata image. */
 export interface DeltaBuilder {
   readonly topics: TopicsDeltaBuilder
   readonly cluster: ClusterDeltaBuilder
   readonly configs: ConfigsDeltaBuilder
-  readonly acls: MapDeltaBuilder<Uuid, AccessControlEntryRecord>
-  readonly clientQuotas: MapDeltaBuilder<string, ClientQuotaRecord>
-  readonly scramCredentials: MapDeltaBuilder<string, UserScramCredentialRecord>
-  readonly delegationTokens: MapDeltaBuilder<string, DelegationTokenRecord>
+  readonly acls: MapDeltaBuilder<Uuid, AccessControlEntryRecord, AclsImage>
+  readonly clientQuotas: SortedMapBuilder<ClientQuotaRecord>
+  readonly scramCredentials: SortedMapBuilder<UserScramCredentialRecord>
+  readonly delegationTokens: SortedMapBuilder<DelegationTokenRecord>
   zkMigration: ZkMigrationStateRecord | undefined
   nextProducerId: number
   setFeatureLevel(name: string, level: number): void

@@ -1,11 +1,5 @@
-import type { ConfigsImage } from './image.ts'
-import { SortedMap } from './sorted-map.ts'
-
-interface ConfigResource {
-  readonly type: number
-  readonly name: string
-  readonly entries: ReadonlyMap<string, string>
-}
+import type { ConfigResource, ConfigsImage } from './image.ts'
+import { type Change, SortedMap } from './sorted-map.ts'
 
 const NO_ENTRIES: ReadonlyMap<string, string> = new Map()
 
@@ -33,6 +27,10 @@ export class SortedConfigsImage implements ConfigsImage {
 
   resources(): Iterable<ConfigResource> {
     return this.#resources.values()
+  }
+
+  changesSince(earlier: SortedConfigsImage): Iterable<Change<ConfigResource>> {
+    return this.#resources.changesSince(earlier.#resources)
   }
 
   /** Returns a copy with the entries of these resources replaced. A resource without entries is removed. */

@@ -1,6 +1,8 @@
 import { NO_LEADER_EPOCH, NO_OFFSET } from '@samsa/base'
+import { AclsImage } from './acls-image.ts'
 import { SortedConfigsImage } from './configs-image.ts'
 import type { MetadataImage } from './image.ts'
+import { SortedMap } from './sorted-map.ts'
 import { SortedTopicsImage } from './topics-image.ts'
 
 /** The metadata image before the first record. */
@@ -12,9 +14,9 @@ export const emptyImage: MetadataImage = {
   topics: SortedTopicsImage.empty(),
   configs: SortedConfigsImage.empty(),
   nextProducerId: 0,
-  acls: new Map(),
-  clientQuotas: new Map(),
-  scramCredentials: new Map(),
-  delegationTokens: new Map(),
+  acls: AclsImage.empty(),
+  clientQuotas: SortedMap.empty(),
+  scramCredentials: SortedMap.empty(),
+  delegationTokens: SortedMap.empty(),
   zkMigration: undefined,
 }

@@ -1,12 +1,13 @@
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '@samsa/base'
 import type { StoredConfigs } from '@samsa/config'
 import type {
-  AccessControlEntryRecord,
   ClientQuotaRecord,
   DelegationTokenRecord,
   UserScramCredentialRecord,
   ZkMigrationStateRecord,
 } from '@samsa/protocol'
+import type { AclsImage } from './acls-image.ts'
+import type { Change, SortedMap } from './sorted-map.ts'
 
 /**
  * The cluster metadata at one log offset: immutable, shared by all readers, and replaced as a whole. There is one
@@ -22,14 +23,13 @@ export interface MetadataImage {
   readonly configs: ConfigsImage
   /** The first producer id that has not been allocated in a block. */
   readonly nextProducerId: number
-  /** ACLs by id. */
-  readonly acls: ReadonlyMap<Uuid, AccessControlEntryRecord>
+  readonly acls: AclsImage
   /** Client quotas, keyed by entity and quota name (see `quotaKey`). */
-  readonly clientQuotas: ReadonlyMap<string, ClientQuotaRecord>
+  readonly clientQuotas: SortedMap<ClientQuotaRecord>
   /** SCRAM credentials, keyed by mechanism and user name (see `scramKey`). */
-  readonly scramCredentials: ReadonlyMap<string, UserScramCredentialRecord>
+  readonly scramCredentials: SortedMap<UserScramCredentialRecord>
   /** Delegation tokens by token id. */
-  readonly delegationTokens: ReadonlyMap<string, DelegationTokenRecord>
+  readonly delegationTokens: SortedMap<DelegationTokenRecord>
   /**
    * Migration state of a cluster that once used ZooKeeper. Samsa does not use it, but keeps it in case the cluster
    * returns to Apache Kafka.
@@ -120,5 +120,12 @@ export interface TopicsImage {
 /** Type codes as in Kafka's ConfigResource: 2 topic, 4 broker, 8 broker logger, 16 client metrics, 32 group. */
 export interface ConfigsImage extends StoredConfigs {
   /** Iterates over the resources that have at least one config. */
-  resources(): Iterable<{ type: number; name: string; entries: ReadonlyMap<string, string> }>
+  resources(): Iterable<ConfigResource>
+  changesSince(earlier: ConfigsImage): Iterable<Change<ConfigResource>>
+}
+
+export interface ConfigResource {
+  readonly type: number
+  readonly name: string
+  readonly entries: ReadonlyMap<string, string>
 }

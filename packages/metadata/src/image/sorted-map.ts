@@ -23,6 +23,12 @@ interface Branch<Value> {
 
 type Node<Value> = Leaf<Value> | Branch<Value>
 
+/** The values of one key in two versions of a map. At most one of them is undefined. */
+export interface Change<Value> {
+  readonly before: Value | undefined
+  readonly after: Value | undefined
+}
+
 /**
  * An immutable map sorted by key (by UTF-16 code unit, as Kafka compares names). It is a B+ tree whose versions
  * share unchanged nodes. A change copies one node per level, four in a map of 100,000 entries. See ADR 0008 for
@@ -97,8 +103,64 @@ export class SortedMap<Value> {
   }
 
   *values(from: string = ''): Generator<Value, void, undefined> {
-    for (const [, value] of entriesOf(this.#root, from)) yield value
+    for (const { keys, values } of leavesOf(this.#root, from))
+      for (let index = firstNotBelow(keys, from); index < keys.length; index++) yield values[index]!
   }
+
+  *valuesWithPrefix(prefix: string): Generator<Value, void, undefined> {
+    for (const [key, value] of entriesOf(this.#root, prefix)) {
+      if (!key.startsWith(prefix)) return
+      yield value
+    }
+  }
+
+  /**
+   * Iterates over the keys whose value is not the same object in an earlier version. Tree nodes that both versions
+   * share are skipped, so the cost follows the number of changes.
+   */
+  *changesSince(earlier: SortedMap<Value>): Generator<Change<Value>, void, undefined> {
+    const [oldLeaves, newLeaves] = findUnsharedLeaves(earlier.#root, this.#root)
+    const [oldEntries, newEntries] = [entriesOfAll(oldLeaves), entriesOfAll(newLeaves)]
+    let [old, now] = [oldEntries.next().value, newEntries.next().value]
+    while (old !== undefined || now !== undefined) {
+      const before = old !== undefined && (now === undefined || old[0] <= now[0]) ? old : undefined
+      const after = now !== undefined && (old === undefined || now[0] <= old[0]) ? now : undefined
+      if (before?.[1] !== after?.[1]) yield { before: before?.[1], after: after?.[1] }
+      if (before !== undefined) old = oldEntries.next().value
+      if (after !== undefined) now = newEntries.next().value
+    }
+  }
+}
+
+/** Returns the leaves of each tree that the other tree lacks, in key order. */
+function findUnsharedLeaves<Value>(
+  one: Node<Value>,
+  other: Node<Value>,
+): [Node<Value>[], Node<Value>[]] {
+  let [left, right] = [[one], [other]]
+  const [leftHeight, rightHeight] = [heightOf(one), heightOf(other)]
+  for (let height = Math.max(leftHeight, rightHeight); ; height--) {
+    const shared = new Set(left).intersection(new Set(right))
+    left = left.filter((node) => !shared.has(node))
+    right = right.filter((node) => !shared.has(node))
+    if (height === 0) return [left, right]
+    if (height <= leftHeight) left = left.flatMap(childrenOf)
+    if (height <= rightHeight) right = right.flatMap(childrenOf)
+  }
+}
+
+function heightOf<Value>(node: Node<Value>): number {
+  return node.isLeaf ? 0 : 1 + heightOf(node.children[0]!)
+}
+
+function childrenOf<Value>(node: Node<Value>): readonly Node<Value>[] {
+  return node.isLeaf ? [] : node.children
+}
+
+function* entriesOfAll<Value>(
+  nodes: readonly Node<Value>[],
+): Generator<[key: string, value: Value], undefined, undefined> {
+  for (const node of nodes) yield* entriesOf(node, '')
 }
 
 /** Adds those entries of a subtree whose keys the map does not have. */
@@ -210,21 +272,25 @@ function joined<Value>(left: Node<Value>, right: Node<Value>): Node<Value>[] {
   if (left.isLeaf && right.isLeaf) {
     return splitLeaf([...left.keys, ...right.keys], [...left.values, ...right.values])
   }
-  const children = [left, right].flatMap((node) => (node.isLeaf ? [] : node.children))
-  return splitBranch(children)
+  return splitBranch([left, right].flatMap(childrenOf))
 }
 
 function* entriesOf<Value>(
   node: Node<Value>,
   from: string,
 ): Generator<[key: string, value: Value], void, undefined> {
-  if (node.isLeaf) {
-    for (let index = firstNotBelow(node.keys, from); index < node.keys.length; index++) {
-      yield [node.keys[index]!, node.values[index]!]
-    }
-    return
-  }
-  for (let index = childAt(node.keys, from); index < node.children.length; index++) {
-    yield* entriesOf(node.children[index]!, from)
-  }
+  for (const { keys, values } of leavesOf(node, from))
+    for (let index = firstNotBelow(keys, from); index < keys.length; index++)
+      yield [keys[index]!, values[index]!]
+}
+
+/** Iterates over the leaves in key order, beginning with the one that would contain `from`. */
+function* leavesOf<Value>(
+  node: Node<Value>,
+  from: string,
+): Generator<Leaf<Value>, void, undefined> {
+  if (node.isLeaf) yield node
+  else
+    for (let index = childAt(node.keys, from); index < node.children.length; index++)
+      yield* leavesOf(node.children[index]!, from)
 }

@@ -170,7 +170,7 @@ function producerIdsOf(nextProducerId: number) {
 }
 
 function* recordsOf<Message>(
-  messages: ReadonlyMap<unknown, Message>,
+  messages: { values(): Iterable<Message> },
   schema: RecordSchema<Message>,
 ): Generator<MetadataRecord> {
   for (const message of messages.values()) yield metadataRecord(schema, message)

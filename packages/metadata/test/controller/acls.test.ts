@@ -5,7 +5,7 @@ import {
   deleteAclsRequestFilter,
   ErrorCode,
 } from '@samsa/protocol'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { createAcls, deleteAcls } from '../../src/index.ts'
 import { ControllerBench } from '../support/controller-bench.ts'
 
@@ -56,6 +56,69 @@ test('a request that would change more than 10,000 ACLs, or match too many, chan
     },
   ])
   expect(bench.image.acls.size).toBe(10_001)
+})
+
+test('ACLs whose long names or principals differ only at the end are told apart', () => {
+  const [long, bench] = ['x'.repeat(300), new ControllerBench()]
+  const texts = [long, `${long}a`, `${long}\0`, 'x', 'x\0User:x']
+  const creations = texts.flatMap((resourceName) =>
+    texts.map((user) =>
+      createAclsRequestCreation({
+        resourceType: 3,
+        resourceName,
+        principal: `User:${user}`,
+        host: '*',
+        operation: 3,
+        permissionType: 3,
+      }),
+    ),
+  )
+  for (const creation of [...creations, ...creations])
+    bench.run(createAcls(createAclsRequest({ creations: [creation] })))
+  expect(bench.image.acls.size).toBe(25)
+  for (const { resourceName, principal } of creations) {
+    const filter = deleteAclsRequestFilter({
+      resourceTypeFilter: 1,
+      resourceNameFilter: resourceName,
+      principalFilter: principal,
+      hostFilter: null,
+      operation: 1,
+      permissionType: 1,
+    })
+    const { filterResults } = bench.run(deleteAcls(deleteAclsRequest({ filters: [filter] })))
+    expect(filterResults[0]!.matchingAcls).toMatchObject([{ resourceName, principal }])
+  }
+  expect([...bench.image.acls.values()]).toEqual([])
+})
+
+test('creating, indexing and deleting one ACL reads none of the others', () => {
+  const bench = new ControllerBench()
+  bench.run(creating(2000))
+  // The bench's comparison with a replay of the log reads every ACL.
+  vi.spyOn(bench, 'expectReplayed').mockReturnValue()
+  const before = bench.image.acls
+  const read = new Set<string>()
+  for (const acl of before.values()) {
+    const { resourceName } = acl
+    Object.defineProperty(acl, 'resourceName', {
+      get: () => read.add(resourceName) && resourceName,
+    })
+  }
+  bench.run(creating(1, '10.0.0.1'))
+  expect([...bench.image.acls.changesSince(before)]).toMatchObject([
+    { before: undefined, after: { host: '10.0.0.1' } },
+  ])
+  const filter = deleteAclsRequestFilter({
+    resourceTypeFilter: 1,
+    resourceNameFilter: 't0',
+    principalFilter: null,
+    hostFilter: null,
+    operation: 1,
+    permissionType: 1,
+  })
+  bench.run(deleteAcls(deleteAclsRequest({ filters: [filter] })))
+  expect(bench.image.acls.size).toBe(1999)
+  expect([...read]).toEqual(['t0'])
 })
 
 test.for([

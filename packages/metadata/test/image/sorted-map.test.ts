@@ -50,6 +50,37 @@ test('a change leaves earlier versions unchanged', () => {
   )
 })
 
+test('changesSince lists exactly the keys whose values differ, in both directions', () => {
+  fc.assert(
+    fc.property(fc.constantFrom(0, 30, 1100, 3000), changes, (size, list) => {
+      const before = SortedMap.empty<string>().with(
+        Array.from({ length: size }, (_, index) => [`key-${index}`, `key-${index} old`] as const),
+      )
+      const after = before.with(
+        list.map(([name, value]) => [name, value === undefined ? value : `${name} ${value}`]),
+      )
+      const expected = [...new Set(list.map(([name]) => name))]
+        .sort()
+        .map((name) => ({ before: before.get(name), after: after.get(name) }))
+        .filter((change) => change.before !== change.after)
+      expect([...after.changesSince(before)]).toEqual(expected)
+      expect([...before.changesSince(after)]).toEqual(
+        expected.map((change) => ({ before: change.after, after: change.before })),
+      )
+      expect([...after.changesSince(SortedMap.empty())]).toHaveLength(after.size)
+    }),
+  )
+})
+
+test('valuesWithPrefix returns the values of the keys that begin with the prefix', () => {
+  const names = Array.from({ length: 2000 }, (_, index) => `key-${index}`)
+  const map = SortedMap.empty<string>().with(names.map((name) => [name, name]))
+  for (const prefix of ['', 'key-1', 'key-199', 'key-1999', 'key-20000', 'z'])
+    expect([...map.valuesWithPrefix(prefix)]).toEqual(
+      names.filter((name) => name.startsWith(prefix)).sort(),
+    )
+})
+
 test('lookups stay correct while ten thousand keys are inserted and deleted', () => {
   const names = Array.from({ length: 10_000 }, (_, index) => `topic-${(index * 7919) % 10_000}`)
   let map = SortedMap.empty<string>()

@@ -26,10 +26,10 @@ export function plainImage(image: MetadataImage): PlainImage {
       ),
     ),
     nextProducerId: image.nextProducerId,
-    acls: byKey(image.acls),
-    clientQuotas: byKey(image.clientQuotas),
-    scramCredentials: byKey(image.scramCredentials),
-    delegationTokens: byKey(image.delegationTokens),
+    acls: byKey(image.acls.values().map((acl) => [acl.id, acl] as const)),
+    clientQuotas: byKey(image.clientQuotas.entries()),
+    scramCredentials: byKey(image.scramCredentials.entries()),
+    delegationTokens: byKey(image.delegationTokens.entries()),
     zkMigration: image.zkMigration,
   }
 }

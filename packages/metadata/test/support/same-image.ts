@@ -85,10 +85,10 @@ export function sameImage(a: MetadataImage, b: MetadataImage): boolean {
     sameCluster(a.cluster, b.cluster) &&
     sameTopics(a.topics, b.topics) &&
     sameResources(a.configs, b.configs) &&
-    sameMap(a.acls, b.acls, sameMessage) &&
-    sameMap(a.clientQuotas, b.clientQuotas, sameMessage) &&
-    sameMap(a.scramCredentials, b.scramCredentials, sameMessage) &&
-    sameMap(a.delegationTokens, b.delegationTokens, sameMessage) &&
+    sameItems(a.acls.values(), b.acls.values(), sameMessage) &&
+    sameItems(a.clientQuotas.entries(), b.clientQuotas.entries(), sameMessage) &&
+    sameItems(a.scramCredentials.entries(), b.scramCredentials.entries(), sameMessage) &&
+    sameItems(a.delegationTokens.entries(), b.delegationTokens.entries(), sameMessage) &&
     sameMessage(a.zkMigration, b.zkMigration)
   )
 }

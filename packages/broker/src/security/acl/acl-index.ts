@@ -1,5 +1,5 @@
 import { type Logger, parseIpBits, parseIpNetwork } from '@samsa/base'
-import type { MetadataImage } from '@samsa/metadata'
+import { emptyImage, type MetadataImage } from '@samsa/metadata'
 import { ACL_GROUP_PREFIX, ACL_WILDCARD } from '@samsa/protocol'
 import { type Acl, isAllow } from './acl.ts'
 import { AclPatterns } from './acl-patterns.ts'
@@ -10,7 +10,7 @@ export const ALL_GROUP_DENIES = 'group denies'
 
 /** The ACLs in the metadata image, indexed so that an authorization check reads only the client's own. */
 export class AclIndex {
-  #acls: MetadataImage['acls'] = new Map()
+  #acls: MetadataImage['acls'] = emptyImage.acls
   /**
    * One set of ACLs per resource type, principal and host, plus one per resource type that holds the ACLs of all
    * clients.
@@ -47,17 +47,11 @@ export class AclIndex {
    * map as before.
    */
   follow(acls: MetadataImage['acls']): boolean {
-    const before = this.#acls
-    if (acls === before) return false
-    // The remaining ACLs keep their order and new ones come last, so the maps can be compared without lookups. An ACL
-    // in another position is removed and added again.
-    const after = [...acls.values()]
-    let keptCount = 0
-    for (const acl of before.values()) {
-      if (acl === after[keptCount]) keptCount++
-      else this.#remove(acl)
+    if (acls === this.#acls) return false
+    for (const { before, after } of acls.changesSince(this.#acls)) {
+      if (before !== undefined) this.#remove(before)
+      if (after !== undefined) this.#add(after)
     }
-    for (const acl of after.slice(keptCount)) this.#add(acl)
     this.#acls = acls
     return true
   }

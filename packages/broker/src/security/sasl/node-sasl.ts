@@ -5,6 +5,7 @@ import {
   type NodeConfig,
   readSaslConfig,
 } from '@samsa/config'
+import { emptyImage } from '@samsa/metadata'
 import type { FrameMemory, SaslListener, SaslOffer } from '@samsa/network'
 import {
   type JaasFile,
@@ -153,7 +154,11 @@ export class NodeSasl {
     const { clock, stored } = this.#options
     if (this.#early === undefined) return stored()
     const trustedUntilMs = clock.wallMs() + EARLY_SESSION_MS
-    return { scramCredentials: this.#early, delegationTokens: new Map(), trustedUntilMs }
+    return {
+      scramCredentials: this.#early,
+      delegationTokens: emptyImage.delegationTokens,
+      trustedUntilMs,
+    }
   }
 
   #current(): Mechanisms {

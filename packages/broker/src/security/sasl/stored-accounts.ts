@@ -50,7 +50,7 @@ export class StoredAccounts implements ScramAccounts {
 
   user(mechanism: ScramMechanism, name: string): ScramAccount {
     const { scramCredentials, trustedUntilMs: expiresAtMs } = this.#stored()
-    const model = scramCredentials.values().find((other) => other.mechanism === mechanism.code)
+    const [model] = scramCredentials.valuesWithPrefix(scramKey(mechanism.code, ''))
     // Build the fake account for known users too, so that timing does not reveal whether a user exists.
     const decoy = this.#decoy(mechanism, `user ${name}`, model)
     const credential = scramCredentials.get(scramKey(mechanism.code, name))

@@ -61,10 +61,16 @@ export function createAcls(request: CreateAclsRequest): ControllerOperation<Crea
         added.set(keyOf(acl), acl)
         return createAclsResponseResult({ errorMessage: '' })
       })
-      const names = new Set(acls.map(({ resourceName }) => resourceName))
-      for (const acl of image.acls.values()) {
-        if (names.has(acl.resourceName)) added.delete(keyOf(acl))
+      const searched = new Set<string>()
+      for (const { resourceName, principal } of acls) {
         yield
+        const search = JSON.stringify([resourceName, principal])
+        if (searched.has(search)) continue
+        searched.add(search)
+        for (const stored of image.acls.find(resourceName, principal)) {
+          added.delete(keyOf(stored))
+          yield
+        }
       }
       if (added.size > REQUEST_RECORDS_MAX)
         return { records: [], response: createAclsErrorResponse(request, excessiveRecords) }

@@ -1,5 +1,6 @@
 import { mapInSteps, type Uuid } from '@samsa/base'
 import {
+  type AccessControlEntryRecord,
   ACL_ANY,
   ACL_MATCH,
   aclCodeName,
@@ -17,7 +18,7 @@ import {
   removeAccessControlEntryRecordSchema,
 } from '@samsa/protocol'
 import { metadataRecord } from '@samsa/raft'
-import { type AclFilter, matchesAclFilter } from '../../acls/acl-filter.ts'
+import { type AclFilter, findAclCandidates, matchesAclFilter } from '../../acls/acl-filter.ts'
 import type { ControllerOperation, Decision } from '../controller.ts'
 import { slicedOperation } from '../sliced-operations.ts'
 import { type ApiError, REQUEST_RECORDS_MAX } from '../api-error.ts'
@@ -41,16 +42,6 @@ export function deleteAcls(request: DeleteAclsRequest): ControllerOperation<Dele
   return slicedOperation({
     name: 'deleteAcls',
     *decideInSteps(image) {
-      const all = [...image.acls.values()]
-      const byName = new Map<string | null, typeof all>()
-      for (const { resourceNameFilter } of request.filters) {
-        byName.set(resourceNameFilter, [])
-        yield
-      }
-      for (const acl of all) {
-        byName.get(acl.resourceName)?.push(acl)
-        yield
-      }
       const removed = new Set<Uuid>()
       const response = deleteAclsResponse()
       let [comparisons, matches] = [0, 0]
@@ -62,17 +53,12 @@ export function deleteAcls(request: DeleteAclsRequest): ControllerOperation<Dele
           result.errorCode = ErrorCode.INVALID_REQUEST
           continue
         }
-        const { patternTypeFilter, resourceNameFilter: name } = filter
-        const candidates =
-          name === null || patternTypeFilter === ACL_MATCH ? all : (byName.get(name) ?? [])
-        const matching: typeof all = []
-        for (let start = 0; start < candidates.length; start += STEP_COMPARISONS) {
-          const some = candidates.slice(start, start + STEP_COMPARISONS)
-          matching.push(...some.filter((acl) => matchesAclFilter(filter, acl)))
-          yield
+        const matching: AccessControlEntryRecord[] = []
+        for (const acl of findAclCandidates(filter, image.acls)) {
+          if (matchesAclFilter(filter, acl)) matching.push(acl)
+          if (++comparisons % STEP_COMPARISONS === 0) yield
         }
         for (const { id } of matching) removed.add(id)
-        comparisons += candidates.length
         matches += matching.length
         if (removed.size > REQUEST_RECORDS_MAX) return rejected(TOO_MANY_ACLS)
         if (matches > MATCHES_MAX || comparisons > COMPARISONS_MAX)
