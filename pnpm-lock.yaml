@@ -109,6 +109,9 @@ importers:
       '@samsa/log':
         specifier: workspace:*
         version: link:../packages/log
+      '@samsa/metadata':
+        specifier: workspace:*
+        version: link:../packages/metadata
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../packages/protocol

@@ -4,6 +4,7 @@
  */
 import { silentLogger, type Uuid } from '@samsa/base'
 import { StandardAuthorizer } from '@samsa/broker'
+import { emptyImage } from '@samsa/metadata'
 import {
   type AccessControlEntryRecord,
   accessControlEntryRecord,
@@ -65,7 +66,8 @@ for (const [name, shape] of Object.entries(shapes)) {
     const acl = { ...plain, ...shape(index), id: String(index) as Uuid }
     return accessControlEntryRecord({ ...acl, resourceName: decoded(acl.resourceName) })
   })
-  const images = [acls, acls.slice(1)].map((some) => new Map(some.map((acl) => [acl.id, acl])))
+  const all = emptyImage.acls.with(new Map(acls.map((acl) => [acl.id, acl])))
+  const images = [all, all.with(new Map([[acls[0]!.id, undefined]]))]
   // Allow access to resources without ACLs. This is the slower setting, because before denying a request the
   // authorizer must also check whether any other client has an ACL for the resource.
   const authorizer = new StandardAuthorizer(

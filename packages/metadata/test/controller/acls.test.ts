@@ -58,7 +58,7 @@ test('a request that would change more than 10,000 ACLs, or match too many, chan
   expect(bench.image.acls.size).toBe(10_001)
 })
 
-test('ACLs whose long names or principals differ only at the end are told apart', () => {
+test('ACLs whose long names or principals differ only at the end are distinct', () => {
   const [long, bench] = ['x'.repeat(300), new ControllerBench()]
   const texts = [long, `${long}a`, `${long}\0`, 'x', 'x\0User:x']
   const creations = texts.flatMap((resourceName) =>
