@@ -9,7 +9,7 @@ export const RECORD_HELP =
   'write the results to bench/results.json, the source of docs/performance.md'
 
 /** Returns the runs in bench/results.json by their benchmark's name. */
-export function readRuns(): Record<string, Record<string, unknown>> {
+function readRuns(): Record<string, Record<string, unknown>> {
   return JSON.parse(readFileSync(RESULTS, 'utf8')) as Record<string, Record<string, unknown>>
 }
 
@@ -32,7 +32,7 @@ export async function recordTable(
 }
 
 /** Returns the command line of this benchmark, without the options for files, whose paths are specific to one machine. */
-export function describeCommand(): string {
+function describeCommand(): string {
   return `pnpm bench ${process.argv.slice(2).join(' ')}`.replaceAll(
     / --(out|markdown|tarball|commit|before)[ =]\S+/g,
     '',

@@ -7,6 +7,7 @@ import {
   type ProducerOptions,
   type ReplicaAssignment,
 } from '@samsa/client'
+import type { ClientSecurity } from '@samsa/security'
 import { eventually } from '@samsa/test/eventually'
 import { newBatchTools } from '../micro/batch-tools.ts'
 import { addressOf } from '../saturate/options.ts'
@@ -39,9 +40,11 @@ export function newProducer(bootstrap: string, overrides: Partial<ProducerOption
 export async function withAdmin<Result>(
   bootstrap: string,
   use: (admin: Admin) => Promise<Result>,
+  security?: ClientSecurity,
 ): Promise<Result> {
   const admin = new Admin({
     ...optionsFor(bootstrap),
+    security,
     operationMsMax: OPERATION_MS_MAX,
     requestMsMax: OPERATION_MS_MAX,
   })

@@ -23,8 +23,8 @@ export const CLUSTER_ASSIGNMENT: ReplicaAssignment = assignRoundRobin(NODE_IDS, 
 export interface LoadSide {
   readonly name: string
   readonly pids: readonly number[]
-  /** Measures this side only in every Nth round, to save time for the sides whose ratio must converge. */
-  readonly roundInterval?: number
+  /** Measures this side only in the first rounds, to save time for the sides whose ratio must converge. */
+  readonly roundsMax?: number
   /** Replaces the warm-up limits of the plan. */
   readonly warmUp?: WarmUpLimits
   /** Replaces `run` during the warm-up, in which the disk need not become idle between windows. */

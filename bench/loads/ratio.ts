@@ -34,6 +34,26 @@ export function estimateRatio(
   }
 }
 
+/**
+ * Like `estimateRatio`, for figures that are differences and can be near zero or negative in a round. Divides the
+ * means, and takes the interval from the rounds' residuals.
+ */
+export function estimateRatioOfMeans(
+  pairs: readonly (readonly [value: number, base: number])[],
+): RatioEstimate {
+  const count = pairs.length
+  const baseMean = pairs.reduce((sum, [, base]) => sum + base, 0) / count
+  const ratio = pairs.reduce((sum, [value]) => sum + value, 0) / count / baseMean
+  if (count < 2 || !(baseMean > 0)) return { ratio, range: null, isConverged: false }
+  const squares = pairs.reduce((sum, [value, base]) => sum + (value - ratio * base) ** 2, 0)
+  const margin = (tQuantileOf(count - 1) * Math.sqrt(squares / (count - 1) / count)) / baseMean
+  return {
+    ratio,
+    range: [ratio - margin, ratio + margin],
+    isConverged: margin <= RATIO_ERROR_MAX * ratio,
+  }
+}
+
 /** Beyond the table, the Cornish-Fisher expansion is accurate to 0.1 %. */
 function tQuantileOf(degrees: number): number {
   return T_QUANTILES[degrees - 1] ?? 1.96 + 2.372 / degrees + 2.823 / degrees ** 2

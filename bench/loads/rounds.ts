@@ -34,6 +34,7 @@ export interface SideSummary {
   readonly megabytesPerSecondRange: readonly [number, number]
   readonly cpuSecondsPerGigabyte: number
   readonly mainThreadCpuSecondsPerGigabyte: number
+  readonly mainThreadUserSecondsPerGigabyte: number
   readonly latencyP99Ms: number
   readonly clientCores: number
   /** Data that the load produced or consumed in a round. */
@@ -72,15 +73,13 @@ export async function measureInterleaved(
   return results
 }
 
-/** Returns the sides of a round in order. Sides that skip rounds go last, so that the others are measured back to back. */
+/**
+ * Returns the sides of a round in order. Every second round is reversed, so that neighbors in the list are always
+ * measured back to back, and a drift of the machine favors neither.
+ */
 function chooseSides(round: number, sides: readonly LoadSide[]): readonly LoadSide[] {
-  const regular = sides.filter(({ roundInterval }) => roundInterval === undefined)
-  return [
-    ...orderOfRound(round, regular.length).map((at) => regular[at]!),
-    ...sides.filter(
-      ({ roundInterval }) => roundInterval !== undefined && round % roundInterval === 0,
-    ),
-  ]
+  const chosen = sides.filter(({ roundsMax = Infinity }) => round < roundsMax)
+  return round % 2 === 0 ? chosen : chosen.toReversed()
 }
 
 export async function warmUpSide(
@@ -110,6 +109,7 @@ export function summarize({ rounds, warmUp }: SideRounds): SideSummary {
     megabytesPerSecondRange: [Math.min(...rates), Math.max(...rates)],
     cpuSecondsPerGigabyte: medianOf((result) => result.serverCpuSecondsPerGigabyte),
     mainThreadCpuSecondsPerGigabyte: medianOf((result) => result.mainThreadCpuSecondsPerGigabyte),
+    mainThreadUserSecondsPerGigabyte: medianOf((result) => result.mainThreadUserSecondsPerGigabyte),
     latencyP99Ms: medianOf((result) => result.latencyP99Ms),
     clientCores: medianOf((result) => result.clientCores),
     payloadGigabytes: medianOf((result) => result.payloadBytes / 1e9),

@@ -16,11 +16,18 @@ import { BenchTopics } from '../saturate/bench-topics.ts'
 import { measureClientLoad } from '../saturate/client-load.ts'
 import { readDiskStats } from '../saturate/disk-stats.ts'
 import type { LoadTiming, ShapeResult } from '../saturate/measure-loads.ts'
+import { buildShapeBatch } from '../saturate/payload.ts'
+import { produceFrame, sendRepeatedly } from '../saturate/produce-load.ts'
 import { LOAD_DEFAULTS, prepareShape } from '../saturate/run-shape.ts'
-import { REAL_SHAPE, type WorkloadShape } from '../saturate/shapes.ts'
-import type { LoadTarget } from '../saturate/target.ts'
+import { PRODUCTION_SHAPE, REAL_SHAPE, SHAPES, type WorkloadShape } from '../saturate/shapes.ts'
+import { type LoadTarget, securityOf } from '../saturate/target.ts'
 import { CLUSTER_ASSIGNMENT, flushDisk, type LoadSide, waitForIdleDisk } from './load-side.ts'
-import { buildRetentionConfigs, checkRetention, SEGMENTS_PER_PARTITION } from './retention.ts'
+import {
+  buildRetentionConfigs,
+  checkRetention,
+  computeSegmentBytes,
+  SEGMENTS_PER_PARTITION,
+} from './retention.ts'
 
 const RETENTION_CHECK_MS = 250
 /** The server properties that a broker needs for a sustained load. */
@@ -37,7 +44,7 @@ const IDLE_POLL_MS = 100
 const IDLE_POLLS_MAX = 30
 
 export async function openSustainedLoad(
-  { dataDirectory, name, pid }: ComparedBroker,
+  { bootstrap, dataDirectory, name, pid }: ComparedBroker,
   address: LoadTarget,
   shape: WorkloadShape,
   retainedBytes: number,
@@ -45,6 +52,7 @@ export async function openSustainedLoad(
   const topics = await BenchTopics.open(address)
   const configs = buildRetentionConfigs(retainedBytes, shape.partitions)
   const prepared = await prepareShape(shape, { ...LOAD_DEFAULTS, address, pid }, topics, configs)
+  await staggerSegments(bootstrap, prepared.topic, retainedBytes)
   return sustain([dataDirectory], retainedBytes, {
     name,
     pids: [pid],
@@ -84,6 +92,23 @@ export async function openRealLoad(nodes: Nodes, retainedBytes: number): Promise
   )
 }
 
+/** Prepares the production load on a single node. Its clients use `listener`, and only the set-up uses `bootstrap`. */
+export async function openProductionLoad(
+  node: Nodes,
+  listener: LoadTarget,
+  retainedBytes: number,
+): Promise<LoadSide> {
+  const assignment = await assignToAllBrokers(node.bootstrap, 1, PRODUCTION_SHAPE.partitions)
+  const options = { listener, pids: node.pids() }
+  return openReplicatedLoad(node, assignment, retainedBytes, (_admin, topic, timing) =>
+    withAdmin(
+      `${listener.host}:${listener.port}`,
+      (client) => measureClientLoad(PRODUCTION_SHAPE, client, topic, { ...timing, ...options }),
+      securityOf(listener),
+    ),
+  )
+}
+
 async function openReplicatedLoad(
   nodes: Nodes,
   assignment: ReplicaAssignment,
@@ -93,6 +118,7 @@ async function openReplicatedLoad(
   const { bootstrap, dataDirectories, name } = nodes
   const configs = buildRetentionConfigs(bytesPerNode, assignment.length)
   const topic = await withAdmin(bootstrap, (admin) => createBenchTopic(admin, assignment, configs))
+  await staggerSegments(bootstrap, topic, bytesPerNode)
   return sustain(dataDirectories, bytesPerNode, {
     name,
     pids: nodes.pids(),
@@ -145,23 +171,24 @@ export function sustain(
 }
 
 /**
- * Opens a side that saves the time for filling its logs, and does not extend its rounds. They start on a new topic,
- * because otherwise only a side with a long warm-up would pay for deleting segments.
+ * Fills each partition's first segment to a different level. Otherwise all partitions would roll and flush at the same
+ * moment, and a round's result would depend on how many of those bursts fall into it.
  */
-export async function openWithEmptyLogs(open: () => Promise<LoadSide>): Promise<LoadSide> {
-  let side = await open()
-  if (side.prepareLogs === undefined) return side
-  return {
-    ...side,
-    prepareLogs: async () => {
-      await side.close()
-      side = await open()
-      // The first writes to a new topic can take seconds, so they are not measured.
-      await side.run(FILL_SECONDS.min, 0)
-    },
-    run: (seconds, leadInSeconds) => side.run(seconds, leadInSeconds),
-    close: () => side.close(),
-  }
+function staggerSegments(bootstrap: string, name: string, retainedBytes: number): Promise<void> {
+  const batch = buildShapeBatch(SHAPES[0]!, 0)
+  return withAdmin(bootstrap, async (admin) => {
+    const { brokers } = await admin.describeCluster()
+    const { partitions } = await whenInSync(admin, name)
+    const stepBytes = computeSegmentBytes(retainedBytes, partitions.length) / partitions.length
+    const fills = partitions.map(({ leaderId, partition }) =>
+      sendRepeatedly(
+        brokers.find(({ nodeId }) => nodeId === leaderId)!,
+        produceFrame(name, [[partition, batch]], -1),
+        Math.ceil(((partition + 0.5) * stepBytes) / batch.length),
+      ),
+    )
+    await Promise.all(fills)
+  })
 }
 
 /** Waits for a round's write-back, its last retention check and the deletions, so that the next side pays for none. */

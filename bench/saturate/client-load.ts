@@ -1,5 +1,4 @@
 /** The load of a real cluster: idempotent producers at saturation, and consumer groups that follow the log end. */
-import type { Address } from '@samsa/base'
 import type { Admin, KnownTopic } from '@samsa/client'
 import { eventually } from '@samsa/test/eventually'
 import { whenInSync } from '../cluster/clients.ts'
@@ -10,6 +9,7 @@ import { type Load, type LoadTiming, measureLoads, type ShapeResult } from './me
 import { ProduceLoad } from './produce-load.ts'
 import { SessionConsumer } from './session-consumer.ts'
 import type { ClientShape } from './shapes.ts'
+import type { LoadTarget } from './target.ts'
 
 /** More often than the Java consumer's 5 s, so that every round has commits. */
 const COMMIT_INTERVAL_MS = 1000
@@ -17,11 +17,21 @@ const COMMIT_INTERVAL_MS = 1000
 const LAG_BYTES_MAX = 64e6
 const CATCH_UP_MS_MAX = 30_000
 
+interface ClientOptions extends LoadTiming {
+  readonly pids: readonly number[]
+  readonly skipsStallProbe?: boolean
+  /** The listener of a single node, with its security settings. `admin` must use the same one. */
+  readonly listener?: LoadTarget | undefined
+}
+
 interface ClientPlan {
   readonly shape: ClientShape
   readonly batchBytes: number
   readonly topic: KnownTopic
-  readonly leaders: readonly { readonly address: Address; readonly partitions: readonly number[] }[]
+  readonly leaders: readonly {
+    readonly address: LoadTarget
+    readonly partitions: readonly number[]
+  }[]
   readonly producerIds: readonly number[]
   readonly startOffsets: readonly number[]
   commit(group: number, positions: readonly number[]): Promise<void>
@@ -35,9 +45,9 @@ export async function measureClientLoad(
   shape: ClientShape,
   admin: Admin,
   topic: string,
-  options: LoadTiming & { readonly pids: readonly number[]; readonly skipsStallProbe?: boolean },
+  options: ClientOptions,
 ): Promise<ShapeResult> {
-  const plan = await planClients(shape, admin, await whenInSync(admin, topic))
+  const plan = await planClients(shape, admin, await whenInSync(admin, topic), options.listener)
   // The first commit creates the offsets topic, which must not fall into the measured time.
   for (let group = 0; group < shape.consumerGroups; group++)
     await plan.commit(group, plan.startOffsets)
@@ -62,15 +72,16 @@ async function planClients(
   shape: ClientShape,
   admin: Admin,
   topic: KnownTopic,
+  listener: LoadTarget | undefined,
 ): Promise<ClientPlan> {
   const { brokers } = await admin.describeCluster()
   const leaders = [...Map.groupBy(topic.partitions, ({ leaderId }) => leaderId)].map(
     ([id, led]) => ({
-      address: brokers.find(({ nodeId }) => nodeId === id)!,
+      address: listener ?? brokers.find(({ nodeId }) => nodeId === id)!,
       partitions: led.map(({ partition }) => partition),
     }),
   )
-  const broker = await BenchTopics.open(brokers[0]!)
+  const broker = await BenchTopics.open(leaders[0]!.address)
   const producerIds = await Promise.all(
     Array.from({ length: shape.connections }, () => broker.initProducerId()),
   ).finally(() => broker.close())

@@ -1,7 +1,7 @@
-import type { Socket } from 'node:net'
 import { eventually } from '@samsa/test/eventually'
 import { callAtFixedRate } from '../cluster/call-at-fixed-rate.ts'
 import { countBatches, encodeFetch, type FetchTarget, openFetchSocket } from './fetch-load.ts'
+import type { KafkaSocket } from './kafka-socket.ts'
 import type { FetchScanHandler } from './fetch-scanner.ts'
 import { LoadStats } from './load-stats.ts'
 import { ProduceLoad } from './produce-load.ts'
@@ -35,7 +35,7 @@ export class EndToEndLoad {
   readonly #tally: LoadStats
   readonly #onFailure: (error: Error) => void
   readonly #producers: readonly ProduceLoad[]
-  readonly #consumers: Socket[] = []
+  readonly #consumers: KafkaSocket[] = []
   /** For each partition, the start times of the batches that its consumer has not yet received. */
   readonly #pendingSinceMs: readonly number[][]
   readonly #unreadPartitions: Set<number>

@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net'
 import {
   fetchApi,
   fetchRequest,
@@ -7,12 +6,12 @@ import {
 } from '@samsa/protocol'
 import { type FetchScanHandler, FetchScanner } from './fetch-scanner.ts'
 import { encodeFrame } from './frame.ts'
-import { rawSocket } from './raw-socket.ts'
+import { type KafkaSocket, openKafkaSocket } from './kafka-socket.ts'
 import type { LoadStats } from './load-stats.ts'
 import type { LoadTarget } from './target.ts'
 
 /** The newest non-flexible Fetch version, in which every field has a fixed position. */
-const VERSION = 11
+export const FETCH_VERSION = 11
 /** Default fetch sizes of the Java consumer. */
 export const PARTITION_BYTES_MAX = 1_048_576
 export const RESPONSE_BYTES_MAX = 52_428_800
@@ -34,7 +33,7 @@ export class FetchLoad {
   accepted: number
   readonly #target: FetchTarget
   readonly #tally: LoadStats
-  readonly #socket: Socket
+  readonly #socket: KafkaSocket
   readonly #frame: Buffer
   /** Byte position of each partition's fetch offset in the encoded Fetch request. */
   readonly #offsetAt: readonly number[]
@@ -123,7 +122,7 @@ export function openFetchSocket(
   topic: string,
   handler: FetchScanHandler,
   onFailure: (error: Error) => void,
-): Socket {
+): KafkaSocket {
   const scanner = new FetchScanner(topic, handler)
   const onData = (bytes: Buffer): void => {
     try {
@@ -132,7 +131,9 @@ export function openFetchSocket(
       onFailure(error as Error)
     }
   }
-  return rawSocket(address, onData, (reason) => onFailure(new Error(`fetch connection: ${reason}`)))
+  return openKafkaSocket(address, onData, (reason) =>
+    onFailure(new Error(`fetch connection: ${reason}`)),
+  )
 }
 
 /** Returns the number of complete batches in a partition's fetched bytes. Throws unless one starts at `fetchOffset`. */
@@ -180,7 +181,7 @@ export function encodeFetch(
     sessionEpoch,
     topics: partitions.length === 0 ? [] : [fetchRequestTopic({ topic, partitions })],
   })
-  return encodeFrame(fetchApi, VERSION, request)
+  return encodeFrame(fetchApi, FETCH_VERSION, request)
 }
 
 /** Finds the position of each fetch offset in the frame by encoding unique marker offsets. */

@@ -1,6 +1,7 @@
 import type { Uuid } from '@samsa/base'
 import {
   buildBatch,
+  CODEC_NONE,
   produceApi,
   produceRequest,
   produceRequestTopic,
@@ -33,13 +34,15 @@ export function buildKeyedBatch(
   producerId: number,
   partition: number,
 ): Uint8Array {
-  const next = createRandomInts(0x9e37 + 2 * partition)
+  // Different records would compress to different sizes.
+  const next = createRandomInts(0x9e37 + (shape.codec === CODEC_NONE ? 2 * partition : 0))
   const records = Array.from({ length: shape.recordsPerBatch }, () => ({
     key: Buffer.from(String(next(1e9)).padStart(KEY_BYTES, '0')),
     value: Buffer.from(generateLine(shape.recordBytes - KEY_BYTES, next)),
     timestamp: 0,
   }))
-  return buildBatch(tools, { producerId, producerEpoch: 0, baseSequence: 0 }, records)
+  const header = { producerId, producerEpoch: 0, baseSequence: 0, codec: shape.codec }
+  return buildBatch(tools, header, records)
 }
 
 /**

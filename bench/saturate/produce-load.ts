@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net'
 import {
   produceApi,
   produceRequest,
@@ -9,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { eventually } from '@samsa/test/eventually'
 import { encodeFrame } from './frame.ts'
-import { rawSocket } from './raw-socket.ts'
+import { type KafkaSocket, openKafkaSocket } from './kafka-socket.ts'
 import { LoadStats } from './load-stats.ts'
 import type { LoadTarget } from './target.ts'
 
@@ -77,7 +76,7 @@ export class ProduceLoad {
   readonly #frames: ProduceFrames
   readonly #payloadBytes: number
   readonly #tally: LoadStats
-  readonly #socket: Socket
+  readonly #socket: KafkaSocket
   readonly #sentAtMs: number[]
   readonly #onFailure: (error: Error) => void
   readonly #response: Buffer
@@ -106,7 +105,7 @@ export class ProduceLoad {
     this.#isStopping = false
     this.#sendsLeft = Number.POSITIVE_INFINITY
     this.#onDrained = undefined
-    this.#socket = rawSocket(
+    this.#socket = openKafkaSocket(
       address,
       (bytes) => this.#onData(bytes),
       (reason) => this.#onEnd(reason),

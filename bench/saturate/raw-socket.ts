@@ -6,21 +6,24 @@ import type { LoadTarget } from './target.ts'
 const READ_BYTES = 1024 * 1024
 const CONTENT_LENGTH = /\r\ncontent-length: *(\d+)/i
 
-/** Opens a connection that reads into one reused buffer. `onData` must copy any bytes that it keeps. */
+/**
+ * Opens a connection that reads into one reused buffer. `onData` must copy any bytes that it keeps,
+ * unless `nextBuffer` chooses where each read goes.
+ */
 export function rawSocket(
   address: LoadTarget,
   onData: (bytes: Buffer) => void,
   onEnd: (reason: string) => void,
+  nextBuffer?: () => Buffer,
 ): Socket {
-  const buffer = Buffer.allocUnsafeSlow(READ_BYTES)
   const options: TcpNetConnectOpts = {
     host: address.host,
     port: address.port,
     noDelay: true,
     onread: {
-      buffer,
-      callback: (count) => {
-        onData(buffer.subarray(0, count))
+      buffer: nextBuffer ?? Buffer.allocUnsafeSlow(READ_BYTES),
+      callback: (count, buffer) => {
+        onData((buffer as Buffer).subarray(0, count))
         return true
       },
     },

@@ -82,11 +82,10 @@ function prepareProduce(
   topics: BenchTopics,
   topic: string,
 ): PreparedShape['run'] {
-  let acceptedTotal = 0
   return async (timing) => {
+    const starts = await topics.endOffsets(topic, shape.partitions)
     const { accepted, result } = await measureProduce(shape, { ...options, ...timing }, topic)
-    acceptedTotal += accepted
-    await checkEndOffsets(shape, topics, topic, acceptedTotal)
+    await checkEndOffsets(shape, topics, topic, accepted, starts)
     return result
   }
 }
@@ -164,17 +163,20 @@ function produceLoads(
   )
 }
 
-/** Verifies that the logs contain exactly the acknowledged records. */
+/** Verifies that the logs have grown by exactly the acknowledged records. */
 async function checkEndOffsets(
   shape: WorkloadShape,
   topics: BenchTopics,
   topic: string,
   accepted: number,
+  starts: readonly number[] = [],
 ): Promise<void> {
   const ends = await topics.endOffsets(topic, shape.partitions)
   const expected = accepted * shape.recordsPerBatch
-  for (const end of ends ?? [-1]) {
-    if (end !== expected) throw new Error(`${topic}: ${expected} records sent, ${end} in the log`)
+  for (const [partition, end] of (ends ?? [-1]).entries()) {
+    const added = end - (starts[partition] ?? 0)
+    if (added !== expected)
+      throw new Error(`${topic}: ${expected} records sent, ${added} in the log`)
   }
 }
 
@@ -189,15 +191,24 @@ async function prepareConsume(
   const rounds = Math.ceil(options.consumeBytes / (batch.length * shape.partitions))
   await fill(options, topic, batches, rounds)
   await checkEndOffsets(shape, topics, topic, rounds)
+  return (timing) => measureConsume(shape, { ...options, ...timing }, topic)
+}
+
+/** Measures a consume workload on a topic that is filled with the shape's first batch. */
+export function measureConsume(
+  shape: WorkloadShape,
+  options: SaturateOptions,
+  topic: string,
+): Promise<ShapeResult> {
+  const batch = buildShapeBatch(shape, 0)
   const { partitions, recordsPerBatch } = shape
   const target = { topic, partitions, batchBytes: batch.length, batchRecords: recordsPerBatch }
-  return (timing) =>
-    measureLoads(planMeasurement(shape, options, batch, timing), (tally, onFailure) =>
-      Array.from(
-        { length: shape.connections },
-        () => new FetchLoad(options.address, target, tally, onFailure),
-      ),
-    )
+  return measureLoads(planMeasurement(shape, options, batch, options), (tally, onFailure) =>
+    Array.from(
+      { length: shape.connections },
+      () => new FetchLoad(options.address, target, tally, onFailure),
+    ),
+  )
 }
 
 /** Fills the topic by sending the given number of Produce requests, each with one batch per partition. */

@@ -1,5 +1,3 @@
-import { connect, type Socket } from 'node:net'
-import type { Address } from '@samsa/base'
 import type { KnownTopic } from '@samsa/client'
 import {
   fetchApi,
@@ -10,6 +8,8 @@ import {
 } from '@samsa/protocol'
 import { PARTITION_BYTES_MAX, RESPONSE_BYTES_MAX } from './fetch-load.ts'
 import { encodeFrame } from './frame.ts'
+import { type KafkaSocket, openKafkaSocket } from './kafka-socket.ts'
+import type { LoadTarget } from './target.ts'
 
 const VERSION = 18
 /** Room for a response's fields, which do not count toward its size limit. */
@@ -31,27 +31,28 @@ export interface SessionTarget {
  */
 export class SessionConsumer {
   readonly #target: SessionTarget
-  readonly #socket: Socket
-  /** The kernel reads each response straight into this buffer. */
+  readonly #socket: KafkaSocket
+  /** Each response is read straight into this buffer. */
   readonly #response = Buffer.allocUnsafeSlow(RESPONSE_BYTES_MAX + FIELD_BYTES_MAX)
   #filled = 0
   #sessionId = 0
   #sessionEpoch = 0
+  #isClosed = false
 
-  constructor({ host, port }: Address, target: SessionTarget, onFailure: (error: Error) => void) {
+  constructor(address: LoadTarget, target: SessionTarget, onFailure: (error: Error) => void) {
     this.#target = target
-    const callback = (count: number): boolean => {
+    const onData = ({ length }: Buffer): void => {
       try {
-        this.#onRead(count)
+        this.#onRead(length)
       } catch (error) {
         onFailure(error as Error)
       }
-      return true
     }
-    const onread = { buffer: () => this.#response.subarray(this.#filled), callback }
-    this.#socket = connect({ host, port, noDelay: true, onread })
-      .on('error', onFailure)
-      .on('end', () => onFailure(new Error('fetch connection: the broker closed the connection')))
+    const onEnd = (reason: string): void => {
+      if (!this.#isClosed) onFailure(new Error(`fetch connection: ${reason}`))
+    }
+    const nextBuffer = (): Buffer => this.#response.subarray(this.#filled)
+    this.#socket = openKafkaSocket(address, onData, onEnd, nextBuffer)
   }
 
   start(): void {
@@ -59,6 +60,7 @@ export class SessionConsumer {
   }
 
   destroy(): void {
+    this.#isClosed = true
     this.#socket.destroy()
   }
 

@@ -44,6 +44,13 @@ export const REAL_SHAPE: ClientShape = {
   consumerGroups: 2,
 }
 
+/** The same records, compressed. Its clients log in over TLS, and ACLs authorize them. */
+export const PRODUCTION_SHAPE: ClientShape = {
+  ...REAL_SHAPE,
+  name: 'production load',
+  codec: CODEC_LZ4,
+}
+
 function shape(
   name: string,
   kind: WorkloadShape['kind'],

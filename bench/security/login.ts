@@ -1,8 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
 import { createNodeDoors } from '@samsa/base/node'
 import { ClientConnection } from '@samsa/client'
-import { readClientSecurity } from '@samsa/security'
 import { eventually } from '@samsa/test/eventually'
 import { withAdmin } from '../cluster/clients.ts'
 import type { Measurements } from '../cluster/figures.ts'
@@ -11,7 +9,8 @@ import { cpuSecondsOf } from '../saturate/process-stats.ts'
 import { LoadStats } from '../saturate/load-stats.ts'
 import { securityOf, type LoadTarget } from '../saturate/target.ts'
 import { type SecurityBenchPlan, interleaveRounds } from './plan.ts'
-import { MECHANISM, SCRAM_MODULE } from './secured-brokers.ts'
+import { createScramLogin } from './authorized-user.ts'
+import { MECHANISM } from './secured-brokers.ts'
 
 const USER = 'bench'
 const LISTENERS = [
@@ -60,12 +59,7 @@ export async function compareLogin(
 
 async function newClient(password: string): Promise<LogIn> {
   const doors = createNodeDoors()
-  const properties = new Map([
-    ['security.protocol', 'SASL_PLAINTEXT'],
-    ['sasl.mechanism', MECHANISM],
-    ['sasl.jaas.config', `${SCRAM_MODULE} required username="${USER}" password="${password}";`],
-  ])
-  const { login } = await readClientSecurity(properties, { ...doors, readFile })
+  const login = await createScramLogin(USER, password)
   const options = {
     net: doors.net,
     clock: doors.clock,

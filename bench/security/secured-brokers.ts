@@ -30,6 +30,8 @@ export interface SecuredBroker extends ComparedBroker {
   readonly saslSsl: LoadTarget
   /** Path of a client properties file for the `ssl` listener. */
   readonly commandConfig: string
+  /** Path of the PEM file with the broker's key and certificate. */
+  readonly keyStore: string
 }
 
 export interface SamsaSide extends SamsaSetup {
@@ -116,6 +118,7 @@ async function startSide(
     ...side,
     isJvm,
     commandConfig,
+    keyStore: join(folder, 'node.pem'),
     plaintext: at('PLAINTEXT'),
     ssl,
     saslPlaintext: at('SASL_PLAINTEXT'),

@@ -4,11 +4,14 @@
  *
  * Like the brokers, it flushes full segments and deletes old ones. Unlike them, it delays its responses as soon as the
  * disk is a segment behind, so its rate is one that the disk sustains.
+ *
+ * Given a PEM file with a key and a certificate, it serves TLS.
  */
-import { closeSync, fdatasync, openSync, writevSync } from 'node:fs'
+import { closeSync, fdatasync, openSync, readFileSync, writevSync } from 'node:fs'
 import { unlink } from 'node:fs/promises'
 import { type AddressInfo, createServer, Socket, type SocketConstructorOpts } from 'node:net'
 import { join } from 'node:path'
+import { createSecureContext, TLSSocket } from 'node:tls'
 import { promisify } from 'node:util'
 import {
   produceApi,
@@ -29,6 +32,8 @@ const FIXED_HEADER_BYTES = 12
 const directory = process.argv[2]!
 const partitionCount = Number(process.argv[3])
 const segmentBytes = Number(process.argv[4])
+const pem = process.argv[5] === undefined ? undefined : readFileSync(process.argv[5])
+const secureContext = pem && createSecureContext({ key: pem, cert: pem })
 
 class PartitionFile {
   /** Views of the connections' buffers, which the next `write` appends with one system call. */
@@ -37,11 +42,13 @@ class PartitionFile {
   flushCount = 0
   readonly #partition: number
   #segment = 0
-  #sizeBytes = 0
+  #sizeBytes: number
   #descriptor: number
 
   constructor(partition: number) {
     this.#partition = partition
+    // As on the brokers, the partitions roll at different times.
+    this.#sizeBytes = (partition / partitionCount) * segmentBytes
     this.#descriptor = openSync(this.#pathOf(0), 'w')
   }
 
@@ -130,11 +137,36 @@ function serve(accepted: Socket): void {
     }
     return true
   }
-  // Only the constructor takes `onread`, which avoids an allocation for each read, so the handle gets a new socket.
-  const handle = (accepted as unknown as { _handle: unknown })._handle
-  const onread = { buffer: () => buffer.subarray(filled), callback }
-  const socket = new Socket({ handle, onread } as SocketConstructorOpts)
+  const socket = openSocket(accepted, () => buffer.subarray(filled), callback)
   socket.on('error', () => socket.destroy())
+}
+
+/** Returns a socket that reads into the given buffers, which avoids an allocation for each read. */
+function openSocket(
+  accepted: Socket,
+  buffer: () => Buffer,
+  callback: (count: number) => boolean,
+): Socket {
+  const handleOf = (socket: Socket) =>
+    (socket as unknown as { _handle: { useUserBuffer(into: Buffer): void } })._handle
+  // Only the constructor takes `onread`, so the handle gets a new socket.
+  if (secureContext === undefined)
+    return new Socket({
+      handle: handleOf(accepted),
+      onread: { buffer, callback },
+    } as unknown as SocketConstructorOpts)
+  // Node.js ignores `onread` for a socket that wraps another, so its fields are set directly.
+  const socket = new TLSSocket(accepted, { isServer: true, secureContext })
+  const fields = { kBuffer: buffer(), kBufferGen: buffer, kBufferCb: callback }
+  const symbols = Object.getOwnPropertySymbols(socket)
+  for (const [name, value] of Object.entries(fields))
+    Reflect.set(
+      socket,
+      symbols.find(({ description }) => description === name)!,
+      value,
+    )
+  handleOf(socket).useUserBuffer(fields.kBuffer)
+  return socket
 }
 
 const server = createServer({ pauseOnConnect: true, noDelay: true }, serve)

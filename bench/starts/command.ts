@@ -119,12 +119,10 @@ interface CleanFigures {
   /** Additional memory in MB that the idle partitions use. */
   readonly resident: Figures
   readonly held: number
-  /** The RSS of a broker with one partition. */
-  readonly idleMegabytes: Figures
 }
 
 /** Measures startup after a clean shutdown, and memory, with `idle` partitions and with one. */
-export async function measureCleanStarts(
+async function measureCleanStarts(
   folder: string,
   rounds: number,
   idle: number,
@@ -134,7 +132,7 @@ export async function measureCleanStarts(
   await fill(full.port, TOPIC, idle, 1, 10)
   await writer.stop()
   await (await startWithTopic(small, 1)).stop()
-  const [start, load, resident, idleMegabytes] = [none(), none(), none(), none()]
+  const [start, load, resident] = [none(), none(), none()]
   const held: number[] = []
   for (let round = 0; round < rounds; round++) {
     for (const side of round % 2 === 0 ? SIDES : SIDES.toReversed()) {
@@ -142,13 +140,12 @@ export async function measureCleanStarts(
       const after = await idleMemory(side, full, idle)
       start[side].push(after.startMs)
       load[side].push(after.loadMs)
-      idleMegabytes[side].push(before.resident)
       resident[side].push(after.resident - before.resident)
       if (side === 'samsa') held.push(after.held - before.held)
       reportProgress(`after a stop, ${round + 1}/${rounds}`, side, after)
     }
   }
-  return { clean: { start, load }, resident, held: median(held), idleMegabytes }
+  return { clean: { start, load }, resident, held: median(held) }
 }
 
 interface IdleMemory {

@@ -1,119 +1,174 @@
+import { startFlatSide } from '../batch-cost/flat-side.ts'
 import { startApacheCluster, startSamsaCluster, withCleanUp } from '../cluster/clusters.ts'
-import type { SamsaProgram } from '../compare/samsa-program.ts'
 import type { LoadSide } from '../loads/load-side.ts'
-import { openNamedLoad } from '../loads/named-loads.ts'
+import { findShape, openNamedLoad } from '../loads/named-loads.ts'
 import { measureInterleaved, type RoundsPlan, type SideRounds } from '../loads/rounds.ts'
 import {
+  openProductionLoad,
   openRealLoad,
   openSustainedClusterLoad,
-  openWithEmptyLogs,
   SUSTAINED_SETTINGS,
 } from '../loads/sustained-load.ts'
 import { progress } from '../progress.ts'
-import { SHAPES } from '../saturate/shapes.ts'
-import {
-  type SamsaSide,
-  type SecuredBroker,
-  withSecuredBrokers,
-} from '../security/secured-brokers.ts'
-import { openSinkLoad } from '../sink/sink-load.ts'
+import { AUTHORIZER_SETTINGS, createAuthorizedUser } from '../security/authorized-user.ts'
+import { type SecuredBroker, withSecuredBrokers } from '../security/secured-brokers.ts'
+import { openSendfileLoad, openSinkLoad } from '../sink/sink-load.ts'
 import { TOOL_LOADS, TOOL_SETTINGS } from '../tools/tool-loads.ts'
+import { type Brokers, listSides, measureOperation, type OperationRow } from './operation-rounds.ts'
+import { OPERATIONS } from './operations.ts'
 import {
+  buildTargetRow,
   CLUSTER_LOAD,
   CLUSTER_LOADS,
+  estimateRatios,
+  type Figure,
   hasConverged,
-  REAL_CLUSTER_LOAD,
+  PRODUCTION_LOAD,
   REAL_LOAD,
+  SMALL_BATCH_LOAD,
+  type TargetRow,
+  TARGETS,
   type TargetSides,
+  UNPUBLISHED_LOADS,
 } from './targets.ts'
+
+/** The names of all loads and operations, in the order in which they run. */
+export const MEASUREMENTS: readonly string[] = [
+  ...TARGETS.keys(),
+  ...OPERATIONS.keys(),
+  ...UNPUBLISHED_LOADS,
+]
 
 /** Three JVMs that share the machine's cores compile their code this much more slowly than one. */
 export const CLUSTER_WARM_UP_FACTOR = 3
-/** The time that a load needs, relative to most. The real loads include the warm-up of new JVMs. */
+/** The minutes that a measurement needs on two cores, including the warm-up of new JVMs. Only their ratios matter. */
 const TIME_SHARES: ReadonlyMap<string, number> = new Map([
-  [REAL_LOAD, 3],
-  [REAL_CLUSTER_LOAD, 7],
-  [CLUSTER_LOAD, 2],
+  ...UNPUBLISHED_LOADS.map((load) => [load, 2] as const),
+  [PRODUCTION_LOAD, 10],
+  [REAL_LOAD, 10],
+  [CLUSTER_LOAD, 10],
+  ['partitions', 12],
+  ['idle memory', 3],
+  ['one more ACL', 1],
+  ['cost of TLS', 3],
 ])
-const SINK_ROUND_INTERVAL = 2
-const WITHOUT_NATIVE_ROUND_INTERVAL = 4
+const TIME_SHARE_DEFAULT = 5
+/** Enough for an interval of a floor without a target, or of an unpublished load. */
+const FEW_ROUNDS = 3
+const UNPUBLISHED_WARM_UP_SECONDS_MAX = 10
 /** A benchmark's admin connection is idle during all rounds of a consume load, which can exceed the default limit. */
 const KEEP_IDLE_CONNECTIONS = 'connections.max.idle.ms=86400000'
 
 export interface ConvergencePlan extends RoundsPlan {
+  /** The names of the loads and operations to measure. */
   readonly loads: readonly string[]
   readonly roundsMax: number
   /** The `performance.now()` by which all loads should be done. It limits only the rounds beyond `rounds`. */
   readonly deadlineMs: number
-  /** An earlier build of Samsa, which is the third side instead of the build without native packages. */
-  readonly before?: SamsaProgram | undefined
 }
 
 export interface TargetsPlan extends ConvergencePlan {
-  /** The build of Samsa to measure, and optionally the same without its native packages. */
-  readonly programs: readonly SamsaProgram[]
-  /** The build of Samsa that runs instead of Apache Kafka. */
-  readonly against: SamsaProgram | undefined
-  readonly hasSink: boolean
-  readonly fillsLogs: boolean
+  readonly brokers: Brokers
   readonly retainedBytes: number
   readonly overrides: readonly string[]
 }
 
-type Report = (load: string, sides: TargetSides) => void
+export type MeasurementResult =
+  | { readonly row: TargetRow; readonly sides: TargetSides }
+  | { readonly operations: readonly OperationRow[] }
 
-/** Starts the brokers, measures the plan's loads, and reports each load as soon as it has finished. */
+type Report = (name: string, result: MeasurementResult) => void
+
+/**
+ * Measures the plan's loads and operations, and reports each as soon as it has finished. One that fails twice is left
+ * out, so that it does not cost the rest of a long run.
+ */
 export async function measureTargets(plan: TargetsPlan, report: Report): Promise<void> {
-  for (const measure of [measureBrokers, measureClusters]) {
-    const remaining = plan.loads.filter(
-      (load) => CLUSTER_LOADS.includes(load) === (measure === measureClusters),
-    )
-    if (remaining.length === 0) continue
-    const measureRemaining = (): Promise<void> =>
-      measure([...remaining], plan, (load, sides) => {
-        remaining.shift()
-        report(load, sides)
-      })
-    // Apache Kafka can fail its log directory if retention deletes a segment during its flush.
-    await measureRemaining().catch((error: unknown) => {
-      progress(`FAILED: ${String(error)}. Repeating the load once, with new brokers`)
-      return measureRemaining()
-    })
+  for (const remaining of Map.groupBy(plan.loads, chooseGroup).values()) {
+    let failed: string | undefined
+    while (remaining.length > 0) {
+      try {
+        await measureGroup([...remaining], plan, (name, result) => {
+          remaining.shift()
+          report(name, result)
+        })
+      } catch (error) {
+        // Apache Kafka can fail its log directory if retention deletes a segment during its flush.
+        const isRepeated = remaining[0] !== failed
+        failed = isRepeated ? remaining[0] : remaining.shift()
+        progress(`FAILED: ${failed}: ${String(error)}. ${isRepeated ? 'Repeating' : 'Skipping'} it`)
+      }
+    }
   }
 }
 
-function listBrokers({
-  against,
-  before,
-  programs,
-}: TargetsPlan): readonly ('apache' | SamsaSide)[] {
-  return [
-    against === undefined ? 'apache' : { name: `Samsa ${against.commit}`, program: against },
-    ...programs.map((program) => ({ name: `Samsa ${program.variant}`, program })),
-    ...(before === undefined ? [] : [{ name: 'Samsa before', program: before }]),
-  ]
+/** The loads of a group run on the same brokers. */
+function chooseGroup(name: string): string {
+  if (OPERATIONS.has(name) || name === PRODUCTION_LOAD || CLUSTER_LOADS.includes(name)) return name
+  return TARGETS.has(name) ? 'published' : 'unpublished'
+}
+
+async function measureGroup(
+  names: readonly string[],
+  whole: TargetsPlan,
+  report: Report,
+): Promise<void> {
+  const first = names[0]!
+  const operation = OPERATIONS.get(first)
+  if (operation !== undefined) {
+    const deadlineMs = computeLoadDeadline(first, whole, performance.now())
+    const allowsRound = (done: number) => done < whole.roundsMax && performance.now() < deadlineMs
+    const rounds = { rounds: whole.rounds, allowsRound }
+    return report(first, { operations: await measureOperation(operation, whole.brokers, rounds) })
+  }
+  const plan = TARGETS.has(first) ? whole : planUnpublished(whole)
+  const { apache } = plan.brokers
+  const against = apache === 'apache' ? undefined : apache?.commit
+  const measure = CLUSTER_LOADS.includes(first) ? measureClusters : measureBrokers
+  await measure(names, plan, (load, sides) => {
+    const targets = against === undefined ? TARGETS.get(load) : undefined
+    report(load, { row: buildTargetRow(load, targets, sides, against), sides })
+  })
+}
+
+/** An unpublished load must only be no worse, so an earlier build replaces Apache Kafka and its long warm-up. */
+function planUnpublished(plan: TargetsPlan): TargetsPlan {
+  const { before, samsa } = plan.brokers
+  if (before === undefined) return plan
+  const rounds = Math.min(plan.rounds, FEW_ROUNDS)
+  const secondsMax = Math.min(plan.warmUp.secondsMax, UNPUBLISHED_WARM_UP_SECONDS_MAX)
+  const warmUp = { ...plan.warmUp, secondsMax }
+  return { ...plan, brokers: { samsa, apache: before }, rounds, warmUp }
+}
+
+type ReportSides = (load: string, sides: TargetSides) => void
+
+function listBrokers({ brokers }: TargetsPlan) {
+  return listSides(brokers).map(([side, program]) =>
+    program === 'apache'
+      ? program
+      : { name: side === 'samsa' ? 'Samsa' : `Samsa ${program.commit}`, program },
+  )
 }
 
 function measureBrokers(
   loads: readonly string[],
   plan: TargetsPlan,
-  report: Report,
+  report: ReportSides,
 ): Promise<void> {
   const overrides = [
     ...SUSTAINED_SETTINGS,
     ...TOOL_SETTINGS,
+    ...(loads.includes(PRODUCTION_LOAD) ? AUTHORIZER_SETTINGS : []),
     KEEP_IDLE_CONNECTIONS,
     ...plan.overrides,
   ]
   return withSecuredBrokers({ sides: listBrokers(plan), overrides }, async (brokers) => {
     for (const load of loads) {
-      const sides = await openSides(brokers, plan, (broker) => openOnBroker(load, broker, plan))
-      const plaintextProduce = SHAPES.find(({ kind, name }) => kind === 'produce' && name === load)
-      const sink =
-        plan.hasSink && plaintextProduce !== undefined
-          ? await openSinkLoad(plaintextProduce, plan.retainedBytes)
-          : undefined
-      report(load, await measureUntilConverged(load, sides, sink, plan))
+      const sides: LoadSide[] = []
+      for (const broker of brokers) sides.push(await openOnBroker(load, broker, plan))
+      const floor = await openFloor(load, brokers[0]!, plan.retainedBytes)
+      report(load, await measureUntilConverged(load, sides, floor, plan))
     }
   })
 }
@@ -125,15 +180,39 @@ async function openOnBroker(
 ): Promise<LoadSide> {
   const openToolLoad = TOOL_LOADS.get(load)
   if (openToolLoad !== undefined) return openToolLoad(broker, plan)
-  if (load !== REAL_LOAD) return (await openNamedLoad(load, [broker], plan.retainedBytes))[0]!
-  const nodes = { ...broker, dataDirectories: [broker.dataDirectory], pids: () => [broker.pid] }
-  return openRealLoad(nodes, plan.retainedBytes)
+  const node = { ...broker, dataDirectories: [broker.dataDirectory], pids: () => [broker.pid] }
+  if (load === REAL_LOAD) return openRealLoad(node, plan.retainedBytes)
+  if (load === PRODUCTION_LOAD)
+    return openProductionLoad(node, await createAuthorizedUser(broker), plan.retainedBytes)
+  return (await openNamedLoad(load, [broker], plan.retainedBytes))[0]!
+}
+
+/** Starts the server that does the least that a load needs, if there is one. A TLS server has the broker's key. */
+async function openFloor(
+  load: string,
+  broker: SecuredBroker,
+  retainedBytes: number,
+): Promise<LoadSide | undefined> {
+  if (load === 'consume 1KiB p12') return openSendfileLoad(findShape(load))
+  if (!load.startsWith('produce ') || !TARGETS.has(load)) return undefined
+  const shape = findShape(load.replace(' TLS', ''))
+  if (load !== SMALL_BATCH_LOAD)
+    return openSinkLoad(shape, retainedBytes, load.endsWith(' TLS') ? broker : undefined)
+  const flat = await startFlatSide({ shape, nodes: 1, nodeFlags: [], overrides: [] })
+  return {
+    name: 'flat server',
+    pids: flat.pids,
+    warmUp: { secondsMin: 2, secondsMax: 2 },
+    // The flat server has no retention, so only a short round keeps its data from being written back.
+    run: (seconds, warmUpSeconds) => flat.run({ seconds: Math.min(seconds, 2), warmUpSeconds }),
+    close: () => flat.remove(),
+  }
 }
 
 function measureClusters(
-  loads: readonly string[],
+  [load]: readonly string[],
   plan: TargetsPlan,
-  report: Report,
+  report: ReportSides,
 ): Promise<void> {
   const settings = [...SUSTAINED_SETTINGS, ...plan.overrides]
   const warmUp = {
@@ -152,50 +231,42 @@ function measureClusters(
             },
       )
     }
-    for (const load of loads) {
-      const open = load === CLUSTER_LOAD ? openSustainedClusterLoad : openRealLoad
-      const sides = await openSides(clusters, plan, (cluster) => open(cluster, plan.retainedBytes))
-      report(load, await measureUntilConverged(load, sides, undefined, { ...plan, warmUp }))
-    }
+    const open = load === CLUSTER_LOAD ? openSustainedClusterLoad : openRealLoad
+    const sides: LoadSide[] = []
+    for (const cluster of clusters) sides.push(await open(cluster, plan.retainedBytes))
+    report(load!, await measureUntilConverged(load!, sides, undefined, { ...plan, warmUp }))
   })
 }
 
-async function openSides<Target>(
-  targets: readonly Target[],
-  { fillsLogs }: TargetsPlan,
-  open: (target: Target) => Promise<LoadSide>,
-): Promise<readonly LoadSide[]> {
-  const sides: LoadSide[] = []
-  for (const target of targets)
-    sides.push(await (fillsLogs ? open(target) : openWithEmptyLogs(() => open(target))))
-  return sides
-}
-
-/** Adds rounds until Samsa ÷ Apache Kafka has converged, or the load has used up its rounds or its time. */
+/**
+ * Adds rounds until Samsa ÷ Apache Kafka has converged, and Samsa ÷ the floor if it has a target, or until the load has
+ * used up its rounds or its time. Only those sides run in the added rounds.
+ */
 export async function measureUntilConverged(
   load: string,
-  [apache, samsa, third]: readonly LoadSide[],
-  sink: LoadSide | undefined,
+  [apache, samsa, before]: readonly LoadSide[],
+  floor: LoadSide | undefined,
   plan: ConvergencePlan,
 ): Promise<TargetSides> {
-  const [withoutNative, before] = plan.before === undefined ? [third] : [undefined, third]
+  const floorFigures = Object.keys(TARGETS.get(load)?.floor ?? {}) as Figure[]
   const sides = [apache!, samsa!]
-  if (before !== undefined) sides.push(before)
-  if (withoutNative !== undefined)
-    sides.push({ ...withoutNative, roundInterval: WITHOUT_NATIVE_ROUND_INTERVAL })
-  if (sink !== undefined) sides.push({ ...sink, roundInterval: SINK_ROUND_INTERVAL })
+  if (before !== undefined) sides.push({ ...before, roundsMax: plan.rounds })
+  if (floor !== undefined)
+    sides.push(floorFigures.length > 0 ? floor : { ...floor, roundsMax: FEW_ROUNDS })
   const deadlineMs = computeLoadDeadline(load, plan, performance.now())
-  const needsAnotherRound = ([base, side]: readonly SideRounds[]): boolean =>
-    side!.rounds.length < plan.roundsMax &&
+  const isConverged = ([base, side, ...others]: readonly SideRounds[]): boolean =>
+    hasConverged(load, side!, base!) &&
+    floorFigures.every((figure) => estimateRatios(side!, others.at(-1)!)[figure].isConverged)
+  const needsAnotherRound = (results: readonly SideRounds[]): boolean =>
+    results[1]!.rounds.length < plan.roundsMax &&
     performance.now() < deadlineMs &&
-    !hasConverged(load, side!, base!)
+    !isConverged(results)
   const results = await measureInterleaved(load, sides, { ...plan, needsAnotherRound })
   return {
     apache: results[0]!,
     samsa: results[1]!,
-    withoutNative: withoutNative && results[2],
     before: before && results[2],
-    sink: sink && results.at(-1),
+    floor: floor && results.at(-1),
   }
 }
 
@@ -205,6 +276,8 @@ export function computeLoadDeadline(
   { deadlineMs, loads }: ConvergencePlan,
   nowMs: number,
 ): number {
-  const shares = loads.slice(loads.indexOf(load)).map((name) => TIME_SHARES.get(name) ?? 1)
+  const shares = loads
+    .slice(loads.indexOf(load))
+    .map((name) => TIME_SHARES.get(name) ?? TIME_SHARE_DEFAULT)
   return nowMs + ((deadlineMs - nowMs) * shares[0]!) / shares.reduce((sum, share) => sum + share, 0)
 }

@@ -1,6 +1,6 @@
 /** Paired rounds for measurements that are not loads, such as a start. Their figures are costs, so lower is better. */
 import type { SamsaProgram } from '../compare/samsa-program.ts'
-import { estimateRatio, type RatioEstimate } from '../loads/ratio.ts'
+import { estimateRatio, estimateRatioOfMeans, type RatioEstimate } from '../loads/ratio.ts'
 import { orderOfRound } from '../loads/rounds.ts'
 import { median } from '../median.ts'
 import { progress } from '../progress.ts'
@@ -19,7 +19,9 @@ export type SideName = keyof Brokers | 'floor' | 'floorBefore'
 
 export interface OperationFigure {
   readonly name: string
-  readonly unit: 's' | 'ms' | 'MB'
+  readonly unit: 's' | 'ms' | 'MB' | 's/GB'
+  /** Whether each value is the difference of two measurements. */
+  readonly isDifference?: boolean
   /** The target for Samsa ÷ the floor. */
   readonly floorRatioMax?: number
 }
@@ -95,7 +97,8 @@ function buildRow(figure: OperationFigure, at: number, samples: Samples): Operat
     const pairs = valuesOf(side)
       .slice(0, bases.length)
       .map((value, round) => [value, bases[round]!] as const)
-    return pairs.length === 0 ? undefined : estimateRatio(pairs)
+    if (pairs.length === 0) return undefined
+    return figure.isDifference === true ? estimateRatioOfMeans(pairs) : estimateRatio(pairs)
   }
   const medians = (Object.keys(samples) as SideName[])
     .filter((side) => valuesOf(side).length > 0)

@@ -1,6 +1,7 @@
 import type { RatioEstimate } from '../loads/ratio.ts'
 import type { SideSummary } from '../loads/rounds.ts'
 import {
+  type Bounds,
   type ComparedSummary,
   DISK_LIMITED_BUSY_SHARE,
   type Figure,
@@ -15,8 +16,9 @@ export const TABLE_HEAD: readonly string[] = [
   'MB/s',
   'CPU s/GB',
   'p99 ms',
-  'MB/s ÷ sink',
+  'MB/s ÷ floor',
   'main thread s/GB',
+  'its user time s/GB (÷ floor)',
   'GB per round',
   'GB to disk',
   'disk busy',
@@ -33,41 +35,51 @@ const FIGURES = [
   ['latencyP99Ms', 1],
 ] as const
 
-/**
- * Formats one table row per side. Samsa's figures come with their ratio to Apache Kafka's and with the target.
- * `against` is the commit of Samsa that ran instead of Apache Kafka.
- */
-export function formatTargetRows(row: TargetRow, against?: string): readonly (readonly string[])[] {
+/** Formats one table row per side. Samsa's figures come with their ratios and targets. */
+export function formatTargetRows(row: TargetRow): readonly (readonly string[])[] {
+  const { against, targets } = row
   const cells = (name: string, side: SideSummary | ComparedSummary): readonly string[] => [
     row.load,
     name,
     ...FIGURES.map(([key, digits]) => {
       const value = formatNumber(side[key], digits)
-      if (!('ratios' in side) || Number.isNaN(side[key])) return value
-      return `${value} (${formatRatio(side.ratios[key])}${formatTarget(key, side, row)})`
+      if (!('ratios' in side) || !Number.isFinite(side[key])) return value
+      return `${value} (${formatBounded(side.ratios, key, targets)})`
     }),
-    'ratios' in side && side.sinkRatios !== undefined
-      ? formatRatio(side.sinkRatios.megabytesPerSecond)
-      : '',
-    side === row.apache && against === undefined
-      ? ''
-      : formatNumber(side.mainThreadCpuSecondsPerGigabyte, 2),
+    ...formatFloorCells(side, side === row.apache && against === undefined, targets?.floor),
     formatNumber(side.payloadGigabytes, 2),
     `${formatNumber(side.diskGigabytes, 2)}${isWriteBackBehind(row.load, side) ? ', behind' : ''}`,
     `${formatNumber(100 * side.diskBusyShare, 0)} %${side.diskBusyShare >= DISK_LIMITED_BUSY_SHARE ? ', saturated' : ''}`,
-    Number.isNaN(side.longestWaitMs) ? '–' : String(side.stalls),
+    Number.isFinite(side.longestWaitMs) ? String(side.stalls) : '–',
     formatNumber(side.longestWaitMs, 0),
     formatNumber(side.clientCores, 2),
-    side === row.sink ? '' : `${side.warmSeconds} s, ${side.isSteady ? 'steady' : 'not steady'}`,
+    side === row.floor ? '' : `${side.warmSeconds} s, ${side.isSteady ? 'steady' : 'not steady'}`,
     `${side.rounds}${side === row.samsa && !row.isConverged ? ', not converged' : ''}`,
   ]
   return [
     cells(against === undefined ? 'Apache Kafka' : `Samsa ${against}`, row.apache),
     cells('Samsa', row.samsa),
-    ...(row.withoutNative === undefined ? [] : [cells('Samsa, no native', row.withoutNative)]),
     ...(row.before === undefined ? [] : [cells('Samsa before', row.before)]),
     ...(row.change === undefined ? [] : [formatChange(row.load, row.change)]),
-    ...(row.sink === undefined ? [] : [cells('bare sink', row.sink)]),
+    ...(row.floor === undefined ? [] : [cells(row.floor.name, row.floor)]),
+  ]
+}
+
+/** The ratio of throughput to the floor, and the main thread's times, which are meaningless for a JVM. */
+function formatFloorCells(
+  side: SideSummary | ComparedSummary,
+  isJvm: boolean,
+  bounds: Bounds | undefined,
+): readonly string[] {
+  if (isJvm) return ['', '', '']
+  const ratios = 'ratios' in side ? side.floorRatios : undefined
+  const total = formatNumber(side.mainThreadCpuSecondsPerGigabyte, 2)
+  const user = formatNumber(side.mainThreadUserSecondsPerGigabyte, 2)
+  if (ratios === undefined) return ['', total, user]
+  return [
+    formatBounded(ratios, 'megabytesPerSecond', bounds),
+    total,
+    `${user} (${formatBounded(ratios, 'mainThreadUserSecondsPerGigabyte', bounds)})`,
   ]
 }
 
@@ -91,24 +103,12 @@ export function formatRatio({ range, ratio }: RatioEstimate): string {
   return `${formatNumber(ratio, 2)}×${ends}`
 }
 
-function formatTarget(
-  key: Figure,
-  side: ComparedSummary,
-  { load, targets = {} }: TargetRow,
-): string {
-  const { [key]: target, sinkShare } = targets
-  if (target === undefined) return ''
-  if (key !== 'megabytesPerSecond')
-    return `; ≤ ${target} ${checkTarget(side.ratios[key], (ratio) => ratio <= target)}`
-  const result = checkTarget(side.ratios[key], (ratio) => ratio >= target)
-  // The sink waits for the disk, so a broker that left its data in the page cache cannot be compared with it.
-  if (result !== 'met' && sinkShare !== undefined && !isWriteBackBehind(load, side)) {
-    const sinkResult =
-      side.sinkRatios && checkTarget(side.sinkRatios[key], (ratio) => ratio >= sinkShare)
-    if (sinkResult === 'met' || sinkResult === 'undecided')
-      return `; ≥ ${sinkShare} of the sink ${sinkResult}`
-  }
-  return `; ≥ ${target} ${result}`
+function formatBounded(ratios: Ratios, key: Figure, bounds: Bounds = {}): string {
+  const bound = bounds[key]
+  if (bound === undefined) return formatRatio(ratios[key])
+  const isMin = key === 'megabytesPerSecond'
+  const result = checkTarget(ratios[key], (ratio) => (isMin ? ratio >= bound : ratio <= bound))
+  return `${formatRatio(ratios[key])}; ${isMin ? '≥' : '≤'} ${bound} ${result}`
 }
 
 /** A target is undecided if it lies within the ratio's confidence interval. */

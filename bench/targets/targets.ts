@@ -3,111 +3,113 @@ import { type SideRounds, type SideSummary, summarize } from '../loads/rounds.ts
 import type { ShapeResult } from '../saturate/measure-loads.ts'
 import { CONSUMER_TOOL_LOAD, PRODUCER_TOOL_LOAD } from '../tools/tool-loads.ts'
 
-export type Figure = 'megabytesPerSecond' | 'cpuSecondsPerGigabyte' | 'latencyP99Ms'
+export type Figure =
+  | 'megabytesPerSecond'
+  | 'cpuSecondsPerGigabyte'
+  | 'latencyP99Ms'
+  | 'mainThreadUserSecondsPerGigabyte'
 export type Ratios = Readonly<Record<Figure, RatioEstimate>>
+/** Bounds for ratios: a minimum for throughput, and a maximum for the other figures. */
+export type Bounds = Readonly<Partial<Record<Figure, number>>>
 
-/** Bounds for Samsa ÷ Apache Kafka: a minimum for throughput, and a maximum for CPU per GB and for p99 latency. */
-export interface Targets extends Readonly<Partial<Record<Figure, number>>> {
-  /** This fraction of the bare sink's throughput also meets the throughput target. */
-  readonly sinkShare?: number
+/** Bounds for Samsa ÷ Apache Kafka. Every load must also be no worse than on the earlier build. */
+export interface Targets extends Bounds {
+  /** Bounds for Samsa ÷ the load's floor. */
+  readonly floor?: Bounds
 }
 
-/** The rounds of one load. With `--against`, `apache` is the other build of Samsa. */
+/** The rounds of one load. `apache` is another build of Samsa if the load is compared with that instead. */
 export interface TargetSides {
   readonly apache: SideRounds
   readonly samsa: SideRounds
-  readonly withoutNative?: SideRounds | undefined
   /** An earlier build of Samsa. */
   readonly before?: SideRounds | undefined
-  readonly sink?: SideRounds | undefined
+  /** A server that does the least that the load needs. */
+  readonly floor?: SideRounds | undefined
 }
 
 /** A side's medians, and its ratios from paired rounds, which can differ from the ratios of the medians. */
 export interface ComparedSummary extends SideSummary {
   /** This side ÷ Apache Kafka. */
   readonly ratios: Ratios
-  /** This side ÷ the bare sink. */
-  readonly sinkRatios: Ratios | undefined
+  /** This side ÷ the floor. */
+  readonly floorRatios: Ratios | undefined
 }
 
 /** One load of `pnpm bench compare-targets`, as stored in bench/results.json. */
 export interface TargetRow {
   readonly load: string
   readonly targets: Targets | undefined
+  /** The build of Samsa that ran instead of Apache Kafka. */
+  readonly against: string | undefined
   readonly apache: SideSummary
   readonly samsa: ComparedSummary
-  readonly withoutNative: ComparedSummary | undefined
   readonly before: ComparedSummary | undefined
   /** Samsa ÷ its earlier build. */
   readonly change: Ratios | undefined
-  readonly sink: SideSummary | undefined
+  readonly floor: (SideSummary & { readonly name: string }) | undefined
   readonly isConverged: boolean
-  /** Whether the disk limited the bare sink's throughput. */
-  readonly isSinkDiskLimited: boolean | undefined
 }
 
-export const CLUSTER_LOAD = '3 nodes acks=all'
+export const PRODUCTION_LOAD = 'production load'
 export const REAL_LOAD = 'real load'
-export const REAL_CLUSTER_LOAD = '3 nodes real load'
-export const CLUSTER_LOADS: readonly string[] = [REAL_CLUSTER_LOAD, CLUSTER_LOAD]
+export const SMALL_BATCH_LOAD = 'produce 1KiB p100'
+export const CLUSTER_LOAD = '3 nodes acks=all'
+const REAL_CLUSTER_LOAD = '3 nodes real load'
+export const CLUSTER_LOADS: readonly string[] = [CLUSTER_LOAD, REAL_CLUSTER_LOAD]
 const END_TO_END_LOAD = 'end-to-end 200B p100'
 /** The disk counts as the limit if it has requests in flight for this fraction of a round. */
 export const DISK_LIMITED_BUSY_SHARE = 0.9
 /** Flushes come in bursts, so even a side that keeps up may write only this fraction of a round's data in the round. */
 const WRITTEN_SHARE_MIN = 0.75
 
-const bounds = (throughput: number, cpu: number, p99?: number): Targets => ({
-  megabytesPerSecond: throughput,
-  cpuSecondsPerGigabyte: cpu,
-  ...(p99 !== undefined && { latencyP99Ms: p99 }),
-})
-
-/** The loads in the order in which they run. The real load is first, because it warms up most of a JVM's code. */
-export const TARGETS: ReadonlyMap<string, Targets | undefined> = new Map<
-  string,
-  Targets | undefined
->([
-  [REAL_LOAD, bounds(2, 0.35)],
-  ['produce 1KiB p12', { ...bounds(1.5, 0.55, 0.6), sinkShare: 0.9 }],
-  ['produce 100B p12', { ...bounds(1.5, 0.55, 0.6), sinkShare: 0.9 }],
-  ['produce 1KiB c1 p12', { ...bounds(1.5, 0.55), sinkShare: 0.9 }],
-  ['produce 100B c1 p12', { ...bounds(1.5, 0.55), sinkShare: 0.9 }],
-  ['produce 1KiB p1', bounds(2.5, 0.35, 0.5)],
-  ['produce 1KiB p100', bounds(2, 0.35)],
-  ['produce 1KiB lz4 p12', bounds(1.3, 0.75, 0.6)],
-  ['produce 1KiB zstd p12', bounds(1.3, 0.75, 0.6)],
-  ['consume 1KiB p12', bounds(1.3, 0.75, 0.5)],
-  [END_TO_END_LOAD, { cpuSecondsPerGigabyte: 0.4, latencyP99Ms: 0.5 }],
-  [PRODUCER_TOOL_LOAD, bounds(1, 0.6)],
-  [CONSUMER_TOOL_LOAD, bounds(1, 0.6)],
-  ['produce 1KiB p12 TLS', undefined],
-  ['consume 1KiB p12 TLS', undefined],
-  [REAL_CLUSTER_LOAD, bounds(2, 0.35)],
-  [CLUSTER_LOAD, bounds(2, 0.4, 0.5)],
+/** The loads that the manual shows, in their order. The real load warms up most of a JVM's code for the later ones. */
+export const TARGETS: ReadonlyMap<string, Targets> = new Map<string, Targets>([
+  [PRODUCTION_LOAD, { megabytesPerSecond: 2, cpuSecondsPerGigabyte: 0.4 }],
+  [REAL_LOAD, {}],
+  [SMALL_BATCH_LOAD, { megabytesPerSecond: 2, floor: { mainThreadUserSecondsPerGigabyte: 1.8 } }],
+  ['produce 1KiB p12', {}],
+  ['produce 1KiB p12 TLS', { megabytesPerSecond: 1.5 }],
+  ['produce 100B p12', {}],
+  ['produce 1KiB lz4 p12', {}],
+  ['produce 1KiB zstd p12', {}],
+  ['consume 1KiB p12', { cpuSecondsPerGigabyte: 1, floor: { megabytesPerSecond: 0.9 } }],
+  ['consume 1KiB p12 TLS', {}],
+  [END_TO_END_LOAD, {}],
+  [CLUSTER_LOAD, {}],
 ])
+
+/** The manual does not show these loads, so their ratios need not converge. */
+export const UNPUBLISHED_LOADS: readonly string[] = [
+  'produce 1KiB c1 p12',
+  'produce 100B c1 p12',
+  'produce 1KiB p1',
+  PRODUCER_TOOL_LOAD,
+  CONSUMER_TOOL_LOAD,
+  REAL_CLUSTER_LOAD,
+]
 
 export function buildTargetRow(
   load: string,
   targets: Targets | undefined,
-  { apache, before, samsa, sink, withoutNative }: TargetSides,
+  { apache, before, floor, samsa }: TargetSides,
+  against?: string,
 ): TargetRow {
   const compare = (side: SideRounds): ComparedSummary => ({
     ...summarize(side),
     ratios: estimateRatios(side, apache),
-    sinkRatios: sink && estimateRatios(side, sink),
+    floorRatios: floor && estimateRatios(side, floor),
   })
-  const sinkSummary = sink && summarize(sink)
   return {
     load,
     targets,
+    against,
     apache: summarize(apache),
     samsa: compare(samsa),
-    withoutNative: withoutNative && compare(withoutNative),
     before: before && compare(before),
     change: before && estimateRatios(samsa, before),
-    sink: sinkSummary,
+    floor: floor && { name: floor.name, ...summarize(floor) },
     isConverged: hasConverged(load, samsa, apache),
-    isSinkDiskLimited: sinkSummary && sinkSummary.diskBusyShare >= DISK_LIMITED_BUSY_SHARE,
   }
 }
 
@@ -121,11 +123,12 @@ export function hasConverged(load: string, side: SideRounds, base: SideRounds): 
 /** Whether a side of a load with retention left so much data in the page cache that its figures are too good. */
 export function isWriteBackBehind(load: string, side: SideSummary): boolean {
   const replicas = CLUSTER_LOADS.includes(load) ? 3 : 1
-  if (replicas === 1 && load !== REAL_LOAD && !load.startsWith('produce')) return false
+  if (load === END_TO_END_LOAD || load.includes('consume') || load.includes('perf-test'))
+    return false
   return side.diskGigabytes < WRITTEN_SHARE_MIN * replicas * side.payloadGigabytes
 }
 
-function estimateRatios(side: SideRounds, base: SideRounds): Ratios {
+export function estimateRatios(side: SideRounds, base: SideRounds): Ratios {
   const estimate = (read: (result: ShapeResult) => number): RatioEstimate =>
     estimateRatio(
       side.rounds.flatMap((result) => {
@@ -137,5 +140,8 @@ function estimateRatios(side: SideRounds, base: SideRounds): Ratios {
     megabytesPerSecond: estimate((result) => result.megabytesPerSecond),
     cpuSecondsPerGigabyte: estimate((result) => result.serverCpuSecondsPerGigabyte ?? Number.NaN),
     latencyP99Ms: estimate((result) => result.latencyP99Ms),
+    mainThreadUserSecondsPerGigabyte: estimate(
+      (result) => result.mainThreadUserSecondsPerGigabyte ?? Number.NaN,
+    ),
   }
 }

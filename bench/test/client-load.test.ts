@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { ZERO_UUID } from '@samsa/base'
 import {
+  CODEC_LZ4,
   createChecksum,
   ErrorCode,
   fetchApi,
@@ -16,7 +17,7 @@ import {
 import { expect, onTestFinished, test } from 'vitest'
 import { IdempotentFrames, IN_FLIGHT_MAX } from '../saturate/idempotent-frames.ts'
 import { SessionConsumer } from '../saturate/session-consumer.ts'
-import { REAL_SHAPE } from '../saturate/shapes.ts'
+import { PRODUCTION_SHAPE, REAL_SHAPE } from '../saturate/shapes.ts'
 
 test('every batch has the next sequence number and a correct checksum, also in a reused frame', () => {
   const checksum = createChecksum()
@@ -33,6 +34,21 @@ test('every batch has the next sequence number and a correct checksum, also in a
       expect(batch.readInt32BE(53)).toBe(request * REAL_SHAPE.recordsPerBatch)
       expect(batch.readUInt32BE(17)).toBe(checksum.crc32c(batch, 21, batch.length) >>> 0)
     }
+  }
+})
+
+test('every batch of the production load is compressed with LZ4 and has a correct checksum', () => {
+  const frames = new IdempotentFrames(PRODUCTION_SHAPE, ZERO_UUID, [0, 3, 99], 7)
+  frames.next()
+  const reader = new Reader(frames.next().subarray(12))
+  reader.nullableString()
+  reader.skipTags()
+  const { partitionData } = produceApi.request.decode(reader, frames.version).topicData[0]!
+  for (const { records } of partitionData) {
+    const batch = Buffer.from(records!.pieces[0]!)
+    expect(batch.readInt16BE(21)).toBe(CODEC_LZ4)
+    expect(batch.readInt32BE(53)).toBe(PRODUCTION_SHAPE.recordsPerBatch)
+    expect(batch.readUInt32BE(17)).toBe(createChecksum().crc32c(batch, 21, batch.length) >>> 0)
   }
 })
 

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { LoadStats } from '../saturate/load-stats.ts'
 import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
-import { startSink } from '../sink/sink-load.ts'
+import { findShape } from '../loads/named-loads.ts'
+import { openSendfileLoad, startSink } from '../sink/sink-load.ts'
 
 const WAIT = { timeout: 60_000 }
 const batches = [Buffer.alloc(70_001, 'first'), Buffer.alloc(30_001, 'second')]
@@ -41,4 +42,13 @@ test('the bare sink keeps four full segments of a partition', WAIT, async () => 
       .filter((name) => name.startsWith('0-'))
       .toSorted()
   await expect.poll(list, WAIT).toEqual([2, 3, 4, 5, 6].map((segment) => `0-${segment}.log`))
+})
+
+test('the bare sendfile server returns the batch at each fetch offset', WAIT, async () => {
+  const bytes = 30e6
+  const side = await openSendfileLoad(findShape('consume 1KiB p12'), bytes)
+  onTestFinished(() => side.close())
+  // The load checks every base offset, and its connections read more than the files hold.
+  const read = async (): Promise<number> => (await side.run(0.5, 0)).payloadBytes
+  await expect.poll(read, WAIT).toBeGreaterThan(4 * bytes)
 })

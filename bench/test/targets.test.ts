@@ -3,9 +3,12 @@ import { parseProgramChoice } from '../compare/samsa-program.ts'
 import type { LoadSide } from '../loads/load-side.ts'
 import { selectLoads } from '../loads/named-loads.ts'
 import { measureInterleaved } from '../loads/rounds.ts'
-import { openWithEmptyLogs } from '../loads/sustained-load.ts'
 import type { ShapeResult } from '../saturate/measure-loads.ts'
-import { computeLoadDeadline, measureUntilConverged } from '../targets/measure-targets.ts'
+import {
+  computeLoadDeadline,
+  MEASUREMENTS,
+  measureUntilConverged,
+} from '../targets/measure-targets.ts'
 import { formatTargetRows, TABLE_HEAD } from '../targets/table.ts'
 import { buildTargetRow, CLUSTER_LOAD, TARGETS } from '../targets/targets.ts'
 
@@ -26,7 +29,7 @@ function scriptedSide(name: string, rates: number[], calls: string[] = []): Load
       recordsPerSecond: rate,
       serverCpuSecondsPerGigabyte: 1000 / rate,
       mainThreadCpuSecondsPerGigabyte: 500 / rate,
-      mainThreadUserSecondsPerGigabyte: null,
+      mainThreadUserSecondsPerGigabyte: 200 / rate,
       serverCores: 1,
       clientCores: 0.25,
       latencyP50Ms: 1,
@@ -49,11 +52,11 @@ const plan = {
   warmUp: { secondsMin: 0, secondsMax: 0 },
 }
 
-test('each side goes first in one of three rounds', async () => {
+test('every second round is reversed, so that neighbors are measured back to back', async () => {
   const calls: string[] = []
   const sides = ['a', 'b', 'c'].map((name) => scriptedSide(name, [1, 1, 1], calls))
   await measureInterleaved('load', sides, plan)
-  expect(calls.join('')).toBe('abcbcacab')
+  expect(calls.join('')).toBe('abccbaabc')
 })
 
 test('the table has medians, ratios, targets and the stalls of all rounds, without the warm-up', async () => {
@@ -61,11 +64,15 @@ test('the table has medians, ratios, targets and the stalls of all rounds, witho
   const warmUp = { secondsMin: 0.5, secondsMax: 0.5 }
   const measured = await measureUntilConverged('load', sides, undefined, { ...plan, warmUp })
   const rows = formatTargetRows(
-    buildTargetRow('load', TARGETS.get('produce 1KiB lz4 p12'), measured),
+    buildTargetRow(
+      'load',
+      { megabytesPerSecond: 1.3, cpuSecondsPerGigabyte: 0.75, latencyP99Ms: 0.6 },
+      measured,
+    ),
   )
   expect(rows.map((cells) => cells.join(' | '))).toEqual([
-    'load | Apache Kafka | 50 | 20.00 | 80.0 |  |  | 0.05 | 0.20 | 13 % | 3 | 70 | 0.25 | 0.5 s, not steady | 3',
-    'load | Samsa | 100 (1.59× [0.59–4.29]; ≥ 1.3 undecided) | 10.00 (0.63× [0.23–1.70]; ≤ 0.75 undecided) | 40.0 (0.63× [0.23–1.70]; ≤ 0.6 undecided) |  | 5.00 | 0.10 | 0.20 | 25 % | 1 | 70 | 0.25 | 0.5 s, not steady | 3, not converged',
+    'load | Apache Kafka | 50 | 20.00 | 80.0 |  |  |  | 0.05 | 0.20 | 13 % | 3 | 70 | 0.25 | 0.5 s, not steady | 3',
+    'load | Samsa | 100 (1.59× [0.59–4.29]; ≥ 1.3 undecided) | 10.00 (0.63× [0.23–1.70]; ≤ 0.75 undecided) | 40.0 (0.63× [0.23–1.70]; ≤ 0.6 undecided) |  | 5.00 | 2.00 | 0.10 | 0.20 | 25 % | 1 | 70 | 0.25 | 0.5 s, not steady | 3, not converged',
   ])
 })
 
@@ -84,24 +91,29 @@ test.for([
   })
 })
 
-test('the bare sink runs in every second round, and 0.9 of its rate in those rounds meets the target', async () => {
+test('a floor without a target runs in three rounds, and the earlier build in the fewest', async () => {
   const calls: string[] = []
-  const sides = ['a', 'b'].map((name) => scriptedSide(name, [342, 100, 380], calls))
-  const measured = await measureUntilConverged(
-    'load',
-    sides,
-    scriptedSide('s', [360, 400], calls),
-    plan,
-  )
-  expect(calls.join('')).toBe('absbaabs')
-  const row = buildTargetRow('load', TARGETS.get('produce 1KiB p12'), measured)
-  expect(row.isSinkDiskLimited).toBe(true)
-  const [, samsa] = formatTargetRows(row)
-  expect(samsa).toContain('342 (1.00× [1.00–1.00]; ≥ 0.9 of the sink met)')
-  expect(samsa).toContain('0.95× [0.95–0.95]')
-  const [, onePartition] = formatTargetRows({ ...row, targets: TARGETS.get('produce 1KiB p1') })
-  expect(onePartition).toContain('342 (1.00× [1.00–1.00]; ≥ 2.5 missed)')
+  const sides = ['a', 'b', 'e'].map((name, at) => scriptedSide(name, [1, 1 + at, 1, 1, 1], calls))
+  const floor = scriptedSide('f', [1, 1, 1], calls)
+  await measureUntilConverged('load', sides, floor, { ...plan, rounds: 4, roundsMax: 5 })
+  expect(calls.join('')).toBe('abeffebaabefebaab')
 })
+
+test.for([
+  ['consume 1KiB p12', 'MB/s ÷ floor', '0.50× [0.46–0.55]; ≥ 0.9 missed'],
+  ['produce 1KiB p100', 'its user time s/GB (÷ floor)', '2.00 (2.00× [1.83–2.18]; ≤ 1.8 missed)'],
+] as const)(
+  '%s: rounds are added until the ratio to the floor has converged',
+  async ([load, column, cell]) => {
+    const repeat = (rate: number): number[] => Array.from({ length: 9 }, () => rate)
+    const sides = ['a', 'b'].map((name) => scriptedSide(name, repeat(100)))
+    const floor = scriptedSide('floor', [180, 220, ...repeat(200)])
+    const measured = await measureUntilConverged(load, sides, floor, { ...plan, roundsMax: 9 })
+    const row = buildTargetRow(load, TARGETS.get(load), measured)
+    expect(row.floor?.rounds).toBe(5)
+    expect(formatTargetRows(row)[1]![TABLE_HEAD.indexOf(column)]).toBe(cell)
+  },
+)
 
 test.for([
   ['produce 1KiB p1', ['0.20', '0.20, behind']],
@@ -117,26 +129,14 @@ test.for([
   },
 )
 
-test('an earlier build runs in every round, and the table shows that Samsa has become slower', async () => {
+test('beside an earlier build, the table shows that Samsa has become slower', async () => {
   const sides = [100, 200, 400].map((rate) => scriptedSide('side', [rate, rate, rate]))
-  const before = { variant: 'as installed', entry: '', commit: '', nativePackages: [] } as const
-  const measured = await measureUntilConverged('load', sides, undefined, { ...plan, before })
+  const measured = await measureUntilConverged('load', sides, undefined, plan)
   const rows = formatTargetRows(buildTargetRow('load', undefined, measured))
   expect(rows.slice(2).map((cells) => cells.slice(1, 4).join(' | '))).toEqual([
     'Samsa before | 400 (4.00× [4.00–4.00]) | 2.50 (0.25× [0.25–0.25])',
     'Samsa ÷ before | 0.50× [0.50–0.50]; no worse missed | 2.00× [2.00–2.00]; no worse missed',
   ])
-})
-
-test('a side with empty logs warms up on one topic, and is measured on another', async () => {
-  const calls: string[] = []
-  const topics = ['a', 'b']
-  const prepareLogs = () => Promise.reject(new Error('the logs were filled'))
-  const side = await openWithEmptyLogs(() =>
-    Promise.resolve({ ...scriptedSide(topics.shift()!, [1, 1, 1, 1], calls), prepareLogs }),
-  )
-  await measureInterleaved('load', [side], { ...plan, warmUp: { secondsMin: 1, secondsMax: 1 } })
-  expect(calls.join('')).toBe('aabbbb')
 })
 
 test('the remaining loads share the remaining time, and three nodes get a double share', () => {
@@ -147,7 +147,7 @@ test('the remaining loads share the remaining time, and three nodes get a double
 })
 
 test('--load selects loads by name, and lists them if none matches', () => {
-  expect(selectLoads([...TARGETS.keys()], 'p1$')).toEqual(['produce 1KiB p1'])
+  expect(selectLoads(MEASUREMENTS, 'p1$')).toEqual(['produce 1KiB p1'])
   expect(() => selectLoads(['one', 'two'], 'gzip')).toThrow('--load gzip matches none of: one, two')
 })
 
