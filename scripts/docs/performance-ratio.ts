@@ -8,6 +8,8 @@ export interface Ratio {
 }
 
 const DIGITS_MAX = 3
+/** The limit of bench/loads/ratio.ts, with room for the rounding of recorded intervals. */
+const CONVERGED_FACTOR_MAX = 1.101
 /** Keeps a value such as 0.07, which is stored as 0.07000000000000001, from being rounded up to the next digit. */
 const TOLERANCE = 1e-9
 
@@ -36,6 +38,11 @@ function roundRatio({ high, low, ratio }: Ratio): Record<keyof Ratio, string> {
 export function formatRatio(measured: Ratio): string {
   const { high, low, ratio } = roundRatio(measured)
   return `${ratio} (${low}–${high})`
+}
+
+/** Whether the interval is within 10 % of the ratio. The manual shows no other ratio. */
+export function hasConverged({ high, ratio }: Ratio): boolean {
+  return high <= CONVERGED_FACTOR_MAX * ratio
 }
 
 /** Whether the printed interval includes 1, so that the benchmark shows no clear difference. */

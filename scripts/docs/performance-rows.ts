@@ -5,6 +5,12 @@ export type Figure = 'megabytesPerSecond' | 'cpuSecondsPerGigabyte' | 'latencyP9
 /** A load of the broker's benchmark, its name in the manual, and the figure to show, by default the throughput. */
 export type ShownLoad = readonly [load: string, name: string, figure?: Figure]
 
+const PRODUCTION: ShownLoad = ['production load', 'Production load with TLS, one node']
+const PRODUCTION_CPU: ShownLoad = [
+  'production load',
+  'CPU time per GB of production load',
+  'cpuSecondsPerGigabyte',
+]
 const REAL: ShownLoad = ['real load', 'Real-world load, one node']
 const REAL_CPU: ShownLoad = [
   'real load',
@@ -20,12 +26,32 @@ const PRODUCE_CPU: ShownLoad = [
 const CONSUME: ShownLoad = ['consume 1KiB p12', 'Consume 1 KiB records']
 const REPLICATE: ShownLoad = ['3 nodes acks=all', 'Produce to three nodes with acks=all']
 
-/** The loads on three nodes are no headlines, because they mostly show how three JVMs fare on the same two cores. */
-export const HEADLINES: readonly ShownLoad[] = [REAL, REAL_CPU, PRODUCE, CONSUME]
+/** The load on three nodes is no headline, because it mostly shows how three JVMs fare on the same two cores. */
+export const HEADLINES: readonly ShownLoad[] = [
+  PRODUCTION,
+  PRODUCTION_CPU,
+  REAL,
+  REAL_CPU,
+  PRODUCE,
+  CONSUME,
+]
+
+/** How the names of the shown operations begin. A name may go on with the number of partitions. */
+export const HEADLINE_OPERATIONS: readonly RegExp[] = [
+  /^Start time(,|$)/,
+  /^Idle memory/,
+  /^Failover after the leader is killed/,
+]
+
+export const OPERATIONS: readonly RegExp[] = [
+  ...HEADLINE_OPERATIONS,
+  /^Create and write to/,
+  /^Shutdown time/,
+]
 
 export const THROUGHPUTS: readonly ShownLoad[] = [
+  PRODUCTION,
   REAL,
-  ['3 nodes real load', 'Real-world load, three nodes'],
   PRODUCE,
   ['produce 1KiB p12', 'Produce 1 KiB records'],
   ['produce 1KiB p100', 'Produce to 100 partitions'],
@@ -38,6 +64,7 @@ export const THROUGHPUTS: readonly ShownLoad[] = [
 ]
 
 export const COSTS: readonly ShownLoad[] = [
+  PRODUCTION_CPU,
   REAL_CPU,
   PRODUCE_CPU,
   ['end-to-end 200B p100', 'End-to-end latency, p99', 'latencyP99Ms'],

@@ -1,11 +1,19 @@
 /** Generates the tables and the chart of the performance page from recorded benchmark results. */
 import { replaceSection, table } from './markdown.ts'
-import { formatRatio, includesOne, parseRatio, type Ratio } from './performance-ratio.ts'
+import {
+  formatRatio,
+  hasConverged,
+  includesOne,
+  parseRatio,
+  type Ratio,
+} from './performance-ratio.ts'
 import {
   type Figure,
   type ShownLoad,
+  HEADLINE_OPERATIONS,
   HEADLINES,
   COSTS,
+  OPERATIONS,
   PRODUCT_ROWS,
   THROUGHPUTS,
 } from './performance-rows.ts'
@@ -30,7 +38,10 @@ interface LoadRow {
   readonly load: string
   readonly samsa: LoadResult & { readonly ratios: Readonly<Record<Figure, RecordedRatio>> }
   readonly apache: LoadResult
-  readonly isConverged: boolean
+}
+
+interface OperationRow extends Omit<FigureRow, 'ratio'> {
+  readonly ratio?: RecordedRatio
 }
 
 interface FigureRow {
@@ -46,10 +57,10 @@ interface FigureRow {
 export interface BrokerRun {
   readonly command: string
   readonly apacheVersion: string
-  /** The shortest round. Only with `--brief` is no round longer. */
+  /** The shortest round. */
   readonly seconds: number
   readonly rows: readonly LoadRow[]
-  readonly operations: readonly FigureRow[]
+  readonly operations: readonly OperationRow[]
   /** Present if `operations` are from an earlier run. */
   readonly operationsRun?: object
 }
@@ -72,20 +83,33 @@ const round = (value: number): string =>
 const roundCell = (cell: string): string =>
   /^[\d,.]+$/.test(cell) ? round(Number(cell.replaceAll(',', ''))) : cell
 
-const formatRatioCell = (ratio: Ratio | undefined): string =>
-  ratio === undefined ? 'not estimated' : formatRatio(ratio)
+const isPublished = (ratio: Ratio | undefined): ratio is Ratio =>
+  ratio !== undefined && hasConverged(ratio)
 
-const isUnclear = ({ ratio }: FigureRow): boolean => ratio !== undefined && includesOne(ratio)
+function formatRatioCell(ratio: Ratio | undefined): string {
+  if (ratio === undefined) return 'not estimated'
+  return hasConverged(ratio) ? formatRatio(ratio) : 'not converged'
+}
 
-/** Leaves out the frozen leader, which the table of hangs covers. */
-const selectOperations = ({ operations }: BenchmarkResults['broker']): readonly FigureRow[] =>
-  operations.filter(({ name }) => !name.includes('freezes'))
+const isUnclear = ({ ratio }: FigureRow): boolean =>
+  ratio !== undefined && (includesOne(ratio) || !hasConverged(ratio))
+
+const toRatio = (recorded: RecordedRatio | undefined): Ratio | undefined =>
+  recorded?.range
+    ? { ratio: recorded.ratio, low: recorded.range[0], high: recorded.range[1] }
+    : undefined
+
+function selectOperations({ operations }: BrokerRun, shown: readonly RegExp[]): FigureRow[] {
+  return shown
+    .flatMap((pattern) => operations.filter(({ name }) => pattern.test(name)))
+    .map((row) => ({ ...row, ratio: toRatio(row.ratio) }))
+}
 
 /** Returns `page` with its generated tables replaced. The rest of the page is written by hand. */
 export function performancePage(page: string, results: BenchmarkResults): string {
   const { broker } = results
   const figures = [
-    ...selectOperations(broker),
+    ...selectOperations(broker, OPERATIONS),
     ...selectSteadyLoads(broker, [...THROUGHPUTS, ...COSTS]),
   ]
   // A new benchmark's section stays empty until its first run is recorded.
@@ -102,40 +126,35 @@ export function performancePage(page: string, results: BenchmarkResults): string
 
 /** States the method as it was recorded, so that the page cannot describe another run than the one that it shows. */
 function describeRun({ command, operationsRun, rows, seconds }: BrokerRun): string[] {
-  const counts = rows.map(({ samsa }) => samsa.rounds)
+  const shown = rows.filter(({ load }) => [...THROUGHPUTS, ...COSTS].some(([one]) => one === load))
+  const counts = shown.map(({ samsa }) => samsa.rounds)
   const rounds = [...new Set([Math.min(...counts), Math.max(...counts)])].join(' to ')
   const length = command.includes('--brief')
     ? `${seconds} seconds, starting on empty logs, so much of the data never left the page cache`
     : `at least ${seconds} seconds`
-  const converged = [...THROUGHPUTS, ...COSTS].filter(
-    ([load], index, shown) =>
-      shown.findIndex(([other]) => other === load) === index &&
-      rows.some((row) => row.load === load && row.isConverged),
-  )
-  const names = converged.map(([, name]) => `"${name}"`).join(', ')
   return [
     `These figures are from one run of \`${command}\`.`,
     `Each load ran for ${rounds} rounds of ${length}.`,
-    converged.length === 0
-      ? 'No load [converged](#how-the-benchmarks-are-run).'
-      : `Of ${rows.length} loads, ${converged.length} [converged](#how-the-benchmarks-are-run): ${names}.`,
     ...(operationsRun === undefined
       ? []
-      : ['Start time, memory, failover and new partitions are from an earlier run.']),
+      : ['Start time, memory and failover are from an earlier run.']),
   ]
 }
 
 /**
  * Returns the README with its headline figures replaced, so that they are always those of the performance page. It
- * leaves out the ratios that show no clear difference, and says how many loads have such a ratio.
+ * leaves out the loads whose ratio shows no clear difference or has not converged, and says how many there are.
  */
 export function withHeadlines(readme: string, { broker }: BenchmarkResults): string {
   const loads = selectSteadyLoads(broker, HEADLINES).filter((row) => !isUnclear(row))
   const rates = selectSteadyLoads(broker, THROUGHPUTS)
   const unclear = rates.filter(isUnclear).length
-  const note = `Under ${unclear} of the ${rates.length} loads measured, throughput did not clearly differ from Apache Kafka's.`
+  const note = `Under ${unclear} of the ${rates.length} loads measured, throughput did not clearly differ from Apache Kafka's, or varied too much for a ratio.`
   return replaceSection(readme, 'headlines', [
-    ...formatFigures([...broker.operations.slice(0, 3), ...loads], broker.apacheVersion),
+    ...formatFigures(
+      [...selectOperations(broker, HEADLINE_OPERATIONS), ...loads],
+      broker.apacheVersion,
+    ),
     ...(unclear === 0 ? [] : ['', note]),
   ])
 }
@@ -148,13 +167,12 @@ function selectSteadyLoads({ rows }: BrokerRun, shown: readonly ShownLoad[]): Fi
     if (row === undefined) return []
     const { apache, samsa } = row
     if (!apache.isSteady || !samsa.isSteady) return []
-    const { range, ratio } = samsa.ratios[figure]
     return {
       name,
       unit: UNITS[figure],
       samsa: samsa[figure]!,
       apache: apache[figure]!,
-      ratio: range === null ? undefined : { ratio, low: range[0], high: range[1] },
+      ratio: toRatio(samsa.ratios[figure]),
     }
   })
 }
@@ -233,7 +251,7 @@ export function performanceChart({ broker }: BenchmarkResults): string {
   let y = PLOT_TOP
   for (const better of ['higher', 'lower'] as const) {
     const loads = selectSteadyLoads(broker, better === 'lower' ? COSTS : THROUGHPUTS)
-    const group = loads.flatMap(({ name, ratio }) => (ratio === undefined ? [] : { name, ratio }))
+    const group = loads.flatMap(({ name, ratio }) => (isPublished(ratio) ? { name, ratio } : []))
     const heading = better === 'lower' ? 'Lower is better' : 'Throughput: higher is better'
     elements.push(drawText(MARGIN, y, heading, 'font-weight="bold"'))
     elements.push(...TICKS.map((tick) => drawTick(tick, y, group.length)))

@@ -46,24 +46,43 @@ test.for(['page', 'readme'] as const)('every ratio in the %s has its interval', 
     .filter((block) => block.includes('| Ratio'))
   const rows = tables.flatMap((table) => table.trim().split('\n').slice(2))
   expect(rows.length).toBeGreaterThan(3)
-  for (const row of rows) expect(row).toMatch(/\| ([\d.]+ \([\d.]+–[\d.]+\)|not estimated) \|$/)
+  for (const row of rows)
+    expect(row).toMatch(/\| ([\d.]+ \([\d.]+–[\d.]+\)|not estimated|not converged) \|$/)
 })
 
 test('a ratio is the one that was recorded with its interval, not the quotient of the medians', () => {
-  const { chart, page, readme } = render(withRatio(2.53, [2.21, 2.88]))
-  const row = '| Produce 100-byte records | 300 MB/s | 100 MB/s | 2.5 (2.2–2.9) |'
+  const { chart, page, readme } = render(withRatio(2.53, [2.31, 2.77]))
+  const row = '| Produce 100-byte records | 300 MB/s | 100 MB/s | 2.5 (2.3–2.8) |'
   expect(page).toContain(row)
   expect(readme).toContain(row)
   expect(readme).not.toContain('did not clearly differ')
-  expect(chart).toMatch(/Produce 100-byte records.*>2\.5 \(2\.2–2\.9\)<.*fill="#0969da"/)
+  expect(chart).toMatch(/Produce 100-byte records.*>2\.5 \(2\.3–2\.8\)<.*fill="#0969da"/)
 })
 
 test('a ratio whose interval includes 1 is on the page, gray in the chart, and not in the README', () => {
-  const { chart, page, readme } = render(withRatio(1.24, [0.99, 1.54]))
-  expect(page).toContain('| Produce 100-byte records | 300 MB/s | 100 MB/s | 1.2 (0.9–1.6) |')
+  const { chart, page, readme } = render(withRatio(1.06, [0.99, 1.14]))
+  expect(page).toContain('| Produce 100-byte records | 300 MB/s | 100 MB/s | 1.06 (0.99–1.14) |')
   expect(chart).toMatch(/Produce 100-byte records.*fill="#8c959f"/)
   expect(readme).not.toContain('MB/s')
-  expect(readme).toContain('Under 11 of the 11 loads measured')
+  expect(readme).toMatch(/Under (\d\d) of the \1 loads measured/)
+})
+
+test('a ratio that has not converged is marked on the page, and is not in the chart or the README', () => {
+  const { chart, page, readme } = render(withRatio(2.53, [2.21, 2.88]))
+  expect(page).toContain('| Produce 100-byte records | 300 MB/s | 100 MB/s | not converged |')
+  expect(chart).not.toContain('Produce 100-byte records')
+  expect(readme).not.toContain('MB/s')
+})
+
+test.for([
+  [[0.19, 0.21], '0.20 (0.19–0.21)'],
+  [[0.1, 0.4], 'not converged'],
+] as const)('an operation whose interval is %s has the cell %s', ([range, cell]) => {
+  const row = { unit: 's', samsa: 2, apache: 10, ratio: { ratio: 0.2, range } }
+  const names = ['Shutdown time, 4,000 partitions', 'CPU that TLS adds to produce']
+  const { page } = render(withRun({ operations: names.map((name) => ({ ...row, name })) }))
+  expect(page).toContain(`| ${names[0]} | 2 s | 10 s | ${cell} |`)
+  expect(page).not.toContain(names[1])
 })
 
 test('a load that ran a single round has figures but no ratio', () => {
@@ -82,20 +101,19 @@ test("a product's table has ratios only if they were recorded with intervals", (
     return render({ ...recorded, backup: { table } }).page
   }
   expect(pageWith('0.50')).toContain('| Backup, MB/s | 1,200 | 2,400 |\n')
-  expect(pageWith('0.52 (0.47–0.58)')).toContain(
-    '| Backup, MB/s | 1,200 | 2,400 | 0.52 (0.47–0.58) |\n| Restore, MB/s | 200 | 260 | not estimated |',
+  expect(pageWith('0.52 (0.41–0.66)')).toContain('| 1,200 | 2,400 | not converged |')
+  expect(pageWith('0.52 (0.48–0.57)')).toContain(
+    '| Backup, MB/s | 1,200 | 2,400 | 0.52 (0.48–0.57) |\n| Restore, MB/s | 200 | 260 | not estimated |',
   )
 })
 
-test('the page states the rounds and the convergence of the recorded run', () => {
+test('the page states the rounds of the recorded run', () => {
   const rows = recorded.broker.rows.map((row, index) => ({
     ...row,
     samsa: { ...row.samsa, rounds: index === 0 ? 9 : 5 },
-    isConverged: row.load === 'produce 100B p12',
   }))
   const { page } = render(withRun({ command: 'pnpm bench compare-targets', seconds: 6, rows }))
   expect(page).toContain('Each load ran for 5 to 9 rounds of at least 6 seconds.')
-  expect(page).toMatch(/loads, 1 \[converged\]\(.*\): "Produce 100-byte records"\.\n/)
 })
 
 test.for(['apache', 'samsa'] as const)('a load is shown only if %s was steady', (side) => {
