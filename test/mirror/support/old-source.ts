@@ -16,6 +16,7 @@ import {
   type ZooKeeperRelease,
 } from '../../peers/zookeeper-kafka.ts'
 import { BrokerProcess } from '../../support/broker-process.ts'
+import { eventually } from '../../support/eventually.ts'
 import { spawnExporter } from '../../support/exporter-process.ts'
 import { programs } from '../../support/samsa-server.ts'
 import { Application } from './application.ts'
@@ -58,6 +59,13 @@ export function testOldSource(release: ZooKeeperRelease, config: Settings = {}):
     clusters.kafka = stack.adopt(await startZooKeeperKafka(release, config), (it) => it.remove())
     clusters.source = stack.use(new ClusterClient(clusters.kafka.bootstrap))
     clusters.target = stack.use(new ClusterClient(broker.bootstrap))
+    // A broker with ZooKeeper serves requests before its controller has sent it the list of brokers.
+    await eventually('the broker knows of itself', () =>
+      clusters.source.admin.describeCluster().then(
+        ({ brokers }) => brokers[0],
+        () => undefined,
+      ),
+    )
     await clusters.source.admin.createTopic({ name: 'orders', partitions: 3 })
     await writeEveryFormat(clusters.source)
   }, 300_000)
@@ -162,7 +170,7 @@ async function moveApplication({
   await application.stop('consumer')
   const stoppedAtMs = performance.now()
   const readOnSource = application.readCount
-  await expect.poll(() => samsa(...failover!), SLOWLY).toContain('billing')
+  await expect.poll(() => samsa(...failover!), SLOWLY).toMatch(/^(?!.*reread).*billing/s)
   await application.start('consumer', target.bootstrap)
   const pauseMs = Math.round(performance.now() - stoppedAtMs)
   await readMore()

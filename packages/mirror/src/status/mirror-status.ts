@@ -126,6 +126,11 @@ export async function failOverGroup(
     }
     const offsets = translated.get(groupId) ?? []
     for (const message of await describeMissedRecords(translator, groupId, offsets)) warn(message)
+    const isAhead = offsets.some(({ translation }) => (translation?.aheadRecords ?? 0) > 0)
+    if (isAhead && onSource?.get(groupId) === false)
+      warn(
+        `Group ${groupId} has consumed records that the mirror has not copied yet. Run this again when it has, before you start the group, or the group will reread them.`,
+      )
     const synced = await syncGroup(translator.target, groupId, offsets, { ...options, warn })
     return {
       groupId,
