@@ -1,20 +1,21 @@
 /**
  * The bare sendfile server: the least that a Node.js server can do for a Fetch request. It computes each partition's
  * file range from the fetch offset, and sends it with `sendfile`. It has no index, sessions or checks, assumes that
- * its files are in the page cache, and serves only `FetchLoad`.
+ * its files are in the page cache, and serves only `FetchLoad`. Its sends and send buffers are as large as Samsa's.
  */
 import { openSync, readSync, writeSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { SENDFILE_BYTES_MAX } from '@samsa/base'
 import { loadSystemCalls } from '@samsa/broker/accelerators'
 import { fetchApi, Reader } from '@samsa/protocol'
 import { FETCH_VERSION } from '../saturate/fetch-load.ts'
 import { buildShapeBatch } from '../saturate/payload.ts'
 import { SHAPES } from '../saturate/shapes.ts'
 
-/** The brokers' default `socket.send.buffer.bytes`. */
-const SEND_BUFFER_BYTES = 102_400
+/** Samsa's default: see docs/adr/0010-send-buffer.md. */
+const SEND_BUFFER_BYTES = 393_216
 /** The size prefix, API key, version and correlation ID, which precede a request's client ID. */
 const FIXED_HEADER_BYTES = 12
 /** The fields of a response up to its topic count, and those of a partition up to the size of its records. */
@@ -69,7 +70,12 @@ async function respond(socket: Socket, request: Buffer): Promise<void> {
 
 async function sendRange(socket: Socket, file: number, from: number, to: number): Promise<void> {
   for (let at = from; at < to && !socket.destroyed;) {
-    const count = calls!.sendFile(descriptorOf(socket), file, at, to - at)
+    const count = calls!.sendFile(
+      descriptorOf(socket),
+      file,
+      at,
+      Math.min(to - at, SENDFILE_BYTES_MAX),
+    )
     if (count > 0) {
       at += count
       if (at < to) await nextTurn()
