@@ -174,9 +174,12 @@ async function packTree(tree: string, commit: string): Promise<PackedFile> {
   return { path: output.trim(), commit }
 }
 
+/** The files that `--record` writes do not count as changes, so that a recorded run can be continued. */
 async function readCommit(): Promise<string> {
-  const describe = ['describe', '--always', '--dirty', '--abbrev=8', '--exclude=*']
-  return (await runTool('git', ['-C', root, ...describe])).trim()
+  const git = async (...args: string[]) => (await runTool('git', ['-C', root, ...args])).trim()
+  const recorded = [':!bench/results.json', ':!docs/performance.*', ':!*README.md']
+  const changes = await git('status', '--porcelain', '--untracked-files=no', '--', ...recorded)
+  return (await git('rev-parse', '--short=8', 'HEAD')) + (changes === '' ? '' : '-dirty')
 }
 
 /** Returns the manifest's optional packages that `script` can resolve, in a process like the broker's. */

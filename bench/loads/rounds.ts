@@ -49,19 +49,32 @@ export interface SideSummary {
   readonly isSteady: boolean
 }
 
-/** Warms up each side, measures the sides in interleaved rounds, and closes them. */
+/**
+ * Warms up each side, measures the sides in interleaved rounds, and closes them. `earlier` has the rounds of an earlier
+ * run of the same sides, to which the new ones are added.
+ */
 export async function measureInterleaved(
   load: string,
   sides: readonly LoadSide[],
   plan: RoundsPlan,
+  earlier: readonly SideRounds[] = [],
 ): Promise<readonly SideRounds[]> {
   const results: SideRounds[] = []
-  for (const side of sides) {
+  const first = earlier[0]?.rounds.length ?? 0
+  for (const [at, side] of sides.entries()) {
+    if (first >= (side.roundsMax ?? Infinity)) {
+      results.push(earlier[at]!)
+      continue
+    }
     const warmUp = await warmUpSide(load, side, side.warmUp ?? plan.warmUp)
     await side.prepareLogs?.(`${load}: ${side.name}`)
-    results.push({ name: side.name, warmUp, rounds: [] })
+    results.push({ name: side.name, warmUp, rounds: [...(earlier[at]?.rounds ?? [])] })
   }
-  for (let round = 0; round < plan.rounds || plan.needsAnotherRound?.(results) === true; round++) {
+  for (
+    let round = first;
+    round < plan.rounds || plan.needsAnotherRound?.(results) === true;
+    round++
+  ) {
     for (const side of chooseSides(round, sides)) {
       const result = await side.run(plan.seconds, LEAD_IN_SECONDS)
       results[sides.indexOf(side)]!.rounds.push({ ...result, round })

@@ -14,15 +14,20 @@ import { AUTHORIZER_SETTINGS, createAuthorizedUser } from '../security/authorize
 import { type SecuredBroker, withSecuredBrokers } from '../security/secured-brokers.ts'
 import { openSendfileLoad, openSinkLoad } from '../sink/sink-load.ts'
 import { TOOL_LOADS, TOOL_SETTINGS } from '../tools/tool-loads.ts'
-import { type Brokers, listSides, measureOperation, type OperationRow } from './operation-rounds.ts'
+import {
+  type Brokers,
+  isDecided,
+  listSides,
+  measureOperation,
+  type OperationResult,
+} from './operation-rounds.ts'
 import { OPERATIONS } from './operations.ts'
 import {
   buildTargetRow,
   CLUSTER_LOAD,
   CLUSTER_LOADS,
-  estimateRatios,
-  type Figure,
   hasConverged,
+  hasFloorConverged,
   PRODUCTION_LOAD,
   REAL_LOAD,
   SMALL_BATCH_LOAD,
@@ -62,7 +67,10 @@ const KEEP_IDLE_CONNECTIONS = 'connections.max.idle.ms=86400000'
 export interface ConvergencePlan extends RoundsPlan {
   /** The names of the loads and operations to measure. */
   readonly loads: readonly string[]
+  /** The most rounds that this run measures of one load. */
   readonly roundsMax: number
+  /** The results of an earlier run with the same builds and options, to whose rounds this run adds its own. */
+  readonly earlier?: Readonly<Record<string, MeasurementResult>>
   /** The `performance.now()` by which all loads should be done. It limits only the rounds beyond `rounds`. */
   readonly deadlineMs: number
 }
@@ -75,7 +83,19 @@ export interface TargetsPlan extends ConvergencePlan {
 
 export type MeasurementResult =
   | { readonly row: TargetRow; readonly sides: TargetSides }
-  | { readonly operations: readonly OperationRow[] }
+  | OperationResult
+
+/** Whether a result needs no more rounds. A published load needs steady brokers and ratios that have converged. */
+export function isFinished(result: MeasurementResult): boolean {
+  if ('operations' in result) return result.operations.every(isDecided)
+  const { row, sides } = result
+  if (!TARGETS.has(row.load)) return true
+  return isSteady(sides) && row.isConverged && hasFloorConverged(row.load, sides.samsa, sides.floor)
+}
+
+function isSteady({ apache, samsa }: TargetSides): boolean {
+  return apache.warmUp.isSteady && samsa.warmUp.isSteady
+}
 
 type Report = (name: string, result: MeasurementResult) => void
 
@@ -117,9 +137,11 @@ async function measureGroup(
   const operation = OPERATIONS.get(first)
   if (operation !== undefined) {
     const deadlineMs = computeLoadDeadline(first, whole, performance.now())
-    const allowsRound = (done: number) => done < whole.roundsMax && performance.now() < deadlineMs
-    const rounds = { rounds: whole.rounds, allowsRound }
-    return report(first, { operations: await measureOperation(operation, whole.brokers, rounds) })
+    const saved = whole.earlier?.[first]
+    const earlier = saved !== undefined && 'samples' in saved ? saved.samples : undefined
+    const mayContinue = limitRounds(whole, earlier?.samsa?.length ?? 0, deadlineMs)
+    const rounds = { rounds: whole.rounds, allowsRound: mayContinue, earlier }
+    return report(first, await measureOperation(operation, whole.brokers, rounds))
   }
   const plan = TARGETS.has(first) ? whole : planUnpublished(whole)
   const { apache } = plan.brokers
@@ -248,26 +270,38 @@ export async function measureUntilConverged(
   floor: LoadSide | undefined,
   plan: ConvergencePlan,
 ): Promise<TargetSides> {
-  const floorFigures = Object.keys(TARGETS.get(load)?.floor ?? {}) as Figure[]
+  const hasFloorTarget = TARGETS.get(load)?.floor !== undefined
   const sides = [apache!, samsa!]
   if (before !== undefined) sides.push({ ...before, roundsMax: plan.rounds })
-  if (floor !== undefined)
-    sides.push(floorFigures.length > 0 ? floor : { ...floor, roundsMax: FEW_ROUNDS })
+  if (floor !== undefined) sides.push(hasFloorTarget ? floor : { ...floor, roundsMax: FEW_ROUNDS })
   const deadlineMs = computeLoadDeadline(load, plan, performance.now())
   const isConverged = ([base, side, ...others]: readonly SideRounds[]): boolean =>
-    hasConverged(load, side!, base!) &&
-    floorFigures.every((figure) => estimateRatios(side!, others.at(-1)!)[figure].isConverged)
+    hasConverged(load, side!, base!) && hasFloorConverged(load, side!, others.at(-1))
+  const earlier = listEarlierRounds(plan.earlier?.[load])
+  const mayContinue = limitRounds(plan, earlier[0]?.rounds.length ?? 0, deadlineMs)
   const needsAnotherRound = (results: readonly SideRounds[]): boolean =>
-    results[1]!.rounds.length < plan.roundsMax &&
-    performance.now() < deadlineMs &&
-    !isConverged(results)
-  const results = await measureInterleaved(load, sides, { ...plan, needsAnotherRound })
+    mayContinue(results[1]!.rounds.length) && !isConverged(results)
+  const results = await measureInterleaved(load, sides, { ...plan, needsAnotherRound }, earlier)
   return {
     apache: results[0]!,
     samsa: results[1]!,
     before: before && results[2],
     floor: floor && results.at(-1),
   }
+}
+
+/** Returns a saved load's sides in the order of its rounds. Rounds of a broker that was not steady are discarded. */
+function listEarlierRounds(saved: MeasurementResult | undefined): readonly SideRounds[] {
+  if (saved === undefined || !('sides' in saved) || !isSteady(saved.sides)) return []
+  const { apache, before, floor, samsa } = saved.sides
+  return [apache, samsa, before, floor].filter((side) => side !== undefined)
+}
+
+/** Returns whether another round is allowed. The deadline does not cut the fewest rounds, so no warm-up is in vain. */
+function limitRounds(plan: ConvergencePlan, earlierCount: number, deadlineMs: number) {
+  return (done: number): boolean =>
+    done - earlierCount < plan.rounds ||
+    (done - earlierCount < plan.roundsMax && performance.now() < deadlineMs)
 }
 
 /** Divides the remaining time among the remaining loads, so a load that converges early leaves its time to the others. */

@@ -52,22 +52,30 @@ export interface OperationPlan {
   readonly rounds: number
   /** Whether another round may follow, once `rounds` rounds are done and a ratio has not converged. */
   readonly allowsRound?: (roundsDone: number) => boolean
+  /** The rounds of an earlier run of the same sides, to which the new ones are added. */
+  readonly earlier?: Samples | undefined
 }
 
+/** Each side's values, by round and figure. */
 type Samples = Partial<Record<SideName, (readonly number[])[]>>
+
+export interface OperationResult {
+  readonly operations: readonly OperationRow[]
+  readonly samples: Samples
+}
 
 /** Measures the sides in interleaved rounds. The earlier build runs only in the first `plan.rounds` of them. */
 export async function measureOperation(
   operation: Operation,
   brokers: Brokers,
   plan: OperationPlan,
-): Promise<readonly OperationRow[]> {
-  const samples: Samples = {}
+): Promise<OperationResult> {
+  const samples: Samples = structuredClone(plan.earlier ?? {})
   const buildRows = () => operation.figures.map((figure, at) => buildRow(figure, at, samples))
   const needsRound = (round: number): boolean =>
     round < plan.rounds || (plan.allowsRound?.(round) === true && !buildRows().every(isDecided))
   await operation.withSides(brokers, async (sides) => {
-    for (let round = 0; needsRound(round); round++) {
+    for (let round = samples.samsa?.length ?? 0; needsRound(round); round++) {
       const names = (Object.keys(sides) as SideName[]).filter(
         (name) => round < plan.rounds || (name !== 'before' && name !== 'floorBefore'),
       )
@@ -79,11 +87,11 @@ export async function measureOperation(
       }
     }
   })
-  return buildRows()
+  return { operations: buildRows(), samples }
 }
 
 /** Whether the ratio to Apache Kafka has converged, and the ratio to the floor has too or is clear of its target. */
-function isDecided({ floorRatio, floorRatioMax, ratio }: OperationRow): boolean {
+export function isDecided({ floorRatio, floorRatioMax, ratio }: OperationRow): boolean {
   if (ratio?.isConverged === false) return false
   if (floorRatio === undefined || floorRatioMax === undefined || floorRatio.isConverged) return true
   return checkTarget(floorRatio, (value) => value <= floorRatioMax) !== 'undecided'

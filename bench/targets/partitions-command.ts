@@ -34,6 +34,10 @@ export async function measurePartitions(args: readonly string[]): Promise<void> 
     values.before === undefined ? undefined : installOtherProgram(values.before, '--before'),
   ])
   const brokers = { samsa, before, apache: values.apache ? ('apache' as const) : undefined }
-  const rows = await measureOperation(definePartitionsOperation(count), brokers, { rounds })
-  process.stdout.write(`${markdownTable(formatOperationRows(rows))}\n\n${await describeSetup()}.\n`)
+  const { operations } = await measureOperation(definePartitionsOperation(count), brokers, {
+    rounds,
+  })
+  process.stdout.write(
+    `${markdownTable(formatOperationRows(operations))}\n\n${await describeSetup()}.\n`,
+  )
 }

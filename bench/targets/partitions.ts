@@ -94,11 +94,17 @@ async function runBroker(
     stop = (performance.now() - writtenMs) / 1000
   })
   const afterStop = await restart(1)
+  const seconds = [total, total - stop, stop, afterStop.startMs / 1000]
+  // Apache Kafka's recovery would be the longest part of a round, and the manual does not show it.
+  if (broker === 'apache') {
+    await afterStop.kill()
+    return [...seconds, Number.NaN]
+  }
   await write()
   await afterStop.kill()
   const afterKill = await restart(2)
   await afterKill.kill()
-  return [total, total - stop, stop, afterStop.startMs / 1000, afterKill.startMs / 1000]
+  return [...seconds, afterKill.startMs / 1000]
 }
 
 /** Writes the files with synchronous calls and one `syncfs`, and then reads them all. No process has to start. */

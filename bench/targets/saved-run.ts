@@ -24,7 +24,7 @@ export class SavedRun {
     >
     if (setup.commit.endsWith('-dirty') || !isDeepStrictEqual(saved.setup, this.#setup))
       throw new Error(
-        `--out: ${path} is from a run with other packages or options, or with uncommitted changes: delete it or name another file`,
+        `${path} is from a run with other packages or options, on another machine or with uncommitted changes: delete it, or name another file with --out`,
       )
     Object.assign(this.results, saved.results)
   }

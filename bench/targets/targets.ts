@@ -120,6 +120,16 @@ export function hasConverged(load: string, side: SideRounds, base: SideRounds): 
   return speed.isConverged && ratios.cpuSecondsPerGigabyte.isConverged
 }
 
+/** Whether the ratios to the floor that have a target have converged. */
+export function hasFloorConverged(
+  load: string,
+  side: SideRounds,
+  floor: SideRounds | undefined,
+): boolean {
+  const figures = Object.keys(TARGETS.get(load)?.floor ?? {}) as Figure[]
+  return figures.every((figure) => floor && estimateRatios(side, floor)[figure].isConverged)
+}
+
 /** Whether a side of a load with retention left so much data in the page cache that its figures are too good. */
 export function isWriteBackBehind(load: string, side: SideSummary): boolean {
   const replicas = CLUSTER_LOADS.includes(load) ? 3 : 1

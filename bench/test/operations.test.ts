@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { estimateRatioOfMeans } from '../loads/ratio.ts'
+import { isFinished } from '../targets/measure-targets.ts'
 import {
   formatOperationRows,
   measureOperation,
@@ -10,6 +11,7 @@ import {
   type SideName,
 } from '../targets/operation-rounds.ts'
 import { SavedRun } from '../targets/saved-run.ts'
+import { formatSummaryRows } from '../targets/summary.ts'
 
 const samsa = { variant: 'as installed', entry: '', commit: '', nativePackages: [] } as const
 
@@ -19,7 +21,7 @@ async function measure(values: Partial<Record<SideName, number[]>>, plan: Operat
     ([name, left]) =>
       [name, () => Promise.resolve([left.length > 1 ? left.shift()! : left[0]!])] as const,
   )
-  return measureOperation(
+  const { operations } = await measureOperation(
     {
       figures: [{ name: 'Start', unit: 's', floorRatioMax: 2 }],
       withSides: (_brokers, use) => use(Object.fromEntries(sides)),
@@ -27,6 +29,7 @@ async function measure(values: Partial<Record<SideName, number[]>>, plan: Operat
     { samsa },
     plan,
   )
+  return operations
 }
 
 test('each build is compared with its own floor, with Apache Kafka and with the other build', async () => {
@@ -46,6 +49,23 @@ test.for([
   expect(await measure(values as object, plan)).toMatchObject([{ rounds }])
 })
 
+test('a continued operation adds its rounds to the earlier ones, and is then finished', async () => {
+  const earlier = { samsa: [[1.8], [2.2]], apache: [[10], [10]], before: [[4], [4]] }
+  const values = () => ({ samsa: [2], apache: [10], before: [400] })
+  const stopped = await measure(values(), { rounds: 2, earlier })
+  expect(isFinished({ operations: stopped, samples: earlier })).toBe(false)
+  const operations = await measure(values(), { rounds: 2, earlier, allowsRound: () => true })
+  expect(operations).toMatchObject([{ rounds: 5, before: 4 }])
+  expect(isFinished({ operations, samples: earlier })).toBe(true)
+})
+
+test('the summary has the ratio to the floor before and after', async () => {
+  const operations = await measure({ samsa: [3], floor: [2], before: [30] }, { rounds: 2 })
+  expect(formatSummaryRows([], operations)[1]!.join(' | ')).toBe(
+    'Start ÷ floor | 15.00× [15.00–15.00] | 1.50× [1.50–1.50] | ≤ 2 | met',
+  )
+})
+
 test('the ratio of two differences has an interval even if one round is negative', () => {
   const { range, ratio } = estimateRatioOfMeans([
     [-1, 2],
@@ -61,8 +81,9 @@ test('a run continues from its file only with the same package and options', () 
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const path = join(folder, 'run.json')
   const setup = { commit: 'abc', before: undefined, seconds: 6 }
-  new SavedRun(path, setup).add('failover', { operations: [] })
-  expect(new SavedRun(path, setup).results).toEqual({ failover: { operations: [] } })
+  const result = { operations: [], samples: { samsa: [[1]] } }
+  new SavedRun(path, setup).add('failover', result)
+  expect(new SavedRun(path, setup).results).toEqual({ failover: result })
   for (const other of [{ commit: 'def' }, { seconds: 2 }])
     expect(() => new SavedRun(path, { ...setup, ...other })).toThrow('other packages or options')
 })

@@ -6,11 +6,13 @@ import { measureInterleaved } from '../loads/rounds.ts'
 import type { ShapeResult } from '../saturate/measure-loads.ts'
 import {
   computeLoadDeadline,
+  isFinished,
   MEASUREMENTS,
   measureUntilConverged,
 } from '../targets/measure-targets.ts'
+import { formatSummaryRows } from '../targets/summary.ts'
 import { formatTargetRows, TABLE_HEAD } from '../targets/table.ts'
-import { buildTargetRow, CLUSTER_LOAD, TARGETS } from '../targets/targets.ts'
+import { buildTargetRow, CLUSTER_LOAD, TARGETS, type TargetSides } from '../targets/targets.ts'
 
 /** A side whose rounds have the given rates, in MB/s. A round below 100 MB/s has a stall. */
 function scriptedSide(name: string, rates: number[], calls: string[] = []): LoadSide {
@@ -137,6 +139,46 @@ test('beside an earlier build, the table shows that Samsa has become slower', as
     'Samsa before | 400 (4.00× [4.00–4.00]) | 2.50 (0.25× [0.25–0.25])',
     'Samsa ÷ before | 0.50× [0.50–0.50]; no worse missed | 2.00× [2.00–2.00]; no worse missed',
   ])
+})
+
+test('the summary has each target with its ratio before and after', async () => {
+  const load = 'consume 1KiB p12'
+  const sides = [100, 200, 50, 250].map((rate) => scriptedSide('floor', [rate, rate, rate]))
+  const measured = await measureUntilConverged(load, sides.slice(0, 3), sides[3], plan)
+  const rows = formatSummaryRows([buildTargetRow(load, TARGETS.get(load), measured)], [])
+  expect(rows.slice(1).map((cells) => cells.join(' | '))).toEqual([
+    `${load}: CPU per GB ÷ Apache Kafka | 2.00× [2.00–2.00] | 0.50× [0.50–0.50] | ≤ 1 | met`,
+    `${load}: MB/s ÷ floor | 0.20× [0.20–0.20] | 0.80× [0.80–0.80] | ≥ 0.9 | missed`,
+  ])
+})
+
+test.for([
+  ['adds to the rounds of steady brokers', true, 'baab', 5],
+  ['discards the rounds of a broker that was not steady', false, 'abeebaabe', 3],
+] as const)('a continued load %s', async ([, isSteady, order, rounds]) => {
+  const load = 'produce 1KiB p12'
+  const toResult = (sides: TargetSides, isWarm: boolean) => {
+    for (const { warmUp } of [sides.apache, sides.samsa])
+      Object.assign(warmUp, { isSteady: isWarm })
+    return { row: buildTargetRow(load, {}, sides), sides }
+  }
+  const noisy = [
+    [100, 100, 100],
+    [180, 220, 200],
+    [50, 50, 50],
+  ].map((rates) => scriptedSide('side', rates))
+  const saved = toResult(await measureUntilConverged(load, noisy, undefined, plan), isSteady)
+  expect(isFinished(saved)).toBe(false)
+  const calls: string[] = []
+  const sides = Object.entries({ a: 100, b: 200, e: 50 }).map(([name, rate]) =>
+    scriptedSide(name, [rate, rate, rate], calls),
+  )
+  const earlier = { [load]: saved }
+  const continued = await measureUntilConverged(load, sides, undefined, { ...plan, earlier })
+  expect(calls.join('')).toBe(order)
+  expect(toResult(continued, true).row).toMatchObject({ samsa: { rounds }, before: { rounds: 3 } })
+  expect(isFinished(toResult(continued, true))).toBe(true)
+  expect(isFinished(toResult(continued, false))).toBe(false)
 })
 
 test('the remaining loads share the remaining time, and three nodes get a double share', () => {
