@@ -26,6 +26,9 @@ export const PERFORMANCE_CHART = 'docs/performance.svg'
 interface LoadResult extends Readonly<Record<Figure, number | null>> {
   readonly isSteady: boolean
   readonly rounds: number
+  /** The data that was produced, and the data that reached the disk, during a round. */
+  readonly payloadGigabytes: number
+  readonly diskGigabytes: number | null
 }
 
 /** Samsa ÷ Apache Kafka over the paired rounds. `range` is null after a single round. */
@@ -135,9 +138,26 @@ function describeRun({ command, operationsRun, rows, seconds }: BrokerRun): stri
   return [
     `These figures are from one run of \`${command}\`.`,
     `Each load ran for ${rounds} rounds of ${length}.`,
+    ...(command.includes('--brief') ? [] : describeWriteBack(shown)),
     ...(operationsRun === undefined
       ? []
       : ['Start time, memory and failover are from an earlier run.']),
+  ]
+}
+
+/** States how much of a round's data reached the disk, because a broker is faster while the page cache absorbs it. */
+function describeWriteBack(rows: readonly LoadRow[]): string[] {
+  const shares = rows
+    .filter(({ load }) => !/^(consume|end-to-end)/.test(load))
+    .flatMap(({ apache, load, samsa }) =>
+      [apache, samsa].map(
+        (side) =>
+          (side.diskGigabytes ?? 0) / side.payloadGigabytes / (load.startsWith('3 nodes') ? 3 : 1),
+      ),
+    )
+  const percent = Math.floor(100 * Math.min(1, ...shares))
+  return [
+    `At saturation, at least ${percent} % of the produced data reached the disk within its round.`,
   ]
 }
 

@@ -116,6 +116,23 @@ test('the page states the rounds of the recorded run', () => {
   expect(page).toContain('Each load ran for 5 to 9 rounds of at least 6 seconds.')
 })
 
+test.for([
+  ['produce 1KiB p12', 50],
+  ['3 nodes acks=all', 16],
+  ['consume 1KiB p12', 100],
+] as const)(
+  'if half of the data of %s reached the disk, the page states %d %%',
+  ([load, percent]) => {
+    const rows = recorded.broker.rows.map((row) => ({
+      ...row,
+      apache: { ...row.apache, payloadGigabytes: 2, diskGigabytes: 6 },
+      samsa: { ...row.samsa, payloadGigabytes: 2, diskGigabytes: row.load === load ? 1 : 6 },
+    }))
+    const { page } = render(withRun({ command: 'pnpm bench compare-targets', rows }))
+    expect(page).toContain(`at least ${percent} % of the produced data reached the disk`)
+  },
+)
+
 test.for(['apache', 'samsa'] as const)('a load is shown only if %s was steady', (side) => {
   const isShown = (isSteady: boolean): boolean[] => {
     const { broker } = withRatio(3, [2.8, 3.2])
