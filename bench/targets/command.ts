@@ -40,7 +40,7 @@ run with retention. As root, a JVM warms up sooner.
                         it replaces Apache Kafka under the loads that the manual does not show
   --rounds N            fewest interleaved rounds (4)
   --rounds-max N        most rounds, if a ratio has not converged (30, or --rounds if that is given)
-  --minutes N           time for the whole run; a load that has used its share gets no extra rounds (90)
+  --minutes N           time for the whole run; a load that has used its share gets no extra rounds (120)
   --seconds N           measured time in each round; longer if needed to produce half of --gigabytes (4)
   --gigabytes N         data that retention keeps on each side, in four segments per partition (2)
   --warm-seconds N      shortest warm-up of each broker under each load (6)
@@ -114,7 +114,7 @@ function parseOptions(args: readonly string[]) {
       before: { type: 'string' },
       rounds: { type: 'string' },
       'rounds-max': { type: 'string' },
-      minutes: { type: 'string', default: '90' },
+      minutes: { type: 'string', default: '120' },
       seconds: { type: 'string', default: '4' },
       gigabytes: { type: 'string', default: '2' },
       'warm-seconds': { type: 'string', default: '6' },
