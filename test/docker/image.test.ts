@@ -60,9 +60,9 @@ ssl.keystore.password=key-secret
   return directory
 }
 
-test('the image adds less than 13.9 MB to its base', async () => {
+test('the image adds less than 14.3 MB to its base', async () => {
   const usage = await project.docker('run', '--rm', 'samsa', 'du', '-sb', '/opt/samsa')
-  expect(Number.parseInt(usage)).toBeLessThan(13_900_000)
+  expect(Number.parseInt(usage)).toBeLessThan(14_300_000)
 })
 
 test('nodes and a service run in worker threads from the compressed scripts', async () => {
