@@ -90,14 +90,19 @@ test.for(lookups)('%s waits for the disk off the event loop', async ([, lookup, 
   expect(blockedCount).toBe(0)
 })
 
-/** A disk that probes the two ends of a range, like the real one. Its page cache ends at `cachedTo`. */
+/** Probes the two ends of a range, and loads a byte that it misses, like the real disk. Its cache ends at `cachedTo`. */
 class ProbedDisk extends CountingDisk {
   cachedTo = Infinity
   probeCount = 0
+  readonly #loaded = new Set<number>()
 
   isCached(_file: FileDescriptor, position: number, sizeBytes: number): boolean {
     this.probeCount += Math.min(sizeBytes, 2)
-    return position + sizeBytes <= this.cachedTo
+    const missed = [position, position + sizeBytes - 1].find(
+      (at) => at >= this.cachedTo && !this.#loaded.has(at),
+    )
+    if (missed !== undefined) this.#loaded.add(missed)
+    return missed === undefined
   }
 }
 

@@ -19,6 +19,8 @@ export class SegmentSpan implements FileSpan {
   /** The end of the bytes that were found in the page cache, relative to the span, and the time of that check. */
   #cachedTo = 0
   #checkedMs: number
+  /** A probe that misses makes the kernel load its page, so repeating it would say nothing of the pages before. */
+  #hasMissed = false
 
   /** The caller has just read the first batch's header, so the span's start needs no check. */
   constructor(core: LogCore, segment: Segment, position: number, byteLength: number) {
@@ -74,6 +76,7 @@ export class SegmentSpan implements FileSpan {
    */
   #isCached(at: number, sizeBytes: number): boolean {
     const { clock, coldReads } = this.#core.environment
+    if (this.#hasMissed) return coldReads.isCached(this.#file.file, this.#position + at, sizeBytes)
     const nowMs = clock.monotonicMs()
     const isContinued = at <= this.#cachedTo && nowMs - this.#checkedMs < CHECK_VALID_MS
     if (isContinued && at + sizeBytes <= this.#cachedTo) return true
@@ -81,7 +84,8 @@ export class SegmentSpan implements FileSpan {
     const end = Math.max(at + sizeBytes, ahead)
     // `isCached` probes a range's two ends, and the start of a continued range is the end of the one before.
     const start = isContinued ? end - 1 : at
-    if (!coldReads.isCached(this.#file.file, this.#position + start, end - start)) return false
+    this.#hasMissed = !coldReads.isCached(this.#file.file, this.#position + start, end - start)
+    if (this.#hasMissed) return false
     this.#cachedTo = end
     this.#checkedMs = nowMs
     return true
