@@ -2,6 +2,8 @@ import { silentLogger, ZERO_UUID } from '@samsa/base'
 import { startNode } from '@samsa/broker'
 import { Admin, ClientConnection, Producer, valueOf } from '@samsa/client'
 import {
+  findCoordinatorApi,
+  findCoordinatorRequest,
   getTelemetrySubscriptionsApi,
   getTelemetrySubscriptionsRequest,
   pushTelemetryApi,
@@ -87,7 +89,7 @@ async function startWithSubscription(simulation: Simulation, overrides: readonly
       ...doors,
       clientId: 'app',
       requestMsMax: 1000,
-      responseBytesMax: 65_536,
+      responseBytesMax: 1_048_576,
     }),
   }
 }
@@ -120,4 +122,16 @@ test('with samsa.client.metrics.bytes.max=0, a broker does not advertise client 
   )
   for (const api of [getTelemetrySubscriptionsApi, pushTelemetryApi])
     expect(() => connection.versionOf(api)).toThrow(api.name)
+})
+
+test('the error codes of a response that is encoded in time slices are counted once each', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const { text } = await simulation.complete(async () => {
+    const { connection, net } = await startWithSubscription(simulation, [])
+    const coordinatorKeys = Array.from({ length: 600 }, (_, index) => String(index))
+    const request = findCoordinatorRequest({ keyType: 9, coordinatorKeys })
+    await connection.send(findCoordinatorApi, 4, request)
+    return getPage(net, HTTP, '/metrics')
+  })
+  expect(text).toContain('errors_total{request="FindCoordinator",error="INVALID_REQUEST"} 600\n')
 })

@@ -322,15 +322,16 @@ export class Dispatcher<Services extends DispatcherServices> {
     } catch (error) {
       return this.#failed(active, error as Error)
     }
+    if (writer.gaps !== null) return this.#respondInSlices(active, result)
     active.times?.countErrors(result)
-    if (writer.gaps !== null) return this.#respondInSlices(active)
     const { sizeBytes } = writer
     this.#send(active, writer.finishPieces(), sizeBytes, 0)
   }
 
-  #respondInSlices(active: ActiveRequest<Services>): void {
+  #respondInSlices(active: ActiveRequest<Services>, response: unknown): void {
     const endEncoding = active.connection.memory?.beginEncoding(active.context.apiKey)
-    this.#large.finishResponse(this.#writer).whenSettled(
+    const counting = active.times?.countErrorsInSteps(response)
+    this.#large.finishResponse(this.#writer, counting).whenSettled(
       ({ value: pieces, pausedMs }) => {
         endEncoding?.()
         const sizeBytes = pieces.reduce((sum, { byteLength }) => sum + byteLength, 0)

@@ -42,9 +42,9 @@ export class LargeMessages {
     })
   }
 
-  /** Completes the response that `writer` holds. Rejects with `EncodeError`. */
-  finishResponse(writer: Writer): Completion<Sliced<Piece[]>> {
-    const steps = fillGaps(writer)
+  /** Completes the response that `writer` holds, and then runs `lastSteps`. Rejects with `EncodeError`. */
+  finishResponse(writer: Writer, lastSteps?: Steps<void>): Completion<Sliced<Piece[]>> {
+    const steps = fillGapsBefore(writer, lastSteps)
     const mayPause = this.#pausedResponses < PAUSED_RESPONSES_MAX
     const oneStep = { next: () => ({ done: true, value: atOnce(steps) }) as const }
     return this.#run(mayPause ? steps : oneStep, (resume) => {
@@ -86,4 +86,10 @@ export class LargeMessages {
     advance()
     return completion
   }
+}
+
+function* fillGapsBefore(writer: Writer, lastSteps: Steps<void> | undefined): Steps<Piece[]> {
+  const pieces = yield* fillGaps(writer)
+  if (lastSteps !== undefined) yield* lastSteps
+  return pieces
 }

@@ -1,3 +1,4 @@
+import type { Steps } from '@samsa/base'
 import type { FetchResponse, ProduceResponse } from '@samsa/protocol'
 import { errorPathRows } from './error-places.table.ts'
 
@@ -7,6 +8,8 @@ import { errorPathRows } from './error-places.table.ts'
  */
 const LOWEST_CODE = -1
 const CODES_MAX = 160
+/** The elements of a response's outermost array that one step counts. */
+const STEP_ELEMENTS = 512
 
 interface ErrorCodePath {
   readonly path: readonly string[]
@@ -58,6 +61,22 @@ export class ErrorCounts {
   count(response: unknown, version: number): void {
     for (const { path, versionMin, versionMax } of this.#paths) {
       if (version >= versionMin && version <= versionMax) this.#countIn(response as Fields, path, 0)
+    }
+  }
+
+  /** Like `count`, for a large response, such as the offsets of all groups. */
+  *countInSteps(response: unknown, version: number): Steps<void> {
+    for (const { path, versionMin, versionMax } of this.#paths) {
+      if (version < versionMin || version > versionMax) continue
+      const elements = path.length === 0 ? undefined : (response as Fields)[path[0]!]
+      if (!Array.isArray(elements)) {
+        this.#countIn(response as Fields, path, 0)
+        continue
+      }
+      for (let index = 0; index < elements.length; index++) {
+        if (index % STEP_ELEMENTS === 0) yield
+        this.#countIn(elements[index] as Fields, path, 1)
+      }
     }
   }
 

@@ -1,3 +1,4 @@
+import type { Steps } from '@samsa/base'
 import type { AnyApi, FetchRequest, FetchResponse, ProduceResponse } from '@samsa/protocol'
 import type { ApiMetrics, RequestMetrics } from './request-metrics.ts'
 
@@ -76,6 +77,12 @@ export class RequestTimes {
     if (key === PRODUCE) errors.countProduce(response as ProduceResponse)
     else if (key === FETCH) errors.countFetch(response as FetchResponse)
     else errors.count(response, this.#version)
+  }
+
+  *countErrorsInSteps(response: unknown): Steps<void> {
+    const { errors, key } = this.#api
+    if (key === PRODUCE || key === FETCH) this.countErrors(response)
+    else yield* errors.countInSteps(response, this.#version)
   }
 
   /**
