@@ -1,3 +1,4 @@
+import { TimeSlice } from '@samsa/base'
 import { type Acl, allOf, Producer, valueOf } from '@samsa/client'
 import type { ShareRecord } from '@samsa/client/share'
 import {
@@ -15,7 +16,7 @@ import {
   writeShareGroupStateRequestTopic,
   writeShareGroupStateRequestTopicPartition,
 } from '@samsa/protocol'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { eagerCompactionConfigs } from '../../support/emptied-batches.ts'
 import { readAllRecords } from '../support/client-world.ts'
 import { TamperingNet, type TamperingRules } from '../support/tampering-net.ts'
@@ -107,6 +108,21 @@ describe('locks', () => {
       const fetched = []
       for (let count = 0; count < 3; count++) fetched.push(await a.fetch({ maxBytes: 2 }))
       expect(fetched.toSorted()).toEqual(['0-1x1', 'p1:0-1x1', 'p2:0-1x1'])
+    }))
+
+  test('a fetch pauses between its reads when its time slice is over, and acquires from every partition', () =>
+    inShareWorld({ partitions: 20 }, async (world) => {
+      const a = await world.session('a')
+      await a.fetch()
+      const isOver = vi.spyOn(TimeSlice.prototype, 'isOver').mockReturnValue(true)
+      const pause = vi.spyOn(TimeSlice.prototype, 'onNext')
+      onTestFinished(() => [isOver, pause].forEach((spy) => spy.mockRestore()))
+      expect(await a.fetch({ maxWaitMs: 0 })).toBe('')
+      const pausesWithoutReads = pause.mock.calls.length
+      for (let partition = 0; partition < 20; partition++) await world.produce(2, partition)
+      pause.mockClear()
+      expect((await a.fetch()).match(/0-1x1/g)).toHaveLength(20)
+      expect(pause.mock.calls.length - pausesWithoutReads).toBeGreaterThanOrEqual(19)
     }))
 })
 

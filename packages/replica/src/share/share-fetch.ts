@@ -150,12 +150,14 @@ export class ShareFetch implements ShareWaiter {
     return bytes >= this.#bytesMin
   }
 
-  /** Reads the partitions from this index on. After an asynchronous read, its callback continues the loop. */
-  #readFrom(first: number): void {
+  /** Reads the partitions from this index on. After an asynchronous read or a pause, a callback continues the loop. */
+  #readFrom(first: number, slice?: TimeSlice): void {
     for (let at = first; at < this.#partitions.length; at++) {
       if (this.#recordsLeft <= 0 || this.#bytesLeft <= 0) break
       const fetched = this.#partitions[at]!
       if (fetched.error !== undefined || !fetched.share!.hasRecords) continue
+      if (slice === undefined) slice = new TimeSlice(this.#environment.clock)
+      else if (at > first && slice.isOver()) return this.#pauseAt(at, slice)
       if (!fetched.share!.checkLease()) continue
       const bytesMax = Math.min(this.#bytesLeft, this.#grantBytes() - this.#heldBytes)
       if (bytesMax <= 0) break
@@ -172,6 +174,12 @@ export class ShareFetch implements ShareWaiter {
     }
     if (this.#shouldRespond()) this.#finish()
     else this.#park()
+  }
+
+  #pauseAt(at: number, slice: TimeSlice): void {
+    slice.onNext(() => {
+      if (this.#state === 'reading') this.#readFrom(at, slice)
+    })
   }
 
   #take(fetched: FetchedPartition, read: LogRead, fromOffset: number): void {
