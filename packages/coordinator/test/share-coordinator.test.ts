@@ -108,6 +108,7 @@ class Bench {
   async deleteTopic(): Promise<void> {
     this.#hasTopic = false
     this.#publish([topic])
+    await new Promise<void>((resolve) => this.clock.afterIo(resolve))
     await turn()
   }
 
@@ -359,6 +360,15 @@ describe("a deleted topic's state", () => {
     )
     await bench.clock.advance(PRUNE_MS)
     expect(bench.stored).toEqual([])
+  })
+
+  test('is not deleted in the turn of the metadata change, which all partitions share', async () => {
+    const bench = await Bench.start()
+    const deleting = bench.deleteTopic()
+    await turn()
+    expect(bench.stored).toEqual(['snapshot 0'])
+    await deleting
+    expect(bench.stored).toEqual(['snapshot 0', 'tombstone 0'])
   })
 
   test.for(['the next coordinator', 'a retry'])(

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@samsa/base'
+import { type Clock, type Logger, TimeSlice } from '@samsa/base'
 import type { MetadataDelta } from '@samsa/metadata'
 import {
   shareCoordinatorKey,
@@ -153,7 +153,11 @@ export class ShareShard implements ShardState {
   }
 
   onMetadata({ topics }: MetadataDelta): void {
-    if (topics.deleted.length > 0) this.#rewrite(({ base }) => !this.#options.hasTopic(base.id))
+    if (topics.deleted.length === 0 || this.states.size === 0) return
+    // All partitions get the change in one turn, in which even jobs that need no pause would add up.
+    new TimeSlice(this.#options.clock).onNext(() =>
+      this.#rewrite(({ base }) => !this.#options.hasTopic(base.id)),
+    )
   }
 
   onClosed(): void {
