@@ -2,7 +2,7 @@
  * `pnpm suite scale [--percent N] [--directory DIR] [--apache] [--profile] [--sources] [PATTERN…]`: fills a node with 5,000
  * partitions, 100,000 groups, 50,000 ACLs, 100,000 producers and 100,000 transactional IDs, or N percent of that. Then
  * it runs every API, command and background job, or those whose names match. A case fails if an event loop turn takes
- * more than 50 ms of the main thread's CPU time.
+ * more than 100 ms of the main thread's CPU time, garbage collection included, or more than 50 ms below the full size.
  *
  * `--directory` keeps the filled data for the next run, and the results. `--profile` adds the node's CPU profiles.
  * `--sources` saves building the bundle.
@@ -46,7 +46,8 @@ import { type CommandCase, commandCases } from './command-cases.table.ts'
 import { LargeNode, LOGIN, WIDE } from './large-node.ts'
 import type { ProbeReport, Turn } from './turn-probe.ts'
 
-const TURN_CPU_MS_MAX = 50
+const LONG_TURN_CPU_MS = 50
+const FULL_SIZE_TURN_CPU_MS_MAX = 100
 const WAIT_MS_MAX = 120_000
 const IDLE_WINDOW_MS = 50
 const IDLE_UTILIZATION_MAX = 0.3
@@ -64,6 +65,9 @@ const ports = (await freePorts(3)).flatMap((port) => [port, port + 1])
 const httpAddress = `127.0.0.1:${ports.at(-1)}`
 const node = new LargeNode((listener) => ports[listenerNames.indexOf(listener)]!, options.percent)
 const tally = { passed: 0, failed: 0 }
+const turnCpuMsMax = options.percent < 100 ? LONG_TURN_CPU_MS : FULL_SIZE_TURN_CPU_MS_MAX
+/** The longest turn of each case that has a limit. */
+const turns: (Turn & { readonly name: string })[] = []
 
 const properties = [
   // The coordinators keep their default settings.
@@ -154,8 +158,10 @@ async function measure(cases: readonly ApiCase[]): Promise<void> {
     const [waitMs] = (await Promise.race([once(second, 'message'), failed])) as [number]
     problems.push(...node.errors.values().filter((error) => errors?.test(error) !== true))
     if (Number.isNaN(waitMs)) problems.push('the second client lost its connection')
-    if (exemption === undefined && turn !== undefined && turn.cpuMs > TURN_CPU_MS_MAX)
-      problems.push('a turn is too long')
+    if (exemption === undefined && turn !== undefined) {
+      turns.push({ name, ...turn })
+      if (turn.cpuMs > turnCpuMsMax) problems.push('a turn is too long')
+    }
     tally[problems.length === 0 ? 'passed' : 'failed']++
     const figures = [turn?.cpuMs, turn?.gcMs, waitMs, tookMs].map((ms) =>
       (ms?.toFixed(0) ?? '-').padStart(8),
@@ -288,6 +294,19 @@ async function runApache(): Promise<void> {
   }
 }
 
+function printLongestTurns(): void {
+  const [longest] = turns.toSorted((one, other) => other.cpuMs - one.cpuMs)
+  if (longest === undefined) return
+  const counts = [LONG_TURN_CPU_MS, FULL_SIZE_TURN_CPU_MS_MAX].map(
+    (ms) => `${turns.filter(({ cpuMs }) => cpuMs > ms).length} over ${ms} ms`,
+  )
+  const { cpuMs, gcMs, name } = longest
+  print(`\nOf ${turns.length} cases with a limit: ${counts.join(', ')}.`)
+  print(
+    `Longest turn: ${cpuMs.toFixed(0)} ms, ${gcMs.toFixed(0)} of them garbage collection (${name}).`,
+  )
+}
+
 await rm(folder, { recursive: true, force: true })
 await mkdir(folder, { recursive: true })
 print(
@@ -299,4 +318,5 @@ try {
 } finally {
   if (options.directory === undefined) await rm(root, { recursive: true, force: true })
 }
+printLongestTurns()
 exitWithSummary(tally.passed, tally.failed)

@@ -8,7 +8,10 @@ import { isMainThread } from 'node:worker_threads'
 
 export interface Turn {
   readonly cpuMs: number
-  /** The part of `cpuMs` that garbage collection took, estimated from its share of the elapsed time. */
+  /**
+   * The part of `cpuMs` that the pauses of garbage collection took, estimated from their share of the elapsed time.
+   * V8 does not report the steps of incremental marking, so only a CPU profile shows those.
+   */
   readonly gcMs: number
   /** On the system's monotonic clock, which CPU profiles use too. */
   readonly startMs: number
