@@ -2,8 +2,6 @@
 const NODE_ENTRIES_MAX = 32
 /** A B+ tree node with fewer entries than this is merged with a neighbor. */
 const NODE_ENTRIES_MIN = 8
-/** Changing more than this share of a map's entries one by one is slower than building a new tree. */
-const REBUILD_SHARE = 0.5
 
 interface Leaf<Value> {
   readonly isLeaf: true
@@ -75,8 +73,7 @@ export class SortedMap<Value> {
   /** Applies the changes in order. An undefined value deletes the key. */
   with(changes: Iterable<readonly [key: string, value: Value | undefined]>): SortedMap<Value> {
     const all = [...changes]
-    if (all.length > NODE_ENTRIES_MAX + this.size * REBUILD_SHARE)
-      return this.#rebuilt(new Map(all))
+    if (all.length > NODE_ENTRIES_MAX) return this.#withMany(new Map(all))
     let map: SortedMap<Value> = this
     for (const [key, value] of all) {
       map = value === undefined ? map.delete(key) : map.set(key, value)
@@ -84,17 +81,20 @@ export class SortedMap<Value> {
     return map
   }
 
-  #rebuilt(changed: Map<string, Value | undefined>): SortedMap<Value> {
-    addAbsent(this.#root, changed)
-    const sorted = [...changed.keys()].filter((key) => changed.get(key) !== undefined).sort()
-    if (sorted.length === 0) return SortedMap.empty()
-    let level = divide(sorted).map((keys): Node<Value> => ({
-      isLeaf: true,
-      keys,
-      values: keys.map((key) => changed.get(key)!),
-    }))
+  /** Copies each tree node at most once, however many of its keys change. */
+  #withMany(changed: ReadonlyMap<string, Value | undefined>): SortedMap<Value> {
+    let { size } = this
+    const changeLeaf = (leaf: Leaf<Value>, changedKeys: readonly string[]): Node<Value>[] => {
+      const leaves = changedLeaf(leaf, changedKeys, changed)
+      size += leaves.reduce((sum, { keys }) => sum + keys.length, 0) - leaf.keys.length
+      return leaves
+    }
+    let level = changedNode(this.#root, [...changed.keys()].sort(), changeLeaf)
     while (level.length > 1) level = divide(level).map((children) => branchOf(children))
-    return new SortedMap(sorted.length, level[0]!)
+    let [root] = level
+    if (root === undefined) return SortedMap.empty()
+    while (!root.isLeaf && root.children.length === 1) root = root.children[0]!
+    return new SortedMap(size, root)
   }
 
   /** Iterates over the entries in ascending key order, skipping keys below the given one. */
@@ -120,15 +120,43 @@ export class SortedMap<Value> {
    */
   *changesSince(earlier: SortedMap<Value>): Generator<Change<Value>, void, undefined> {
     const [oldLeaves, newLeaves] = findUnsharedLeaves(earlier.#root, this.#root)
-    const [oldEntries, newEntries] = [entriesOfAll(oldLeaves), entriesOfAll(newLeaves)]
-    let [old, now] = [oldEntries.next().value, newEntries.next().value]
-    while (old !== undefined || now !== undefined) {
-      const before = old !== undefined && (now === undefined || old[0] <= now[0]) ? old : undefined
-      const after = now !== undefined && (old === undefined || now[0] <= old[0]) ? now : undefined
-      if (before?.[1] !== after?.[1]) yield { before: before?.[1], after: after?.[1] }
-      if (before !== undefined) old = oldEntries.next().value
-      if (after !== undefined) now = newEntries.next().value
+    const [old, now] = [new LeafCursor(oldLeaves), new LeafCursor(newLeaves)]
+    while (old.key !== undefined || now.key !== undefined) {
+      if (old.key === now.key) {
+        const before = old.take()
+        const after = now.take()
+        if (before !== after) yield { before, after }
+      } else if (now.key === undefined || (old.key !== undefined && old.key < now.key))
+        yield { before: old.take(), after: undefined }
+      else yield { before: undefined, after: now.take() }
     }
+  }
+}
+
+/** Reads the entries of leaves in order. It allocates nothing, since a large change leaves few leaves shared. */
+class LeafCursor<Value> {
+  readonly #leaves: readonly Leaf<Value>[]
+  #leaf = 0
+  #index = 0
+
+  constructor(nodes: readonly Node<Value>[]) {
+    this.#leaves = nodes.filter((node) => node.isLeaf).filter(({ keys }) => keys.length > 0)
+  }
+
+  /** Undefined after the last entry. */
+  get key(): string | undefined {
+    return this.#leaves[this.#leaf]?.keys[this.#index]
+  }
+
+  /** Returns the value of `key`, and moves to the next entry. */
+  take(): Value {
+    const { values } = this.#leaves[this.#leaf]!
+    const value = values[this.#index++]!
+    if (this.#index === values.length) {
+      this.#leaf++
+      this.#index = 0
+    }
+    return value
   }
 }
 
@@ -157,23 +185,62 @@ function childrenOf<Value>(node: Node<Value>): readonly Node<Value>[] {
   return node.isLeaf ? [] : node.children
 }
 
-function* entriesOfAll<Value>(
-  nodes: readonly Node<Value>[],
-): Generator<[key: string, value: Value], undefined, undefined> {
-  for (const node of nodes) yield* entriesOf(node, '')
+/** Returns the nodes, of the same height, that replace a node after changes to these sorted keys. */
+function changedNode<Value>(
+  node: Node<Value>,
+  changedKeys: readonly string[],
+  changeLeaf: (leaf: Leaf<Value>, changedKeys: readonly string[]) => Node<Value>[],
+): Node<Value>[] {
+  if (node.isLeaf) return changeLeaf(node, changedKeys)
+  let start = 0
+  const children = node.children.flatMap((child, index) => {
+    const next = node.keys[index + 1]
+    const end = next === undefined ? changedKeys.length : firstNotBelow(changedKeys, next)
+    const own = changedKeys.slice(start, end)
+    start = end
+    return own.length === 0 ? [child] : changedNode(child, own, changeLeaf)
+  })
+  return divide(withSmallJoined(children)).map((part) => branchOf(part))
 }
 
-/** Adds those entries of a subtree whose keys the map does not have. */
-function addAbsent<Value>(node: Node<Value>, map: Map<string, Value | undefined>): void {
-  if (!node.isLeaf) for (const child of node.children) addAbsent(child, map)
-  else
-    for (const [index, key] of node.keys.entries())
-      if (!map.has(key)) map.set(key, node.values[index])
+function changedLeaf<Value>(
+  leaf: Leaf<Value>,
+  changedKeys: readonly string[],
+  changed: ReadonlyMap<string, Value | undefined>,
+): Node<Value>[] {
+  const [keys, values] = [leaf.keys.slice(), leaf.values.slice()]
+  for (const key of changedKeys) {
+    const index = firstNotBelow(keys, key)
+    const oldCount = keys[index] === key ? 1 : 0
+    const value = changed.get(key)
+    if (value === undefined) {
+      keys.splice(index, oldCount)
+      values.splice(index, oldCount)
+    } else {
+      keys.splice(index, oldCount, key)
+      values.splice(index, oldCount, value)
+    }
+  }
+  const valueParts = divide(values)
+  return divide(keys).map((part, at) => ({ isLeaf: true, keys: part, values: valueParts[at]! }))
+}
+
+/** Merges each of these adjacent nodes that has too few entries with a neighbor. Only a lone node stays too small. */
+function withSmallJoined<Value>(nodes: readonly Node<Value>[]): Node<Value>[] {
+  const result: Node<Value>[] = []
+  for (const node of nodes) {
+    const last = result.at(-1)
+    if (last === undefined || Math.min(last.keys.length, node.keys.length) >= NODE_ENTRIES_MIN)
+      result.push(node)
+    else result.splice(-1, 1, ...joined(last, node))
+  }
+  return result
 }
 
 /** Divides items evenly among as few tree nodes as can hold them. */
 function divide<Item>(items: readonly Item[]): Item[][] {
   const length = Math.ceil(items.length / NODE_ENTRIES_MAX)
+  if (length === 1) return [items.slice()]
   const startOf = (index: number): number => Math.floor((index * items.length) / length)
   return Array.from({ length }, (_, index) => items.slice(startOf(index), startOf(index + 1)))
 }
@@ -272,7 +339,7 @@ function joined<Value>(left: Node<Value>, right: Node<Value>): Node<Value>[] {
   if (left.isLeaf && right.isLeaf) {
     return splitLeaf([...left.keys, ...right.keys], [...left.values, ...right.values])
   }
-  return splitBranch([left, right].flatMap(childrenOf))
+  return splitBranch(withSmallJoined([left, right].flatMap(childrenOf)))
 }
 
 function* entriesOf<Value>(

@@ -119,3 +119,38 @@ test('setting an existing key replaces its value, and deleting a missing key cha
   expect([...map.set('a', 2).entries()]).toEqual([['a', 2]])
   expect(map.delete('b')).toBe(map)
 })
+
+test('after many changes to ranges of keys, the map is correct and its keys can be deleted one by one', () => {
+  const keyOf = (index: number): string => String(index).padStart(5, '0')
+  const range = fc.record({
+    from: fc.nat(5000),
+    length: fc.nat(5000),
+    // A deletion that skips few keys leaves tree nodes with a single entry.
+    skipsEvery: fc.constantFrom(2, 40, 900, 10_000),
+    isDeletion: fc.boolean(),
+  })
+  const check = fc.property(fc.array(range, { minLength: 1, maxLength: 4 }), (ranges) => {
+    const model = new Map(Array.from({ length: 5000 }, (_, at) => [keyOf(at + 500), -1]))
+    let map = SortedMap.empty<number>().with(model)
+    for (const [round, { from, length, skipsEvery, isDeletion }] of ranges.entries()) {
+      const keys = Array.from({ length }, (_, at) => from + at)
+        .filter((index) => index % skipsEvery !== 0)
+        .map(keyOf)
+      map = map.with(keys.map((key) => [key, isDeletion ? undefined : round]))
+      for (const key of keys) {
+        if (isDeletion) model.delete(key)
+        else model.set(key, round)
+      }
+    }
+    const sorted = [...model.keys()].sort()
+    expect([map.size, ...map.entries()].join()).toBe(
+      [model.size, ...sorted.map((key) => [key, model.get(key)])].join(),
+    )
+    for (const key of sorted.toReversed()) {
+      if (map.get(key) !== model.get(key)) expect.fail(`${key} has a wrong value`)
+      map = map.delete(key)
+    }
+    expect([map.size, ...map.entries()]).toEqual([0])
+  })
+  fc.assert(check, { numRuns: 40 })
+})
