@@ -1,6 +1,7 @@
-import { silentLogger, ZERO_UUID } from '@samsa/base'
+import { silentLogger, sleep, TimeSlice, ZERO_UUID } from '@samsa/base'
 import { startNode } from '@samsa/broker'
 import { Admin, ClientConnection, Producer, valueOf } from '@samsa/client'
+import { ApiMetrics } from '@samsa/network'
 import {
   findCoordinatorApi,
   findCoordinatorRequest,
@@ -11,7 +12,7 @@ import {
 } from '@samsa/protocol'
 import { Simulation } from '@samsa/testkit'
 import { FailingDisk } from '@samsa/testkit/failing-disk'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { getPage } from '../../support/http-page.ts'
 import {
   formatHost,
@@ -134,4 +135,24 @@ test('the error codes of a response that is encoded in time slices are counted o
     return getPage(net, HTTP, '/metrics')
   })
   expect(text).toContain('errors_total{request="FindCoordinator",error="INVALID_REQUEST"} 600\n')
+})
+
+test('a scrape after a minute rotates the histograms of each API once, and can pause before each', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const isOver = vi.spyOn(TimeSlice.prototype, 'isOver').mockReturnValue(true)
+  const rotate = vi.spyOn(ApiMetrics.prototype, 'turn')
+  const pause = vi.spyOn(TimeSlice.prototype, 'onNext')
+  onTestFinished(() => [isOver, rotate, pause].forEach((spy) => spy.mockRestore()))
+  await simulation.complete(async () => {
+    const { net } = await startWithSubscription(simulation, [])
+    await sleep(simulation.host('scraper').doors.clock, 60_000)
+    await Promise.all([getPage(net, HTTP, '/metrics'), getPage(net, HTTP, '/metrics')])
+  })
+  const { contexts, invocationCallOrder: rotations } = rotate.mock
+  expect(contexts.length).toBeGreaterThan(1)
+  expect(new Set(contexts).size).toBe(contexts.length)
+  const pausesBefore = rotations.map((at) =>
+    pause.mock.invocationCallOrder.findLast((it) => it < at),
+  )
+  expect(new Set(pausesBefore).size).toBe(rotations.length)
 })

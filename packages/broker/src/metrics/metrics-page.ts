@@ -1,4 +1,4 @@
-import { type Clock, inSlices } from '@samsa/base'
+import { type Clock, inSlices, type Steps } from '@samsa/base'
 import {
   type HttpResponse,
   metricsResponse,
@@ -44,10 +44,10 @@ export class MetricsPage {
     const { logs, serving } = this.#node
     void this.#checkLosses()
     if (logs !== undefined) await this.#volumes.refresh(logs)
+    await inSlices(this.#clock, this.#rotateHistograms())
     const groups = serving && (await inSlices(this.#clock, serving.groups.counts()))
     const process = await this.#process?.read()
     const nowMs = this.#clock.monotonicMs()
-    this.#rotateHistograms(nowMs)
     const networkThreads = this.#node.serving?.networkThreads?.stats()
     const scrape: Scrape = {
       node: this.#node,
@@ -92,13 +92,18 @@ export class MetricsPage {
     return this.#connections.sample(nowMs, Object.fromEntries(opened) as Record<string, number>)
   }
 
-  #rotateHistograms(nowMs: number): void {
+  /** The first rotation allocates a second window for hundreds of histograms. */
+  *#rotateHistograms(): Steps<void> {
+    const nowMs = this.#clock.monotonicMs()
     if (nowMs - this.#rotatedMs < ROTATION_MS) return
     this.#rotatedMs = nowMs
     this.#node.metrics.visit((_name, _labels, instrument) => {
       if ('rotate' in instrument) instrument.rotate()
     })
-    for (const api of this.#node.requests?.all() ?? []) api.turn()
+    for (const api of this.#node.requests?.all() ?? []) {
+      yield
+      api.turn()
+    }
   }
 }
 
