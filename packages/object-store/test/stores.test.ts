@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { NodeClock, NodeDisk, NodeRandom } from '@samsa/base/node'
 import { crashModes, Prng, Simulation } from '@samsa/testkit'
 import { listObjects, listUploads, openFolderStore, readObject, withRetries } from '../src/core.ts'
-import { signRequest } from '../src/s3/signature.ts'
+import { type SigningKeyCache, signRequest } from '../src/s3/signature.ts'
 import { type BucketFault, SimulatedBucket } from '../src/simulated-bucket.ts'
 import { testObjectStore } from './conformance.ts'
 
@@ -174,4 +174,24 @@ test("the signature is that of the GET example in S3's documentation", () => {
   expect(signed['authorization']).toMatch(
     /=f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41$/,
   )
+})
+
+test('a cached signing key is reused only for the same day, region and service', () => {
+  const request = { method: 'GET', url: 'https://s3.example/a', headers: {}, bodyHash: '' }
+  const keys = { accessKeyId: 'id', secretAccessKey: 'secret' }
+  let scope = { region: 'us-east-1', service: 's3', timeMs: 0 }
+  const cache: SigningKeyCache = new WeakMap()
+  const changes = [
+    {},
+    { timeMs: 1000 },
+    { timeMs: 86_400_000 },
+    { region: 'b' },
+    { service: 'sts' },
+  ]
+  const used = changes.map((change) => {
+    scope = { ...scope, ...change }
+    expect(signRequest(request, keys, scope, cache)).toEqual(signRequest(request, keys, scope))
+    return cache.get(keys)
+  })
+  expect(new Set(used).size).toBe(4)
 })

@@ -11,7 +11,7 @@ import { sendWithCredentials } from '../http/credentials.ts'
 import { type OptionalFeature, requireKey } from '../object-store.ts'
 import { bucketRegionOf, hasStaleKeys, isUnsupported } from './errors.ts'
 import { hostOfS3, readCaBundle } from './shared-config.ts'
-import { type AccessKeys, signRequest } from './signature.ts'
+import { type AccessKeys, type SigningKeyCache, signRequest } from './signature.ts'
 import type { CredentialsSource } from './sts.ts'
 
 export interface S3ClientOptions extends HttpOptions {
@@ -42,6 +42,7 @@ type Checksum = 'crc32' | 'md5' | 'sha256'
 export class S3Client {
   readonly #options: S3ClientOptions
   readonly #http: HttpClient
+  readonly #signingKeys: SigningKeyCache = new WeakMap()
   #region: string
   /** Undefined until a PUT has succeeded. */
   #checksum: Checksum | undefined
@@ -106,11 +107,12 @@ export class S3Client {
       this.#http.sendSigned((timeMs) => ({
         ...request,
         url,
-        headers: signRequest({ method, url, headers, bodyHash }, keys, {
-          region,
-          service: 's3',
-          timeMs,
-        }),
+        headers: signRequest(
+          { method, url, headers, bodyHash },
+          keys,
+          { region, service: 's3', timeMs },
+          this.#signingKeys,
+        ),
         secrets: [keys.sessionToken],
       }))
     return sendWithCredentials(this.#options.credentials, send, hasStaleKeys)

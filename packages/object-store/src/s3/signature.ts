@@ -1,4 +1,4 @@
-import { createHmac, createSecretKey, hash } from 'node:crypto'
+import { createHmac, createSecretKey, hash, type KeyObject } from 'node:crypto'
 import { buildUrl } from '../http/client.ts'
 
 export interface AccessKeys {
@@ -26,6 +26,12 @@ export interface PresignScope extends Scope {
   readonly lifetimeSeconds: number
 }
 
+/** A signing key takes four HMACs to derive, and is valid for a day's requests to one region and service. */
+export type SigningKeyCache = WeakMap<
+  AccessKeys,
+  { readonly scope: string; readonly key: KeyObject }
+>
+
 const ALGORITHM = 'AWS4-HMAC-SHA256'
 
 /**
@@ -36,6 +42,7 @@ export function signRequest(
   { method, url, headers, bodyHash }: Request,
   keys: AccessKeys,
   scope: Scope,
+  cache?: SigningKeyCache,
 ): Record<string, string> {
   const { host, pathname, search } = new URL(url)
   const time = formatTime(scope)
@@ -48,7 +55,7 @@ export function signRequest(
   const names = Object.keys(signed).toSorted()
   const lines = names.map((name) => `${name}:${signed[name]!.trim().replaceAll(/ +/g, ' ')}`)
   const canonical = [method, pathname, search.slice(1), ...lines, '', names.join(';'), bodyHash]
-  const authorization = `${ALGORITHM} Credential=${keys.accessKeyId}/${partsOf(scope).join('/')}, SignedHeaders=${names.join(';')}, Signature=${sign(canonical, keys, scope)}`
+  const authorization = `${ALGORITHM} Credential=${keys.accessKeyId}/${partsOf(scope).join('/')}, SignedHeaders=${names.join(';')}, Signature=${sign(canonical, keys, scope, cache)}`
   return { ...signed, authorization }
 }
 
@@ -77,12 +84,30 @@ function partsOf(scope: Scope): string[] {
   return [formatTime(scope).slice(0, 8), scope.region, scope.service, 'aws4_request']
 }
 
-function sign(canonical: readonly string[], keys: AccessKeys, scope: Scope): string {
+function sign(
+  canonical: readonly string[],
+  keys: AccessKeys,
+  scope: Scope,
+  cache?: SigningKeyCache,
+): string {
   const parts = partsOf(scope)
   const text = [ALGORITHM, formatTime(scope), parts.join('/'), hash('sha256', canonical.join('\n'))]
-  let signature = Buffer.from(`AWS4${keys.secretAccessKey}`)
+  return createHmac('sha256', deriveSigningKey(keys, parts, cache))
+    .update(text.join('\n'))
+    .digest('hex')
+}
+
+function deriveSigningKey(
+  keys: AccessKeys,
+  parts: readonly string[],
+  cache: SigningKeyCache | undefined,
+): KeyObject {
+  const scope = parts.join('/')
+  const last = cache?.get(keys)
+  if (last?.scope === scope) return last.key
   // Node.js 24 takes several times as long if the key is a buffer.
-  for (const part of [...parts, text.join('\n')])
-    signature = createHmac('sha256', createSecretKey(signature)).update(part).digest()
-  return signature.toString('hex')
+  let key = createSecretKey(Buffer.from(`AWS4${keys.secretAccessKey}`))
+  for (const part of parts) key = createSecretKey(createHmac('sha256', key).update(part).digest())
+  cache?.set(keys, { scope, key })
+  return key
 }
