@@ -64,6 +64,7 @@ const storageSuites: readonly Suite[] = [
     args: ['test/sim/storage/sweep-corruption.ts', '--cases', '500', '--bail'],
   },
   { name: 'files after a crash', args: vitest('packages/log/test/files-after-crash.test.ts') },
+  { name: 'shared syncs', args: vitest('packages/log/test/shared-syncs.test.ts') },
   { name: 'log recovery tests', args: vitest('packages/log/test/recovery.test.ts') },
   { name: 'log cleaner tests', args: vitest('packages/log/test/clean') },
   {

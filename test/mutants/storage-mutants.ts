@@ -67,8 +67,36 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'no-directory-sync-for-new-segments',
     file: `${log}/core/flusher.ts`,
-    find: 'environment.disk.syncDirectory(path)',
+    find: 'disk.syncDirectory(path)',
     replace: 'Promise.resolve()',
+  },
+  {
+    name: 'rename-before-the-shared-sync',
+    file: `${log}/files/shared-syncs.ts`,
+    find: 'await this.#sync()\n        await disk.rename',
+    replace: 'await disk.rename',
+    likeliestSuite: 'shared syncs',
+  },
+  {
+    name: 'no-shared-sync-for-directories',
+    file: `${log}/files/shared-syncs.ts`,
+    find: 'syncDirectory: () => this.#sync()',
+    replace: 'syncDirectory: () => Promise.resolve()',
+    likeliestSuite: 'shared syncs',
+  },
+  {
+    name: 'no-last-shared-sync',
+    file: `${log}/files/shared-syncs.ts`,
+    find: 'await this.#sync().finally(() => this.#leave())',
+    replace: 'this.#leave()',
+    likeliestSuite: 'shared syncs',
+  },
+  {
+    name: 'shared-sync-for-another-file-system',
+    file: `${log}/manager/close-logs.ts`,
+    find: ' && status.device === device',
+    replace: '',
+    likeliestSuite: 'shared syncs',
   },
   {
     name: 'aborted-transaction-forgotten',
@@ -79,7 +107,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'aborted-transactions-are-not-synced',
     file: `${log}/core/flusher.ts`,
-    find: 'await syncEntries(this.#core.environment, entries)',
+    find: 'await syncEntries(environment, entries)',
     replace: '',
     likeliestSuite: 'files after a crash',
   },

@@ -39,7 +39,6 @@ const documented = {
     'log/src/index/entry-file.ts': 1,
   },
   'Loading, truncating and repairing logs': {
-    'log/src/files/small-files.ts': 2,
     'log/src/inspect/file-window.ts': 1,
     'log/src/recovery/read-tail.ts': 1,
     'log/src/recovery/replay-producers.ts': 1,
@@ -73,6 +72,7 @@ const elsewhere = {
   'base/src/doors/disk.ts': 3,
   'base/src/doors/net-thread-port.ts': 1,
   'base/src/doors/node-disk.ts': 6,
+  'base/src/doors/node-file-calls.ts': 11,
   'base/src/doors/node-file-system.ts': 3,
   'base/src/doors/node-windows-file-system.ts': 8,
   'base/src/doors/node-writer-worker.ts': 3,

@@ -21,7 +21,7 @@ import { DeletionLimiter } from './files/deletion-limiter.ts'
 import { FileCheckQueue } from './files/file-check-queue.ts'
 import { DiskWaits } from './files/disk-waits.ts'
 import { FileShortage } from './files/file-shortage.ts'
-import { FileTable } from './files/file-table.ts'
+import { countLoadableLogs, FileTable } from './files/file-table.ts'
 import { FullDiskLog } from './files/full-disk-log.ts'
 import { WriteBack } from './files/write-back.ts'
 import { IndexPageCache } from './cache/page-cache.ts'
@@ -108,6 +108,10 @@ export function createLogEnvironment(dependencies: LogDependencies): LogEnvironm
   const { doors, logger } = dependencies
   const { clock, compute, random } = doors
   const limits = { ...defaultLogLimits, ...dependencies.limits }
+  limits.loadConcurrencyMax = Math.min(
+    limits.loadConcurrencyMax,
+    countLoadableLogs(limits.openFilesMax),
+  )
   const wheel = dependencies.wheel ?? new Wheel(clock)
   const shortage = new FileShortage(clock, logger, () => files.evict())
   const files: FileTable = new FileTable(

@@ -43,7 +43,7 @@ export interface LogLimits {
   readonly openFilesMax: number
   /** How long a producer must have been idle before its entry is evicted to free memory. */
   readonly producerRetryMsMax: number
-  /** Number of partitions loaded concurrently at startup. */
+  /** Number of partitions loaded or closed concurrently, if `openFilesMax` allows that many. */
   readonly loadConcurrencyMax: number
   /** Number of partitions of one log directory that unlink deleted files at once. */
   readonly deletionsMax: number
@@ -63,7 +63,7 @@ export const defaultLogLimits: LogLimits = {
   indexCacheBytesMax: 16_777_216,
   openFilesMax: 8192,
   producerRetryMsMax: 300_000,
-  loadConcurrencyMax: 16,
+  loadConcurrencyMax: 64,
   deletionsMax: 4,
 }
 
@@ -97,7 +97,7 @@ export const defaultLogIntervals: LogIntervals = {
 
 /** Limits that can change while the node runs. They are read on every use. */
 export interface LiveLogLimits {
-  /** `num.recovery.threads.per.data.dir`: logs recovered concurrently per log directory. */
+  /** `num.recovery.threads.per.data.dir`: logs over 64 KiB recovered concurrently per log directory. */
   recoveriesMax(): number
   /** `replica.alter.log.dirs.io.max.bytes.per.second`: limit for all moves between log directories combined. */
   copiedBytesPerSecondMax(): number

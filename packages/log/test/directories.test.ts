@@ -65,7 +65,7 @@ test.each([
     const first = await directories.open()
     for (const log of await makeThree(first)) await append(log, batchOf())
     await first.abandon()
-    const stopFailing = directories.failing.fail(['open', 'list'], path)
+    const stopFailing = directories.failing.fail(['open', 'list', 'readFile'], path)
     const manager = await directories.open()
     expect(manager.directories.map(({ isOffline }) => isOffline)).toEqual([false, true, false])
     expect(manager.get('t', 0)!.logEndOffset).toBe(1)
@@ -450,4 +450,20 @@ test("a flush after retention does not wait for another log's renames", async ()
     held.release()
     await Promise.all([...steps, flushed])
   }
+})
+
+test('after a crash, small logs do not wait for each other to be recovered', async () => {
+  await using directories = await Directories.make()
+  const first = await directories.open()
+  for (let partition = 0; partition < 8; partition++)
+    await append(await directories.make(first, partition), batchOf())
+  await first.abandon()
+  const truncations = directories.failing.hold(['truncate'], /\.index$/)
+  const opening = directories.open()
+  try {
+    await expect.poll(() => truncations.paths.size, { timeout: 10_000 }).toBe(8)
+  } finally {
+    truncations.release()
+  }
+  expect((await opening).get('t', 7)!.logEndOffset).toBe(1)
 })

@@ -394,3 +394,44 @@ describe('a write', () => {
     expect(winners).toEqual(new Set(['a', 'b']))
   })
 })
+
+describe('syncFileSystem', () => {
+  async function writeTwoFiles(seed: number) {
+    const { simulation, host } = machine(seed, { fileSystemSyncChance: 1 })
+    const { disk } = host.doors
+    await simulation.complete(async () => {
+      await disk.lockDirectory('/data')
+      for (const path of ['/data/x', '/data/y'])
+        await writeAt(disk, await disk.open(path, 'create'), [Buffer.from('new')], 0)
+    })
+    const copy = simulation.host('copy').volume
+    const listSurvivors = (): string => {
+      copy.restore(host.volume.image())
+      copy.crash('dropUnsynced')
+      const sizeOf = (path: string): number | string => copy.bytesOf(path)?.length ?? '-'
+      return `${sizeOf('/data/x')} ${sizeOf('/data/y')}`
+    }
+    const sync = () => simulation.complete(() => disk.syncFileSystem!('/data', 1))
+    return { volume: host.volume, listSurvivors, sync }
+  }
+
+  test('makes data and names durable in any order, and all of them before it resolves', async () => {
+    const seen = new Set<string>()
+    for (let seed = 0; seed < 30; seed++) {
+      const { volume, listSurvivors, sync } = await writeTwoFiles(seed)
+      volume.watch(() => void seen.add(listSurvivors()))
+      expect(await sync()).toBe(true)
+      expect(listSurvivors()).toBe('3 3')
+    }
+    expect([...seen].sort()).toEqual(['- -', '0 0', '0 3', '3 0'])
+  })
+
+  test('reports a failed write once, and its data stays lost', async () => {
+    const { volume, listSurvivors, sync } = await writeTwoFiles(1)
+    volume.faults.inject({ operation: 'datasync', code: 'DISK_IO', path: '/x' })
+    await expect(sync()).rejects.toMatchObject({ code: 'DISK_IO' })
+    expect(await sync()).toBe(true)
+    expect(volume.bytesOf('/data/y')).toHaveLength(3)
+    expect(listSurvivors()).toBe('0 3')
+  })
+})

@@ -48,7 +48,9 @@ export interface Recording {
  * the data that would have to survive a crash there. Rejects if data is lost even without a crash.
  */
 export async function record(script: CrashScript, seed: number): Promise<Recording> {
-  const simulation = new Simulation({ seed })
+  // With any seed, some scripts stop with syncs of the whole file system and the others with fsyncs.
+  const fileSystemSyncChance = (seed + script.name.length) % 2
+  const simulation = new Simulation({ seed, settings: { fileSystemSyncChance } })
   const host = simulation.host('node')
   await format(simulation, host)
   const calls = watchCalls(host)

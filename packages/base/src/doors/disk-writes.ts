@@ -1,4 +1,4 @@
-import type { Disk, DiskError, FileDescriptor, SyncClass } from './disk.ts'
+import { type Disk, DiskError, type FileDescriptor, type SyncClass } from './disk.ts'
 
 /** Promise wrapper around the callback-based `writev` that repeats until all bytes are written. */
 export async function writeFully(
@@ -82,9 +82,14 @@ export async function writeNewFile(
   content: FileContent,
   syncClass: SyncClass = 'flush',
 ): Promise<void> {
-  const file = await disk.open(path, 'create')
+  // Most of these files are new. Truncating one would cost a call, and make ext4 write it out when it is closed.
+  const created = await disk.open(path, 'exclusive').catch((error: unknown) => {
+    if (error instanceof DiskError && error.code === 'DISK_EXISTS') return undefined
+    throw error
+  })
+  const file = created ?? (await disk.open(path, 'create'))
   try {
-    await disk.truncate(file, 0)
+    if (created === undefined) await disk.truncate(file, 0)
     let position = 0
     for await (const piece of content instanceof Uint8Array ? [content] : content) {
       await writeFully(disk, file, piece, position)

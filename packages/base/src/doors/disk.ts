@@ -63,6 +63,12 @@ export interface Disk {
   /** Lists the entry names of a directory, sorted, without `.` and `..`. */
   list(path: string): Promise<readonly string[]>
   syncDirectory(path: string): Promise<void>
+  /**
+   * Makes all data and names under a locked directory durable with one sync of its file system, which also waits for
+   * other programs' data. Other file systems that are linked or mounted there are not covered. Resolves with false, and
+   * syncs nothing, if the platform cannot do this reliably, or if it does not pay for that few unsynced subdirectories.
+   */
+  syncFileSystem?(path: string, subdirectoryCount: number): Promise<boolean>
   volume(path: string): Promise<VolumeStatus>
   /**
    * Returns an absolute path that other processes can use, with `/` as separator. `.` and `..` are not resolved,

@@ -1,7 +1,9 @@
 import fs from 'node:fs'
 import { isAbsolute, resolve as resolvePath } from 'node:path'
 import process from 'node:process'
+import { isMainThread } from 'node:worker_threads'
 
+import { queueMicrotask } from '../microtask.ts'
 import { DiskError } from './disk.ts'
 import type {
   DirectoryLock,
@@ -18,8 +20,16 @@ import type {
 } from './disk.ts'
 import { lockDirectory } from './node-directory-lock.ts'
 import { diskError, errnoOf } from './node-errors.ts'
+import {
+  type FileCall,
+  SMALL_FILE_BYTES,
+  toFileStatus,
+  toOpenFileStatus,
+} from './node-file-calls.ts'
 import { LazySystemCalls, type SystemCalls } from './node-file-sending.ts'
 import type { FileSystem } from './node-file-system.ts'
+import { FileSystemSync } from './node-file-system-sync.ts'
+import { FileThread } from './node-file-thread.ts'
 import { volumeStatusOf } from './node-volume.ts'
 import { WindowsFileSystem } from './node-windows-file-system.ts'
 import { type OpenFile, OpenFiles, withSlash } from './open-files.ts'
@@ -29,6 +39,8 @@ import { setImmediate } from './node-timers.ts'
 import { type FileWrite, WriterThread } from './node-writer-thread.ts'
 
 const PAGE_BYTES = 4096
+/** For fewer partitions, their own fsyncs take less time than other programs' data may add to a `syncfs`. */
+const SYNCFS_SUBDIRECTORIES_MIN = 200
 
 const openFlags: Readonly<Record<OpenMode, number>> = {
   read: fs.constants.O_RDONLY,
@@ -44,12 +56,23 @@ const openFlags: Readonly<Record<OpenMode, number>> = {
 const SYNC_UNSUPPORTED_CODES: readonly string[] = ['EINVAL', 'ENOTSUP']
 
 export interface WriterOptions {
-  /** A module that calls `runWriterThread`. Without one, bulk writes run on the thread pool too. */
+  /** A module that calls `runDiskThread`. Without one, bulk writes and bursts of short calls run on the thread pool too. */
   readonly workerUrl: URL | undefined
   /** Reports that a writer thread is starting, which means that the disk is under heavy load. */
   readonly onStart?: () => void
   /** Reports that a writer thread has failed. No write is lost: the thread pool takes over for good. */
   readonly onFailure: (error: Error) => void
+  /** Reports that a file thread has failed. Its unfinished calls fail, and the thread pool takes the later ones. */
+  readonly onFileThreadFailure?: (error: Error) => void
+}
+
+interface LockedDirectory {
+  /** The directory's path, with a slash at the end. */
+  readonly root: string
+  /** The directory's share of the thread pool. Flushes and write-back have limits of their own. */
+  readonly share: PoolShare
+  readonly thread: FileThread | undefined
+  readonly fileSystem: FileSystemSync | undefined
 }
 
 /**
@@ -64,8 +87,7 @@ export class NodeDisk implements Disk {
   readonly #calls: LazySystemCalls
   /** The writer threads by log directory, so that a blocked disk does not delay the writes to other disks. */
   readonly #writers = new Map<string, WriterThread>()
-  /** Each locked directory's share of the thread pool. Flushes and write-back have limits of their own. */
-  readonly #shares = new Map<string, PoolShare>()
+  #directories: readonly LockedDirectory[] = []
   readonly #unlimited = new PoolShare(Infinity)
   readonly #directoryCallsMax: number
   #writerOptions: WriterOptions | undefined
@@ -90,8 +112,12 @@ export class NodeDisk implements Disk {
   }
 
   async open(path: string, mode: OpenMode): Promise<FileDescriptor> {
-    const file = await this.#call<number>('open', path, (done) =>
-      this.#fs.open(path, openFlags[mode], 0o644, done),
+    const flags = openFlags[mode]
+    const file = await this.#call<number>(
+      'open',
+      path,
+      (done) => this.#fs.open(path, flags, 0o644, done),
+      ['open', path, flags],
     )
     this.#files.add(file, path)
     return file
@@ -99,14 +125,17 @@ export class NodeDisk implements Disk {
 
   async close(file: FileDescriptor): Promise<void> {
     await this.#files.remove(file, ({ path }) =>
-      this.#call<void>('close', path, (done) => this.#fs.close(file, done)),
+      this.#call<void>('close', path, (done) => this.#fs.close(file, done), ['close', file]),
     )
   }
 
   async status(path: string): Promise<FileStatus | undefined> {
     try {
-      return toFileStatus(
-        await this.#call<fs.Stats>('look up', path, (done) => fs.stat(path, done)),
+      return await this.#call<FileStatus | undefined>(
+        'look up',
+        path,
+        (done) => fs.stat(path, (error, stats) => done(error, stats && toFileStatus(stats))),
+        ['status', path],
       )
     } catch (error) {
       if (error instanceof DiskError && error.code === 'DISK_NOT_FOUND') return undefined
@@ -121,10 +150,13 @@ export class NodeDisk implements Disk {
   async statusOf(file: FileDescriptor): Promise<OpenFileStatus> {
     const open = this.#files.begin(file)
     try {
-      const stats = await this.#call<fs.Stats>('look up', open.path, (done) =>
-        this.#fs.fstat(file, done),
+      return await this.#call<OpenFileStatus>(
+        'look up',
+        open.path,
+        (done) =>
+          this.#fs.fstat(file, (error, stats) => done(error, stats && toOpenFileStatus(stats))),
+        ['statusOf', file],
       )
-      return { ...toFileStatus(stats), linkCount: stats.nlink }
     } finally {
       this.#files.end(open)
     }
@@ -142,7 +174,11 @@ export class NodeDisk implements Disk {
   }
 
   rename(from: string, to: string): Promise<void> {
-    return this.#call<void>(`rename to ${to}`, from, (done) => this.#fs.rename(from, to, done))
+    return this.#call<void>(`rename to ${to}`, from, (done) => this.#fs.rename(from, to, done), [
+      'rename',
+      from,
+      to,
+    ])
   }
 
   unlinksOpenRenameTarget(): boolean {
@@ -154,7 +190,10 @@ export class NodeDisk implements Disk {
   }
 
   makeDirectory(path: string): Promise<void> {
-    return this.#call<void>('create directory', path, (done) => fs.mkdir(path, done))
+    return this.#call<void>('create directory', path, (done) => fs.mkdir(path, done), [
+      'makeDirectory',
+      path,
+    ])
   }
 
   removeDirectory(path: string): Promise<void> {
@@ -162,7 +201,10 @@ export class NodeDisk implements Disk {
   }
 
   async list(path: string): Promise<readonly string[]> {
-    const names = await this.#call<string[]>('list', path, (done) => fs.readdir(path, done))
+    const names = await this.#call<string[]>('list', path, (done) => fs.readdir(path, done), [
+      'list',
+      path,
+    ])
     return names.sort()
   }
 
@@ -173,7 +215,11 @@ export class NodeDisk implements Disk {
         fs.stat(path, done),
       ))
     }
-    const file = await this.#call<number>('open', path, (done) => fs.open(path, 'r', done))
+    const file = await this.#call<number>('open', path, (done) => fs.open(path, 'r', done), [
+      'open',
+      path,
+      openFlags.read,
+    ])
     try {
       await this.#call<void>('sync directory', path, (done) =>
         fs.fsync(file, (error) =>
@@ -181,8 +227,15 @@ export class NodeDisk implements Disk {
         ),
       )
     } finally {
-      await this.#call<void>('close', path, (done) => fs.close(file, done))
+      await this.#call<void>('close', path, (done) => fs.close(file, done), ['close', file])
     }
+  }
+
+  async syncFileSystem(path: string, subdirectoryCount: number): Promise<boolean> {
+    const directory = this.#directories.find(({ root }) => root === withSlash(path))
+    if (directory?.fileSystem === undefined || subdirectoryCount < SYNCFS_SUBDIRECTORIES_MIN)
+      return false
+    return directory.fileSystem.sync(this.#calls.get())
   }
 
   async volume(path: string): Promise<VolumeStatus> {
@@ -199,6 +252,10 @@ export class NodeDisk implements Disk {
   }
 
   async readFile(path: string, sizeBytesMax: number): Promise<Uint8Array> {
+    const thread = this.#threadFor(path)
+    const small =
+      thread && (await callOnThread<string | undefined>(thread, 'read', path, ['readFile', path]))
+    if (small !== undefined && small.length <= sizeBytesMax) return Buffer.from(small, 'latin1')
     const file = await this.open(path, 'read')
     try {
       const sizeBytes = await this.sizeOf(file)
@@ -237,23 +294,64 @@ export class NodeDisk implements Disk {
       if (error === null) done(null, bytes)
       else done(diskError(error, 'write', open.path), 0)
     }
+    const only = !isBulk && pieces.length === 1 ? pieces[0]! : undefined
+    const thread = only && only.length <= SMALL_FILE_BYTES ? this.#threadFor(open.path) : undefined
+    if (thread !== undefined) {
+      const bytes = Buffer.from(only!.buffer, only!.byteOffset, only!.length).toString('latin1')
+      return thread.submit(['write', file, bytes, position], onWritten)
+    }
     const write = { file, pieces, position, done: onWritten }
     if (!isBulk || this.#writerFor(open.domain.path)?.offer(write) !== true)
       this.#writeInShare(open.path, write)
   }
 
-  #shareOf(path: string): PoolShare {
-    for (const [root, share] of this.#shares) {
+  #directoryOf(path: string): LockedDirectory | undefined {
+    for (const directory of this.#directories) {
+      const { root } = directory
       if (path.startsWith(root) || (path.length === root.length - 1 && root.startsWith(path)))
-        return share
+        return directory
     }
-    return this.#unlimited
+    return undefined
   }
 
-  #call<Value>(...[operation, path, start]: Parameters<typeof callFs<Value>>): Promise<Value> {
+  #shareOf(path: string): PoolShare {
+    return this.#directoryOf(path)?.share ?? this.#unlimited
+  }
+
+  /** Returns the file thread of the path's log directory, if that thread takes the next call. */
+  #threadFor(path: string): FileThread | undefined {
+    const directory = this.#directoryOf(path)
+    return directory?.thread?.accepts(directory.share.callCount) ? directory.thread : undefined
+  }
+
+  /**
+   * Runs a `node:fs` call on the thread pool, or its equivalent `batched` on the file thread. Rejects with `DiskError`.
+   * `fs/promises` is not used because it returns handles instead of descriptors.
+   */
+  #call<Value>(
+    operation: string,
+    path: string,
+    start: (done: (error: NodeJS.ErrnoException | null, value?: Value) => void) => void,
+    batched?: FileCall,
+  ): Promise<Value> {
+    const thread = batched && this.#threadFor(path)
+    if (thread !== undefined) return callOnThread(thread, operation, path, batched!)
     const share = this.#shareOf(path)
-    return new Promise((resolve) => {
-      share.enter(() => resolve(callFs(operation, path, start).finally(() => share.leave())))
+    return new Promise((resolve, reject) => {
+      const done = (error: Error | null, value?: Value): void => {
+        share.leave()
+        if (error === null) resolve(value as Value)
+        else reject(diskError(error, operation, path))
+      }
+      share.enter(() => {
+        try {
+          start(done)
+        } catch (error) {
+          // Node.js rejects some paths before it starts the call.
+          queueMicrotask(() => share.leave())
+          reject(error as Error)
+        }
+      })
     })
   }
 
@@ -346,15 +444,30 @@ export class NodeDisk implements Disk {
   async lockDirectory(path: string): Promise<DirectoryLock> {
     const lock = await lockDirectory(path)
     this.#files.addRoot(path)
-    this.#shares.set(withSlash(path), new PoolShare(this.#directoryCallsMax))
+    const directory = {
+      root: withSlash(path),
+      share: new PoolShare(this.#directoryCallsMax),
+      thread: this.#newFileThread(),
+      fileSystem: await FileSystemSync.open(path),
+    }
+    this.#directories = [...this.#directories, directory]
     return {
       release: async () => {
         this.#files.removeRoot(path)
-        this.#shares.delete(withSlash(path))
+        this.#directories = this.#directories.filter((other) => other !== directory)
+        directory.thread?.end()
         this.#writers.get(withSlash(path))?.stop()
+        await directory.fileSystem?.close()
         await lock.release()
       },
     }
+  }
+
+  #newFileThread(): FileThread | undefined {
+    const { workerUrl, onFileThreadFailure = () => {} } = this.#writerOptions ?? {}
+    // When a worker exits, Node.js closes the descriptors that the worker opened and did not close itself. Those that
+    // a file thread had closed would by then belong to other files.
+    return workerUrl && isMainThread ? new FileThread(workerUrl, onFileThreadFailure) : undefined
   }
 }
 
@@ -446,35 +559,21 @@ export function readFrom(
   })
 }
 
-function toFileStatus(stats: fs.Stats): FileStatus {
-  return {
-    sizeBytes: stats.size,
-    modifiedMs: stats.mtimeMs,
-    isDirectory: stats.isDirectory(),
-    device: stats.dev,
-    inode: stats.ino,
-  }
-}
-
 function issueSync(system: FileSystem, open: OpenFile, done: DiskDone): void {
   system.fdatasync(open.file, (error) => {
     done(error === null ? null : diskError(error, 'sync', open.path))
   })
 }
 
-/**
- * Wraps a `node:fs` callback call in a promise that rejects with `DiskError`. `fs/promises` is not used because it
- * returns handles instead of descriptors.
- */
-function callFs<Value>(
+function callOnThread<Value>(
+  thread: FileThread,
   operation: string,
   path: string,
-  start: (done: (error: NodeJS.ErrnoException | null, value?: Value) => void) => void,
+  call: FileCall,
 ): Promise<Value> {
   return new Promise((resolve, reject) => {
-    start((error, value) => {
-      if (error === null) resolve(value as Value)
-      else reject(diskError(error, operation, path))
-    })
+    thread.submit(call, (error, value) =>
+      error === null ? resolve(value) : reject(diskError(error, operation, path)),
+    )
   })
 }

@@ -20,6 +20,8 @@ export interface SystemCalls {
   isCached?(file: FileDescriptor, position: number): boolean | undefined
   /** Runs `sync_file_range(2)` in a thread and calls `done` once the bytes are written. */
   writeBack(file: FileDescriptor, position: number, sizeBytes: number, done: () => void): void
+  /** Runs `syncfs(2)` in a thread, and resolves with whether it succeeded. */
+  syncFileSystem?(file: FileDescriptor): Promise<boolean>
 }
 
 /** Loads the native system calls on first use. */

@@ -63,7 +63,7 @@ export class WriterThread {
   #isWaiting = false
   #isIdle = false
 
-  /** The worker module must call `runWriterThread`. Throws if Node.js cannot create a thread. */
+  /** The worker module must call `runDiskThread`. Throws if Node.js cannot create a thread. */
   constructor(workerUrl: URL, onExit: WriterExit) {
     const worker = new Worker(workerUrl, {
       name: 'writer',

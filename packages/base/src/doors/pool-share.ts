@@ -4,6 +4,7 @@
  */
 export class PoolShare {
   #freeCount: number
+  #callCount = 0
   #next: (() => void)[] = []
   #arrived: (() => void)[] = []
 
@@ -11,14 +12,23 @@ export class PoolShare {
     this.#freeCount = callsMax
   }
 
+  /** The number of calls that are running or waiting. */
+  get callCount(): number {
+    return this.#callCount
+  }
+
   /** Starts a call now or, in order of arrival, after others have ended. The call must be paired with `leave`. */
   enter(start: () => void): void {
-    if (this.#freeCount === 0) return void this.#arrived.push(start)
-    start()
-    this.#freeCount--
+    if (this.#freeCount === 0) this.#arrived.push(start)
+    else {
+      start()
+      this.#freeCount--
+    }
+    this.#callCount++
   }
 
   leave(): void {
+    this.#callCount--
     if (this.#next.length === 0 && this.#arrived.length > 0) {
       this.#next = this.#arrived.reverse()
       this.#arrived = []

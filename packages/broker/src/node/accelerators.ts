@@ -42,6 +42,7 @@ export function loadSystemCalls(onFailure?: (error: Error) => void): SystemCalls
     const sendFile = library.func('long sendfile(int, int, void *, size_t)')
     const setOption = library.func('int setsockopt(int, int, int, void *, uint)')
     const syncFileRange = library.func('int sync_file_range(int, int64, int64, uint)')
+    const syncfs = library.func('int syncfs(int)')
     const offset = new BigInt64Array(1)
     return {
       ...bindCacheCheck(library, koffi),
@@ -58,6 +59,10 @@ export function loadSystemCalls(onFailure?: (error: Error) => void): SystemCalls
       writeBack(file, position, sizeBytes, done) {
         syncFileRange.async(file, position, sizeBytes, WRITE_AND_WAIT, () => done())
       },
+      syncFileSystem: (file) =>
+        new Promise((resolve) => {
+          syncfs.async(file, (_error: unknown, result: number) => resolve(result === 0))
+        }),
     }
   }, onFailure)
 }

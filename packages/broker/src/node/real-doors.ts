@@ -59,6 +59,10 @@ export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}):
         logger.log('warn', 'writer thread failed; appends now use the thread pool', {
           error: message,
         }),
+      onFileThreadFailure: ({ message }) =>
+        logger.log('warn', 'file thread failed; partitions now open and close more slowly', {
+          error: message,
+        }),
     },
     compute: {
       workerUrl: workerUrls.compute,

@@ -1,4 +1,4 @@
-/** Entry point of a node's writer threads. */
-import { runWriterThread } from '@samsa/base/node'
+/** Entry point of a node's writer threads and file threads. */
+import { runDiskThread } from '@samsa/base/node'
 
-runWriterThread()
+runDiskThread()

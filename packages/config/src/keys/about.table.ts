@@ -328,7 +328,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Maximum number of threads for the socket I/O, TLS and batch validation of all broker listeners. A value above 32 counts as 32. If it is not set, a broker uses none on fewer than 4 cores, and at most one for every 2 cores. A change applies to new connections.',
   'num.partitions': 'Partition count of topics created without one.',
   'num.recovery.threads.per.data.dir':
-    'Number of logs per log directory that are recovered concurrently after an unclean shutdown.',
+    'Number of logs over 64 KiB per log directory that are recovered concurrently after an unclean shutdown.',
   'num.replica.alter.log.dirs.threads':
     'Number of replicas moved between log directories concurrently. Defaults to the number of log directories.',
   'num.replica.fetchers':

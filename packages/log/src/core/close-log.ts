@@ -1,15 +1,53 @@
+import { DiskError } from '@samsa/base'
+import type { LogEnvironment } from '../environment.ts'
+import type { SharedSyncs } from '../files/shared-syncs.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import type { Flusher } from './flusher.ts'
 import type { LogCore } from './log-core.ts'
 import { syncIndexes } from '../segment/sync-files.ts'
 
+/** What the logs of one log directory need to close with shared syncs. */
+export interface SharedClose {
+  readonly syncs: SharedSyncs
+  /** The logs' environment, with the disk of `syncs`. */
+  readonly environment: LogEnvironment
+}
+
+/** Whether closing the log is sure to need syncs. */
+export function hasUnsyncedFiles(core: LogCore): boolean {
+  const { isDirectoryDirty, logEndOffset, producerState, recoveryPoint } = core
+  return recoveryPoint < logEndOffset || isDirectoryDirty || producerState.needsSnapshot
+}
+
 /**
  * Closes the log cleanly. All data, indexes and the producer snapshot are made durable, which a clean start
- * relies on.
+ * relies on. The caller must hold both of the log's locks.
  */
-export async function closeLog(core: LogCore, flusher: Flusher): Promise<void> {
+export async function closeLog(
+  core: LogCore,
+  flusher: Flusher,
+  shared?: SharedClose,
+): Promise<void> {
+  if (shared === undefined) await writeEverything(core, flusher, core.environment)
+  else {
+    // The flush then ends with a shared sync, so the recovery point never passes batches whose sync is deferred.
+    core.isDirectoryDirty = true
+    try {
+      await shared.syncs.run(() => writeEverything(core, flusher, shared.environment))
+    } catch (error) {
+      throw error instanceof DiskError ? core.fail('close', error) : error
+    }
+  }
+  core.isClosed = true
+}
+
+async function writeEverything(
+  core: LogCore,
+  flusher: Flusher,
+  environment: LogEnvironment,
+): Promise<void> {
   core.ensureOnline()
-  const { producerState, environment, pendingSnapshots } = core
+  const { producerState, pendingSnapshots } = core
   if (producerState.needsSnapshot) {
     const { producers, endOffset } = producerState
     const bytes = encodeProducerSnapshot(producers.values(), environment.checksum)
@@ -18,19 +56,18 @@ export async function closeLog(core: LogCore, flusher: Flusher): Promise<void> {
   }
   core.isManifestStale ||= core.manifest?.logEndOffset !== core.logEndOffset
   await core.withRetries(async () => {
-    await flusher.flushNow('flush')
-    await closeActive(core)
+    await flusher.flushNow('flush', environment)
+    await closeActive(core, environment)
   })
-  core.isClosed = true
 }
 
-async function closeActive(core: LogCore): Promise<void> {
+async function closeActive(core: LogCore, environment: LogEnvironment): Promise<void> {
   const { segment } = core
   if (!segment.isIndexLoaded) return
   try {
     await segment.trimPreallocation()
     segment.completeTimeIndex()
-    await syncIndexes(core.environment, segment)
+    await syncIndexes(environment, segment)
   } catch (error) {
     throw core.fail('close', error)
   }

@@ -1,5 +1,6 @@
-import { offset, type Offset, type SerialQueue, type SyncClass } from '@samsa/base'
+import { type Disk, offset, type Offset, type SerialQueue, type SyncClass } from '@samsa/base'
 import { writeLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
+import type { LogEnvironment } from '../environment.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 import { undoOnFailure, syncEntries, syncIndexes, syncLogFile } from '../segment/sync-files.ts'
@@ -45,10 +46,14 @@ export class Flusher {
 
   /**
    * Flushes the log immediately. The caller must be running in the log's serial queue, which orders syncs and
-   * changes to closed segments.
+   * changes to closed segments. A closing log may pass an environment with the disk of `SharedSyncs`.
    */
-  async flushNow(syncClass: SyncClass): Promise<Offset> {
+  async flushNow(
+    syncClass: SyncClass,
+    environment: LogEnvironment = this.#core.environment,
+  ): Promise<Offset> {
     const core = this.#core
+    const { disk } = environment
     core.ensureOnline()
     const target = core.logEndOffset
     if (!this.#isNeeded(target)) return core.recoveryPoint
@@ -58,13 +63,13 @@ export class Flusher {
     core.isManifestStale ||= manifest !== undefined
     core.isFlushing = true
     try {
-      await this.#writeSnapshots()
-      await this.#syncSegments(target, syncClass)
-      if (core.epochs.needsWrite(target)) await this.#writeEpochs()
-      await this.#syncDirectories()
+      await this.#writeSnapshots(disk)
+      await this.#syncSegments(environment, target, syncClass)
+      if (core.epochs.needsWrite(target)) await this.#writeEpochs(disk)
+      await this.#syncDirectories(disk)
       if (manifest !== undefined) {
-        await writeManifest(core, manifest)
-        await this.#syncDirectories()
+        await writeManifest(core, manifest, disk)
+        await this.#syncDirectories(disk)
       }
     } catch (error) {
       const failure = core.failOrPostpone('flush', error)
@@ -107,29 +112,32 @@ export class Flusher {
     )
   }
 
-  async #writeEpochs(): Promise<void> {
-    const { epochs, environment, identity } = this.#core
+  async #writeEpochs(disk: Disk): Promise<void> {
+    const { epochs, identity } = this.#core
     const { entries } = epochs
-    await writeLeaderEpochs(environment.disk, identity.path, entries)
+    await writeLeaderEpochs(disk, identity.path, entries)
     epochs.noteWritten(entries)
     this.#core.isDirectoryDirty = true
   }
 
-  async #writeSnapshots(): Promise<void> {
+  async #writeSnapshots(disk: Disk): Promise<void> {
     const core = this.#core
     while (core.pendingSnapshots.length > 0) {
       const { at, bytes } = core.pendingSnapshots[0]!
-      await core.snapshots.write(at, bytes)
+      await core.snapshots.write(at, bytes, disk)
       core.pendingSnapshots.shift()
       core.isDirectoryDirty = true
     }
   }
 
-  async #syncSegments(target: Offset, syncClass: SyncClass): Promise<void> {
-    const { environment } = this.#core
+  async #syncSegments(
+    environment: LogEnvironment,
+    target: Offset,
+    syncClass: SyncClass,
+  ): Promise<void> {
     const dirty = this.#listUnsynced(target)
     for (const segment of new Set([...this.#closedWithUnsyncedIndexes(), ...dirty])) {
-      await this.#syncTransactions(segment)
+      await this.#syncTransactions(environment, segment)
     }
     for (const segment of this.#closedWithUnsyncedIndexes()) await syncIndexes(environment, segment)
     for (const segment of dirty) await syncLogFile(environment, segment.log, syncClass)
@@ -144,7 +152,7 @@ export class Flusher {
     try {
       for (const { log } of this.#listUnsynced(target))
         await core.withRetries(() => syncLogFile(core.environment, log, syncClass))
-      await this.#syncDirectories()
+      await this.#syncDirectories(core.environment.disk)
     } catch (error) {
       throw core.fail('flush', error)
     }
@@ -160,10 +168,13 @@ export class Flusher {
    * Syncs a segment's transaction index, ahead of its other indexes. The file may be new, so this also marks the
    * directory as needing a sync.
    */
-  async #syncTransactions({ transactionIndex: { entries } }: Segment): Promise<void> {
+  async #syncTransactions(
+    environment: LogEnvironment,
+    { transactionIndex: { entries } }: Segment,
+  ): Promise<void> {
     if (!entries.hasPending && !entries.needsSync) return
     this.#core.isDirectoryDirty = true
-    await syncEntries(this.#core.environment, entries)
+    await syncEntries(environment, entries)
   }
 
   /**
@@ -176,17 +187,15 @@ export class Flusher {
     return segments.all.filter((segment) => segment !== active && segment.needsIndexSync)
   }
 
-  async #syncDirectories(): Promise<void> {
+  async #syncDirectories(disk: Disk): Promise<void> {
     const core = this.#core
     const { environment, identity } = core
     const { directory, path } = identity
     if (core.isDirectoryDirty) {
       core.isDirectoryDirty = false
-      await undoOnFailure(
-        environment.disk.syncDirectory(path),
-        () => (core.isDirectoryDirty = true),
-      )
+      await undoOnFailure(disk.syncDirectory(path), () => (core.isDirectoryDirty = true))
     }
+    // Other logs wait for this sync, so it must not be one that waits for them.
     await directory.sync(environment.disk)
   }
 }

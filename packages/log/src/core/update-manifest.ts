@@ -1,4 +1,4 @@
-import { METADATA_TOPIC_ID, renameOver, replaceFile, writeNewFile } from '@samsa/base'
+import { type Disk, METADATA_TOPIC_ID, renameOver, replaceFile, writeNewFile } from '@samsa/base'
 import { isFullDisk } from '../files/disk-faults.ts'
 import { MANIFEST_FILE, TIERED_LOGS_FILE } from '../files/names.ts'
 import {
@@ -53,11 +53,14 @@ export function describeLog(core: LogCore): SegmentManifest {
  * Writes the manifest once a flush has made the described files durable. The caller must sync the partition
  * directory afterwards.
  */
-export async function writeManifest(core: LogCore, described: SegmentManifest): Promise<void> {
+export async function writeManifest(
+  core: LogCore,
+  described: SegmentManifest,
+  disk: Disk = core.environment.disk,
+): Promise<void> {
   const manifest = { ...described, snapshots: core.snapshots.checksums }
-  const { environment, identity } = core
   if (manifest.isTiered === true && core.manifest?.isTiered !== true) await markDirectory(core)
-  await renameOver(environment.disk, identity.path, MANIFEST_FILE, formatManifest(manifest))
+  await renameOver(disk, core.identity.path, MANIFEST_FILE, formatManifest(manifest))
   core.manifest = manifest
   core.isManifestStale = false
   core.isDirectoryDirty = true

@@ -58,6 +58,7 @@ export class FileShortage {
       writevNow: (file, pieces, position) => disk.writevNow(file, pieces, position),
       hold: (file) => disk.hold(file),
       ...(disk.statusOf && { statusOf: disk.statusOf.bind(disk) }),
+      ...(disk.syncFileSystem && { syncFileSystem: disk.syncFileSystem.bind(disk) }),
       ...(disk.writeBack && { writeBack: disk.writeBack.bind(disk) }),
     }
   }

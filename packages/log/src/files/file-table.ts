@@ -39,6 +39,11 @@ const RECENT_USES_MIN = 64
  */
 const EVICTED_SHARE = 1 / 16
 
+/** How many logs may load at once without closing each other's files, and with descriptors to spare. */
+export function countLoadableLogs(openFilesMax: number): number {
+  return Math.floor(Math.min(RECENT_USES_MAX, Math.max(RECENT_USES_MIN, openFilesMax / 8)) / 4)
+}
+
 /**
  * LRU table of a node's open files. It holds at most `openFilesMax` files, plus any that were used very recently. A
  * descriptor is valid only until the next `await`, so read it from the `LogFile` right before each use.

@@ -1,7 +1,6 @@
 import { CLUSTER_METADATA } from '@samsa/protocol'
 import {
   assert,
-  forEachLimited,
   METADATA_TOPIC_ID,
   NO_OFFSET,
   offset,
@@ -14,6 +13,7 @@ import {
 import { LogCleaner } from '../clean/log-cleaner.ts'
 import { LogChecker } from '../check/log-checker.ts'
 import { defaultCleanerConfig, type LogConfig } from '../config.ts'
+import type { SharedClose } from '../core/close-log.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogDirectoriesLostError, LogTopicIdMismatchError } from '../errors.ts'
 import {
@@ -36,6 +36,7 @@ import type {
 } from '../types.ts'
 import { filesOf } from './checkpointed-offsets.ts'
 import { closeDirectory } from './close-directory.ts'
+import { closeLogs } from './close-logs.ts'
 import { FutureLogs } from './future-logs.ts'
 import type { DirectoryFiles } from './directory-files.ts'
 import { runOrFailDirectory, logDirectoryFailure } from './fail-directory.ts'
@@ -482,10 +483,9 @@ export class LocalLogManager implements LogManager, LogOwner {
     await this.#moves.stop()
     await this.lostRecords.save()
     await this.lostRecords.close()
-    const { limits } = this.#environment
     const logs = [...this.#all()]
     if (this.#metadataLog !== undefined) logs.push(this.#metadataLog)
-    await forEachLimited(logs, limits.loadConcurrencyMax, (log) => this.#closeLog(log))
+    await closeLogs(this.#environment, logs, (log, shared) => this.#closeLog(log, shared))
     await this.#tieringMarks.close(logs)
     for (const files of this.#files) await closeDirectory(this.#environment, files, this.#sources)
     if (!this.#open.includes(this.#metadata)) await this.#metadata.unlock()
@@ -493,10 +493,10 @@ export class LocalLogManager implements LogManager, LogOwner {
     this.#closeWheel()
   }
 
-  async #closeLog(log: Log): Promise<void> {
+  async #closeLog(log: Log, shared: SharedClose | undefined): Promise<void> {
     if (log.isOffline) return log.abandon()
     try {
-      await log.close()
+      await log.close(shared)
     } catch (error) {
       const { logger } = this.#environment
       const message = 'failed to close a log cleanly'

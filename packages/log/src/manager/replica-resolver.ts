@@ -1,4 +1,4 @@
-import { partitionName, partitionNameOf, ZERO_UUID } from '@samsa/base'
+import { partitionName, partitionNameOf, TimeSlice, ZERO_UUID } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import {
   PartitionDirectoryMissingError,
@@ -77,7 +77,9 @@ export class ReplicaResolver {
     const partitions =
       assignments?.all() ??
       [...partitionDirectories.values()].map(([one]) => withoutAssignment(one!.log))
+    const slice = new TimeSlice(this.#options.environment.clock)
     for (const assigned of partitions) {
+      if (slice.isOver()) await slice.next()
       const { topic, topicId, partition } = assigned
       await this.#settleAtStart({
         assigned,

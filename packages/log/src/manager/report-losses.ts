@@ -1,4 +1,4 @@
-import { type Logger, offset, partitionNameOf } from '@samsa/base'
+import { type Logger, offset, partitionNameOf, TimeSlice } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import { LogPostponedError } from '../errors.ts'
 import { fileNameOf, LOST_MARKERS_FILE } from '../files/names.ts'
@@ -50,7 +50,9 @@ export async function reportLosses(start: LoadedLogs): Promise<ReadonlySet<strin
   const directories = loaded.map(describeDirectory)
   const shortened = new Set<string>()
   const found: Loss[] = []
+  const slice = new TimeSlice(environment.clock)
   for (const replica of assigned) {
+    if (slice.isOver()) await slice.next()
     const name = partitionNameOf(replica)
     const [own, log] = [byName.get(name) ?? [], logs.get(replica.topic, replica.partition)]
     const end = replicas.mayBeIntact(name) ? undefined : findLostEnd(name, log, directories)

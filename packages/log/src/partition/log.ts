@@ -34,7 +34,7 @@ import { adoptFiles } from '../core/adopt-files.ts'
 import type { AppendTable } from '../append-table.ts'
 import { tableOf } from '../append/append-queue.ts'
 import { Appender, type AppendHost } from '../append/appender.ts'
-import { closeLog } from '../core/close-log.ts'
+import { closeLog, type SharedClose } from '../core/close-log.ts'
 import { withAbortedTransactions } from '../read/committed-read.ts'
 import type { DirectoryMember } from '../files/directory-state.ts'
 import { Flusher } from '../core/flusher.ts'
@@ -403,9 +403,9 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   }
 
   /** Makes everything durable, and closes the files. */
-  async close(): Promise<void> {
+  async close(shared?: SharedClose): Promise<void> {
     await this.stopCleaning()
-    await this.#withBothLocks(() => closeLog(this.core, this.#flusher))
+    await this.#withBothLocks(() => closeLog(this.core, this.#flusher, shared))
     await this.abandon()
   }
 

@@ -74,8 +74,8 @@ export class ProducerSnapshots {
   }
 
   /** Writes and syncs a producer snapshot. The caller must sync the directory. */
-  async write(at: Offset, bytes: Uint8Array): Promise<void> {
-    await writeNewFile(this.#disk, this.path(at), bytes)
+  async write(at: Offset, bytes: Uint8Array, disk: Disk = this.#disk): Promise<void> {
+    await writeNewFile(disk, this.path(at), bytes)
     this.#checksums.set(at, checksumOf(bytes))
     if (this.#offsets.includes(at)) return
     this.#offsets.push(at)

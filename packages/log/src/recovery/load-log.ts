@@ -38,6 +38,9 @@ import { tidyDirectory } from './tidy-directory.ts'
 import { TransactionIndexes } from './transaction-indexes.ts'
 import { removeOffloadedSegments, removeUnusedSegments } from './unused-segments.ts'
 
+/** A log up to this size is recovered without waiting for a slot, because it needs only a few short calls. */
+const SMALL_LOG_BYTES = 65_536
+
 /** A log's state as loaded from disk. */
 export interface LoadedLog {
   readonly manifest: SegmentManifest | undefined
@@ -108,7 +111,8 @@ export async function loadLog(
   let end = hints.isCleanStop ? await readTail(log) : -1
   const isRecovered = end < 0
   const recover = (): Promise<number> => recoverLog(log, epochs, producers, snapshots)
-  if (isRecovered) end = await (hints.slots?.run(recover) ?? recover())
+  const slots = log.segments.sizeBytes > SMALL_LOG_BYTES ? hints.slots : undefined
+  if (isRecovered) end = await (slots?.run(recover) ?? recover())
 
   // 5. Find the log start.
   await replaceLostFirstSegment(log, comparison)

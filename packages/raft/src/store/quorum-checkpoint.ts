@@ -5,6 +5,8 @@ import type { Election, OffsetAndEpoch } from '../core/index.ts'
 
 /** One disk sector, so that overwriting the file changes neither its size nor its blocks. */
 const FILE_BYTES = 512
+/** A copy with other bytes after its end is still read. */
+const READ_BYTES_MAX = 4096
 const VERSION = 0
 
 /** What a node has had in its metadata log and `quorum-state`. All of it was on disk before it was recorded. */
@@ -70,7 +72,7 @@ export async function readQuorumCheckpoints(
 
 /** A malformed copy counts as missing, because the file is not synced and a power failure can leave it empty. */
 async function readCopy(disk: Disk, path: string): Promise<QuorumCheckpoint | undefined> {
-  const text = await readTextFile(disk, path, FILE_BYTES).catch((error: unknown) => {
+  const text = await readTextFile(disk, path, READ_BYTES_MAX).catch((error: unknown) => {
     if (error instanceof DiskError && error.code === 'DISK_TOO_LARGE') return undefined
     throw error
   })

@@ -77,7 +77,7 @@ export interface BrokersController {
 const REPLICA_LAG_MS_MAX = 30_000
 
 /** Maximum number of logs opened or deleted concurrently. */
-const LOG_CONCURRENCY_MAX = 16
+const LOG_CONCURRENCY_MAX = 64
 /** Retry delay after a log could not be created for lack of space. */
 const OPEN_RETRY_MS = 5000
 

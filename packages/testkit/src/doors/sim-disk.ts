@@ -44,6 +44,7 @@ export class SimDisk implements Disk {
   /** For each descriptor, the file that was last held with it. */
   readonly #held = new Map<FileDescriptor, OpenFile>()
   readonly #syncs: SyncScheduler<OpenFile>
+  readonly #canSyncFileSystem: boolean
   /** Where the search for a free file descriptor starts. All lower ones are in use. */
   #lowestFree = 3
 
@@ -51,6 +52,9 @@ export class SimDisk implements Disk {
     this.#process = process
     this.#volume = volume
     this.#random = process.simulation.random(`disk/${process.host.name}/${process.incarnation}`)
+    this.#canSyncFileSystem = process.simulation
+      .random(`syncfs/${process.host.name}/${process.incarnation}`)
+      .chance(process.simulation.settings.fileSystemSyncChance)
     this.#files = new OpenFiles()
     this.#syncs = new SyncScheduler((file, done) => this.#issueSync(file, done))
   }
@@ -58,10 +62,7 @@ export class SimDisk implements Disk {
   open(path: string, mode: OpenMode): Promise<FileDescriptor> {
     return this.#metadata('open', path, () => {
       const file = this.#fileFor(path, mode)
-      const { openFilesMax } = this.#process.simulation.settings
-      if (this.#descriptors.size >= openFilesMax) {
-        throw new DiskError('DISK_TOO_MANY_FILES', 'open', path, `${openFilesMax} files are open`)
-      }
+      this.#ensureFreeDescriptor(path)
       const descriptor = this.#freeNumber()
       file.openCount++
       this.#descriptors.set(descriptor, { file, isWritable: mode !== 'read' })
@@ -127,6 +128,36 @@ export class SimDisk implements Disk {
     })
   }
 
+  /**
+   * Syncs the files and directories under `path` one by one, in random order, so that a crash can come between any
+   * two. The faults of `datasync` and `syncDirectory` apply to each. As in Linux, a failure does not stop the others.
+   */
+  async syncFileSystem(path: string): Promise<boolean> {
+    if (!this.#canSyncFileSystem || !this.#files.isRoot(path)) return false
+    const { diskSyncUs } = this.#process.simulation.settings
+    const { faults, journal } = this.#volume
+    const dirty = [...this.#volume.treeAt(path)].filter(
+      ([, node]) => node instanceof SimDirectory || node.unsyncedCount > 0,
+    )
+    const syncs = dirty.map(([at, node]) => {
+      const mark = node instanceof SimFile ? node.mark : 0
+      return new Promise<DiskError | undefined>((resolve) => {
+        this.#later(diskSyncUs, 'flush', at, () => {
+          this.#process.record('disk.syncFileSystem', checksumOfText(at))
+          const error = faults.strike(node instanceof SimFile ? 'datasync' : 'syncDirectory', at)
+          if (node instanceof SimDirectory) {
+            if (error === undefined) journal.sync(node)
+          } else if (error === undefined) node.syncTo(mark)
+          else node.dropTo(mark)
+          resolve(error)
+        })
+      })
+    })
+    const failure = (await Promise.all(syncs)).find((error) => error !== undefined)
+    if (failure !== undefined) throw failure
+    return true
+  }
+
   volume(path: string): Promise<VolumeStatus> {
     return this.#metadata('volume', path, () => {
       this.#volume.directoryAt('volume', path)
@@ -142,7 +173,10 @@ export class SimDisk implements Disk {
   readFile(path: string, sizeBytesMax: number): Promise<Uint8Array> {
     return this.#metadata('read', path, () => {
       const { node } = this.#volume.find('read', path)
-      if (!(node instanceof SimFile)) throw notFound('read', path)
+      if (node === undefined) throw notFound('read', path)
+      if (node instanceof SimDirectory)
+        throw new DiskError('DISK_IO', 'read', path, 'it is a directory')
+      this.#ensureFreeDescriptor(path)
       if (node.sizeBytes > sizeBytesMax) {
         const detail = `the file has ${node.sizeBytes} bytes, more than the limit of ${sizeBytesMax}`
         throw new DiskError('DISK_TOO_LARGE', 'read', path, detail)
@@ -246,6 +280,12 @@ export class SimDisk implements Disk {
         await this.#metadata('lock', path, () => void this.#volume.locks.delete(key))
       },
     }
+  }
+
+  #ensureFreeDescriptor(path: string): void {
+    const { openFilesMax } = this.#process.simulation.settings
+    if (this.#descriptors.size >= openFilesMax)
+      throw new DiskError('DISK_TOO_MANY_FILES', 'open', path, `${openFilesMax} files are open`)
   }
 
   #fileFor(path: string, mode: OpenMode): SimFile {

@@ -140,6 +140,16 @@ export class SimVolume {
     return paths.sort()
   }
 
+  /** The directory at `path` and everything under it, by path. */
+  treeAt(path: string): ReadonlyMap<string, SimFile | SimDirectory> {
+    const tree = new Map<string, SimFile | SimDirectory>([[path, this.directoryAt('list', path)]])
+    for (const [at, node] of tree) {
+      if (node instanceof SimFile) continue
+      for (const [name, child] of node.names) tree.set(`${at}/${name}`, child)
+    }
+    return tree
+  }
+
   newFile(): SimFile {
     return new SimFile(this.#nextInode++)
   }

@@ -13,6 +13,8 @@ export interface SimulationSettings {
   readonly diskMetadataUs: Range
   /** Probability of a short write, 0 … 1. */
   readonly shortWriteChance: number
+  /** Probability that a process can sync a whole file system, as one with the native package can. */
+  readonly fileSystemSyncChance: number
   /** Disk capacity of each simulated host. */
   readonly diskBytesMax: number
   /** Maximum number of open file descriptors per host. */
@@ -56,6 +58,7 @@ export const defaultSettings: SimulationSettings = {
   diskSyncUs: { low: 300, high: 8000 },
   diskMetadataUs: { low: 20, high: 300 },
   shortWriteChance: 0.01,
+  fileSystemSyncChance: 0.5,
   diskBytesMax: 1024 * 1024 * 1024,
   openFilesMax: 4096,
   netLatencyUs: { low: 50, high: 1000 },
