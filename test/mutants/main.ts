@@ -234,11 +234,7 @@ const models: readonly (readonly [folder: RegExp, name: string, file: string])[]
     'leader model',
     'packages/replica/test/partition/committed.property.test.ts',
   ],
-  [
-    /follower|plan-append/,
-    'follower histories',
-    'packages/replica/test/follower/histories.test.ts',
-  ],
+  [/follower|apply-plan/, 'follower histories', 'packages/replica/test/follower/histories.test.ts'],
   [/fetch/, 'fetch model', 'packages/broker/test/replica/fetch-model.test.ts'],
   [/coordinator/, 'offset histories', 'packages/coordinator/test/offset-history.test.ts'],
 ]

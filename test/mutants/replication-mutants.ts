@@ -59,9 +59,9 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'replicated-batches-get-the-current-epoch',
-    file: 'packages/log/src/append/plan-append.ts',
-    find: "if (origin === 'replication') this.#endOffset = header.baseOffset\n      else {",
-    replace: '{',
+    file: 'packages/log/src/append/apply-plan.ts',
+    find: "if (table.origin !== 'replication') assignOffsets",
+    replace: 'assignOffsets',
   },
   {
     name: 'follower-stays-with-its-old-leader',

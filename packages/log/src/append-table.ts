@@ -19,9 +19,11 @@ export interface AppendOwner {
   onSettled(): void
   /** Called when a log rejects a row, before it checks the appends that are still queued. */
   onRejected?(row: number): void
+  /** Whether `limitFirstSequence` may return a limit for any row right now. */
+  readonly mayLimitFirstSequences?: boolean
   /**
-   * Returns the highest base sequence to accept from a producer that the log has no state for. It is not a column,
-   * because the failure of an earlier append can lower it while the row is queued.
+   * Returns the highest base sequence to accept from a producer that the log has no state for. The log calls this before
+   * it plans each write, because the failure of an earlier append can lower the limit while the row is queued.
    */
   limitFirstSequence?(row: number): number | undefined
 }

@@ -12,10 +12,12 @@ import { CLOSED } from '../files/file-table.ts'
 import type { AppendTable } from '../append-table.ts'
 import { ActiveSegmentWatch } from './active-segment-watch.ts'
 import { AppendQueue } from './append-queue.ts'
+import { applyPlan } from './apply-plan.ts'
 import { commitAppend } from './commit-append.ts'
 import { GroupWrite } from './group-write.ts'
 import type { LogCore } from '../core/log-core.ts'
-import { type AppendPlan, planAppend } from './plan-append.ts'
+import { planAppend } from './plan-append.ts'
+import { findProducerLimits } from './producer-limits.ts'
 import { isAppendable, makeAppendable } from '../segment/segment-readiness.ts'
 
 /** The log operations that a partition's append queue depends on. */
@@ -57,7 +59,8 @@ export class Appender implements TurnJob {
   #isQueuedToOpen = false
   /** Whether `DiskWaits` is timing this queue. */
   #isWaiting = false
-  #plan: AppendPlan | undefined
+  /** Number of appends at the front of the queue that the write in flight settles. */
+  #writingCount = 0
 
   constructor(host: AppendHost) {
     this.watch = new ActiveSegmentWatch(host.core, (work) => this.exclusive(work))
@@ -160,12 +163,16 @@ export class Appender implements TurnJob {
     if (core.isOffline) return this.#rejectAll()
     if (!isAppendable(core.segment)) return this.#wait(this.#open())
     if (this.watch.isOverdue) return this.#wait(this.watch.check())
-    const plan = planAppend(core, queue, core.environment.clock.wallMs())
-    if (plan.takenCount === 0) return this.#wait(this.#roll())
-    if (plan.acceptedCount === 0) return this.#settle(plan.takenCount)
-    this.#plan = plan
+    const countMax = Math.min(queue.length, core.bounds.groupPiecesMax)
+    queue.prefetchHeaders(countMax)
+    const limits = findProducerLimits(core.producerState, queue, countMax)
+    const plan = planAppend(core, queue, limits, core.environment.clock.wallMs())
+    if (plan.results.length === 0) return this.#wait(this.#roll())
+    const pieces = applyPlan(queue, plan)
+    if (pieces.length === 0) return this.#settle(plan.results.length)
+    this.#writingCount = plan.results.length
     this.#isBusy = true
-    this.#write.start(queue, plan)
+    this.#write.start(pieces, plan.sizeBytes)
   }
 
   async #open(): Promise<void> {
@@ -219,14 +226,14 @@ export class Appender implements TurnJob {
   }
 
   #finishWrite(error: DiskError | null): void {
-    const plan = this.#plan
-    assert(plan !== undefined, 'a log write completed, but no append was in progress')
-    if (error !== null) return this.#wait(this.#undo(plan, error))
+    const count = this.#writingCount
+    assert(count > 0, 'a log write completed, but no append was in progress')
+    if (error !== null) return this.#wait(this.#undo(count, error))
     this.watch.noteWrite()
-    commitAppend(this.#core, this.#queue, plan)
-    if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(plan))
+    commitAppend(this.#core, this.#queue, count)
+    if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(count))
     this.#host.onAppended()
-    this.#settle(plan.takenCount)
+    this.#settle(count)
     this.#resume()
   }
 
@@ -236,28 +243,27 @@ export class Appender implements TurnJob {
   }
 
   /** `flush.messages` was reached, so the appends complete only after the fsync. */
-  async #flushThenSettle(plan: AppendPlan): Promise<void> {
+  async #flushThenSettle(count: number): Promise<void> {
     try {
       await this.#host.flush('flush')
     } catch {
       // The failed flush has already reported its error. If the disk is merely full, the appended batches stay in
       // the log and are readable.
       if (!this.#core.isOffline) this.#host.onAppended()
-      return this.#reject(plan.takenCount)
+      return this.#reject(count)
     }
     this.#host.onAppended()
-    this.#settle(plan.takenCount)
+    this.#settle(count)
   }
 
   /**
    * Truncates what a failed write left behind. After a full disk, later appends succeed once there is space. Any
    * other error, or a failed truncation, takes the log directory offline.
    */
-  async #undo(plan: AppendPlan, cause: DiskError): Promise<void> {
+  async #undo(count: number, cause: DiskError): Promise<void> {
     const { environment, segment, identity } = this.#core
     // A log that was closed without a flush must not reopen its files. Recovery removes the partial batch.
-    if (this.#core.isClosed && segment.log.descriptor === CLOSED)
-      return this.#reject(plan.takenCount)
+    if (this.#core.isClosed && segment.log.descriptor === CLOSED) return this.#reject(count)
     if (isFullDisk(cause))
       environment.fullDisks.recordRejection(identity.name, identity.directory.path)
     else environment.logger.log('warn', 'append failed', { partition: identity.name, error: cause })
@@ -270,7 +276,7 @@ export class Appender implements TurnJob {
       this.#core.fail('truncation after a failed append', error)
     }
     if (!isFullDisk(cause)) this.#core.fail('append', cause)
-    this.#reject(plan.takenCount)
+    this.#reject(count)
   }
 
   #rejectAll(): void {
@@ -288,7 +294,7 @@ export class Appender implements TurnJob {
   #settle(count: number): void {
     const queue = this.#queue
     const { logStartOffset } = this.#core
-    this.#plan = undefined
+    this.#writingCount = 0
     let sizeBytes = 0
     let recordCount = 0
     for (let left = count; left > 0; left--) {

@@ -2,15 +2,14 @@ import type { Offset } from '@samsa/base'
 import { BatchHeader, BatchView } from '@samsa/protocol'
 import type { LogCore } from '../core/log-core.ts'
 import type { AppendQueue } from './append-queue.ts'
-import type { AppendPlan } from './plan-append.ts'
 
 const header = new BatchHeader()
 
 /**
- * Replays the batches of a completed write into the log's state, with the same functions as recovery. This is the only
- * place where an append changes that state.
+ * Replays a completed write of the first `count` queued appends into the log's state, with the same functions as
+ * recovery. This is the only place where an append changes that state.
  */
-export function commitAppend(core: LogCore, queue: AppendQueue, plan: AppendPlan): void {
+export function commitAppend(core: LogCore, queue: AppendQueue, count: number): void {
   const { bounds, environment, epochs, producerState, segment, tailChunks } = core
   const { tables, rows, head } = queue
   const nowMs = environment.clock.monotonicMs()
@@ -19,8 +18,9 @@ export function commitAppend(core: LogCore, queue: AppendQueue, plan: AppendPlan
   if (!hasTailReaders && tailChunks.length > 0) tailChunks.clear()
   let { latestEpoch } = epochs
   let batchCount = 0
-  queue.prefetchHeaders(plan.takenCount)
-  for (let index = head; index < head + plan.takenCount; index++) {
+  const startBytes = segment.sizeBytes
+  queue.prefetchHeaders(count)
+  for (let index = head; index < head + count; index++) {
     const table = tables[index]!
     const row = rows[index]!
     if (!table.isAccepted(row)) continue
@@ -46,12 +46,13 @@ export function commitAppend(core: LogCore, queue: AppendQueue, plan: AppendPlan
       batchCount++
     }
   }
-  core.sizeBytes += plan.sizeBytes
+  const sizeBytes = segment.sizeBytes - startBytes
+  core.sizeBytes += sizeBytes
   producerState.endOffset = core.logEndOffset
   if (environment.appendLoad.isHeavy) environment.writeBack.appended(segment)
   else segment.writtenBackTo = segment.sizeBytes
   const { metrics } = environment
   metrics.appendGroups.add(1)
   metrics.appendedBatches.add(batchCount)
-  metrics.appendedBytes.add(plan.sizeBytes)
+  metrics.appendedBytes.add(sizeBytes)
 }

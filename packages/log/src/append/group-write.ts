@@ -2,8 +2,6 @@ import { DiskError } from '@samsa/base'
 import { CLUSTER_METADATA, isInternalTopic } from '@samsa/protocol'
 import { CLOSED } from '../files/file-table.ts'
 import type { LogCore } from '../core/log-core.ts'
-import type { AppendQueue } from './append-queue.ts'
-import type { AppendPlan } from './plan-append.ts'
 
 const NO_PIECES: readonly Uint8Array[] = []
 
@@ -35,14 +33,14 @@ export class GroupWrite {
    * Starts writing a group of appends to the active segment, whose log file must be open. The completion callback
    * may be called before this returns.
    */
-  start(queue: AppendQueue, plan: AppendPlan): void {
+  start(pieces: readonly Uint8Array[], sizeBytes: number): void {
     const { environment, segment } = this.#core
-    this.#pieces = piecesOf(queue, plan)
+    this.#pieces = pieces
     this.#position = segment.sizeBytes
-    this.#left = plan.sizeBytes
+    this.#left = sizeBytes
     const { appendLoad, limits, inlineWrites } = environment
-    appendLoad.count(plan.sizeBytes)
-    const isSmall = plan.sizeBytes <= limits.writeNowBytesMax
+    appendLoad.count(sizeBytes)
+    const isSmall = sizeBytes <= limits.writeNowBytesMax
     if (isSmall && !appendLoad.isHeavy && inlineWrites.begin()) this.#writeNow()
     else this.#write()
   }
@@ -105,15 +103,6 @@ export class GroupWrite {
     this.#pieces = NO_PIECES
     this.#done(error)
   }
-}
-
-function piecesOf({ tables, rows, head }: AppendQueue, plan: AppendPlan): Uint8Array[] {
-  const pieces = new Array<Uint8Array>(plan.acceptedCount)
-  for (let index = head, count = 0; count < pieces.length; index++) {
-    const table = tables[index]!
-    if (table.isAccepted(rows[index]!)) pieces[count++] = table.bytesOf(rows[index]!)
-  }
-  return pieces
 }
 
 /** Returns the parts of the buffers that remain to be written after a partial write. */

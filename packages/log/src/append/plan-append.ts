@@ -6,42 +6,53 @@
  * such as a duplicate, a new epoch or a marker, starts the next write.
  */
 import { NO_OFFSET, type Offset, type ProducerId } from '@samsa/base'
-import { BatchHeader, BatchView, ErrorCode, NO_PRODUCER_EPOCH } from '@samsa/protocol'
+import { BatchHeader, BatchView, ErrorCode } from '@samsa/protocol'
 import type { AppendTable } from '../append-table.ts'
 import type { AppendState } from '../core/append-state.ts'
 import { checkProducerData, checkProducerMarker } from '../producer/check-producer.ts'
 import { endTransactionMarkerOf } from '../producer/control-marker.ts'
 import { isNextSequence, ProducerEntry } from '../producer/producer-entry.ts'
+import type { AppendOutcome } from '../types.ts'
 import type { AppendQueue } from './append-queue.ts'
+import type { ProducerLimit, ProducerLimits } from './producer-limits.ts'
 
 const RELATIVE_OFFSET_MAX = 0x7fffffff
 const UNKNOWN_PRODUCER = new ProducerEntry(-1 as ProducerId)
 
-/** One write to a log. Its appends are at the front of the queue, and their tables have their results. */
+export type AppendResult = Omit<AppendOutcome, 'logStartOffset'>
+
+/** One write to a log. */
 export interface AppendPlan {
-  /** Number of appends, including duplicates and rejected ones. It is 0 if the log must roll first. */
-  readonly takenCount: number
+  /**
+   * The results of the appends at the front of the queue, including duplicates and rejected ones. There are none if the
+   * log must roll first.
+   */
+  readonly results: readonly AppendResult[]
   /** Number and total size of the appends to write. */
   readonly acceptedCount: number
   readonly sizeBytes: number
 }
 
-/** An append is written, has its result without being written, or waits for the next write. */
-type Decision = 'write' | 'skip' | 'wait'
+/** An append is written, waits for the next write, or has its result without being written. */
+type Decision = 'write' | 'wait' | AppendResult
 
-/** Sets the tables' results, and the offsets and leader epochs in the accepted batches. It changes no producer entry. */
-export function planAppend(state: AppendState, queue: AppendQueue, nowMs: number): AppendPlan {
+/** A pure function: it changes none of its arguments, and never calls a table's owner. `applyPlan` follows. */
+export function planAppend(
+  state: AppendState,
+  queue: AppendQueue,
+  limits: ProducerLimits,
+  nowMs: number,
+): AppendPlan {
   const { bounds } = state
   const { tables, rows, head } = queue
   const end = Math.min(queue.tail, head + bounds.groupPiecesMax)
   const isReplicated = tables[head]!.origin === 'replication'
-  queue.prefetchHeaders(end - head)
   const planner = new AppendPlanner(state, nowMs)
   for (let index = head; index < end; index++) {
     const table = tables[index]!
     // The planner does not follow the producers of replicated batches.
     if ((table.origin === 'replication') !== isReplicated) break
-    if (!planner.add(table, rows[index]!)) break
+    if (!planner.add(table, rows[index]!, limits[index - head])) break
   }
   return planner
 }
@@ -86,7 +97,7 @@ const header = new BatchHeader()
 const planned = new PlannedProducers()
 
 class AppendPlanner implements AppendPlan {
-  takenCount = 0
+  readonly results: AppendResult[] = []
   acceptedCount = 0
   sizeBytes = 0
   readonly #state: AppendState
@@ -107,37 +118,36 @@ class AppendPlanner implements AppendPlan {
   }
 
   /** Returns false if the append must wait for the next write. */
-  add(table: AppendTable, row: number): boolean {
-    const decision = this.#decide(table, row)
+  add(table: AppendTable, row: number, limit: ProducerLimit | undefined): boolean {
+    const decision = this.#decide(table, row, limit)
     if (decision === 'wait') return false
-    if (decision === 'write') this.#accept(table, row)
-    this.takenCount++
+    this.results.push(decision === 'write' ? this.#accept(table, row) : decision)
     return true
   }
 
-  #decide(table: AppendTable, row: number): Decision {
+  #decide(table: AppendTable, row: number, limit: ProducerLimit | undefined): Decision {
     const { bounds } = this.#state
     const { origin } = table
     const sizeBytes = table.sizeOf(row)
     if (this.sizeBytes > 0 && this.sizeBytes + sizeBytes > bounds.groupBytesMax) return 'wait'
     // The limit may have been higher when the leader accepted a replicated batch.
     if (sizeBytes > bounds.segmentBytes && origin !== 'replication')
-      return reject(table, row, ErrorCode.RECORD_LIST_TOO_LARGE)
+      return reject(ErrorCode.RECORD_LIST_TOO_LARGE)
     let nextOffset = this.#endOffset
     if ((table.expectedOffsets?.get(row) ?? nextOffset) !== nextOffset)
-      return reject(table, row, ErrorCode.OFFSET_OUT_OF_RANGE)
+      return reject(ErrorCode.OFFSET_OUT_OF_RANGE)
 
     let maxTimestamp = -1
     for (let at = table.starts[row]!; at < table.ends[row]!; at += header.sizeBytes) {
       header.read(table.buffers[row]!, at)
       if (origin === 'replication') {
-        if (header.baseOffset < nextOffset) return reject(table, row, ErrorCode.OFFSET_OUT_OF_RANGE)
+        if (header.baseOffset < nextOffset) return reject(ErrorCode.OFFSET_OUT_OF_RANGE)
         nextOffset = header.baseOffset
       } else if (origin === 'raft' && header.baseOffset !== nextOffset) {
         // KRaft assigns offsets in advance and its later batches depend on them, so the log cannot renumber one.
-        return reject(table, row, ErrorCode.OFFSET_OUT_OF_RANGE)
+        return reject(ErrorCode.OFFSET_OUT_OF_RANGE)
       } else if (header.hasProducerId) {
-        const decision = this.#checkProducer(table, row, at)
+        const decision = this.#checkProducer(table, row, at, limit)
         if (decision !== 'write') return decision
       }
       nextOffset += header.lastOffsetDelta + 1
@@ -147,7 +157,12 @@ class AppendPlanner implements AppendPlan {
   }
 
   /** Checks the batch in `header`. */
-  #checkProducer(table: AppendTable, row: number, position: number): Decision {
+  #checkProducer(
+    table: AppendTable,
+    row: number,
+    position: number,
+    limit: ProducerLimit | undefined,
+  ): Decision {
     const { producerId, isControl } = header
     const isFromClient = table.origin === 'client'
     const index = planned.indexOf(producerId)
@@ -160,16 +175,15 @@ class AppendPlanner implements AppendPlan {
     // A commit marker would also commit a transaction that has lost its own, and new records would be aborted with it.
     const needsAbort = header.isTransactional && this.#state.mayLackMarker?.(producerId) === true
     if (needsAbort && (!isControl || marker?.isCommit === true))
-      return reject(table, row, ErrorCode.KAFKA_STORAGE_ERROR)
+      return reject(ErrorCode.KAFKA_STORAGE_ERROR)
 
-    if (isFromClient && this.#state.producerState.refusesAfterEviction(header))
-      return reject(table, row, ErrorCode.NOT_ENOUGH_REPLICAS)
+    if (limit?.isRefusedAfterEviction === true) return reject(ErrorCode.NOT_ENOUGH_REPLICAS)
 
     const entry = this.#state.producers.get(producerId) ?? UNKNOWN_PRODUCER
-    if (!isControl) return checkData(table, row, entry)
+    if (!isControl) return checkData(isFromClient, entry, limit?.firstSequenceMax)
     if (marker === undefined) return 'write'
     const errorCode = checkProducerMarker(entry, header, marker, table.transactionVersion)
-    return errorCode === ErrorCode.NONE ? 'write' : reject(table, row, errorCode)
+    return errorCode === ErrorCode.NONE ? 'write' : reject(errorCode)
   }
 
   #fitsSegment(sizeBytes: number, lastOffset: number, maxTimestamp: number): boolean {
@@ -185,7 +199,7 @@ class AppendPlanner implements AppendPlan {
     return this.#indexRoom > 0 && ageMs <= bounds.segmentMs - segment.rollJitterMs
   }
 
-  #accept(table: AppendTable, row: number): void {
+  #accept(table: AppendTable, row: number): AppendResult {
     const { origin } = table
     const buffer = table.buffers[row]!
     // `header` still has the append's last batch.
@@ -194,10 +208,7 @@ class AppendPlanner implements AppendPlan {
     for (let at = table.starts[row]!; at < table.ends[row]!; at += header.sizeBytes) {
       if (!isOneBatch) header.read(buffer, at)
       if (origin === 'replication') this.#endOffset = header.baseOffset
-      else {
-        buffer.setOffsets(at, this.#endOffset, table.leaderEpochs[row]!)
-        if (header.hasProducerId) planned.add(header, origin === 'client')
-      }
+      else if (header.hasProducerId) planned.add(header, origin === 'client')
       if (baseOffset === NO_OFFSET) baseOffset = this.#endOffset as Offset
       if (this.sizeBytes === 0 && this.#state.segment.sizeBytes === 0)
         this.#firstTimestamp = header.maxTimestamp
@@ -206,28 +217,43 @@ class AppendPlanner implements AppendPlan {
       this.sizeBytes += header.sizeBytes
     }
     this.acceptedCount++
-    const appendTimeMs = header.isLogAppendTime ? header.maxTimestamp : -1
-    table.setOffsets(row, baseOffset, (this.#endOffset - 1) as Offset, appendTimeMs)
+    return {
+      errorCode: ErrorCode.NONE,
+      baseOffset,
+      lastOffset: (this.#endOffset - 1) as Offset,
+      logAppendTimeMs: header.isLogAppendTime ? header.maxTimestamp : -1,
+      isDuplicate: false,
+    }
   }
 }
 
 /** Checks the data batch in `header`. */
-function checkData(table: AppendTable, row: number, entry: ProducerEntry): Decision {
-  const isFromClient = table.origin === 'client'
+function checkData(
+  isFromClient: boolean,
+  entry: ProducerEntry,
+  firstSequenceMax: number | undefined,
+): Decision {
   const original = isFromClient ? entry.findDuplicate(header) : undefined
   if (original !== undefined) {
-    // As in Kafka, a duplicate's log append time is the original batch's max timestamp.
-    table.setOffsets(row, original.firstOffset, original.lastOffset, original.timestamp)
-    table.markDuplicate(row)
-    return 'skip'
+    return {
+      errorCode: ErrorCode.NONE,
+      baseOffset: original.firstOffset,
+      lastOffset: original.lastOffset,
+      // As in Kafka, a duplicate's log append time is the original batch's max timestamp.
+      logAppendTimeMs: original.timestamp,
+      isDuplicate: true,
+    }
   }
-  const isNew = entry.producerEpoch === NO_PRODUCER_EPOCH
-  const firstSequenceMax = isNew ? table.owner.limitFirstSequence?.(row) : undefined
   const errorCode = checkProducerData(entry, header, isFromClient, firstSequenceMax)
-  return errorCode === ErrorCode.NONE ? 'write' : reject(table, row, errorCode)
+  return errorCode === ErrorCode.NONE ? 'write' : reject(errorCode)
 }
 
-function reject(table: AppendTable, row: number, errorCode: number): Decision {
-  table.setError(row, errorCode)
-  return 'skip'
+function reject(errorCode: number): AppendResult {
+  return {
+    errorCode,
+    baseOffset: NO_OFFSET,
+    lastOffset: NO_OFFSET,
+    logAppendTimeMs: -1,
+    isDuplicate: false,
+  }
 }

@@ -1,18 +1,10 @@
 import type { Offset, ProducerId } from '@samsa/base'
-import type { HeaderFields } from '@samsa/protocol'
 import type { ProducerEntry } from '../producer/producer-entry.ts'
 
 /** The log state that is needed to plan a write. */
 export interface AppendState {
   readonly logEndOffset: Offset
   readonly producers: ReadonlyMap<ProducerId, ProducerEntry>
-  readonly producerState: {
-    /**
-     * Whether a client's batch may be the retry of an evicted producer, or must not overtake one. The batch was
-     * admitted before it was queued, but its producer may have been evicted since.
-     */
-    refusesAfterEviction(batch: HeaderFields): boolean
-  }
   readonly segment: AppendSegmentState
   readonly bounds: AppendBounds
   /** Whether the producer may have an earlier transaction that began in remote storage and has lost its marker. */

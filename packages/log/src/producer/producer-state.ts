@@ -105,7 +105,14 @@ export class ProducerState implements ProducerHolder {
     return false
   }
 
-  /** See `AppendState`. */
+  get hasEvicted(): boolean {
+    return this.#evicted !== undefined
+  }
+
+  /**
+   * Whether a client's batch may be the retry of an evicted producer, or must not overtake one. The batch was admitted
+   * before it was queued, but its producer may have been evicted since.
+   */
   refusesAfterEviction(batch: HeaderFields): boolean {
     if (this.#evicted === undefined || this.#memory === undefined) return false
     const { baseSequence, producerId } = batch

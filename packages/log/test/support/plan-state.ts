@@ -3,7 +3,9 @@ import { BatchView } from '@samsa/protocol'
 import type { AppendState } from '../../src/core/append-state.ts'
 import type { AppendOrigin } from '../../src/append-table.ts'
 import { AppendQueue, outcomeOf, tableOf } from '../../src/append/append-queue.ts'
+import { applyPlan } from '../../src/append/apply-plan.ts'
 import { planAppend } from '../../src/append/plan-append.ts'
+import { findProducerLimits } from '../../src/append/producer-limits.ts'
 import { ProducerState } from '../../src/producer/producer-state.ts'
 import type { AppendEntry, AppendOutcome } from '../../src/types.ts'
 
@@ -58,14 +60,17 @@ export function entryOf(
 }
 
 export function planOf(
-  state: AppendState,
+  state: AppendState & { readonly producerState: ProducerState },
   batches: readonly Uint8Array[],
   origin: AppendOrigin = 'client',
 ): { readonly takenCount: number; readonly outcomes: readonly AppendOutcome[] } {
   const tables = batches.map((bytes) => tableOf(entryOf(bytes, origin), () => {}))
   const queue = new AppendQueue()
   for (const table of tables) queue.push(table, 0)
-  const { takenCount } = planAppend(state, queue, 1000)
+  const limits = findProducerLimits(state.producerState, queue, state.bounds.groupPiecesMax)
+  const plan = planAppend(state, queue, limits, 1000)
+  applyPlan(queue, plan)
+  const takenCount = plan.results.length
   return { takenCount, outcomes: tables.slice(0, takenCount).map((table) => outcomeOf(table, 0)) }
 }
 

@@ -137,6 +137,10 @@ export class ProducedBatches implements AppendOwner {
     }
   }
 
+  get mayLimitFirstSequences(): boolean {
+    return this.details !== undefined || !this.#appends.retries.isEmpty
+  }
+
   limitFirstSequence(row: number): number | undefined {
     const { hosted, partition } = this.partitions[row]!
     const limit = this.details?.get(row)?.firstSequenceMax
