@@ -8,7 +8,7 @@
 ;; two hundred bytes are cleared this way, 16 at a time, and lookup tables finish the rest.
 ;;
 ;; Memory:      0  16 tables of 256 words; table k has the CRC of a byte followed by k zero bytes
-;;          16384  the remainder, at most 240 bytes
+;;          16384  the remainder of 224 bytes, and 15 spare ones
 ;;          17408  the inputs
 (module
   (memory (export "memory") 1 1)
@@ -19,6 +19,8 @@
   (func (export "crc32c") (param $start i32) (param $length i32) (param $seed i32) (result i32)
     ;; $at is the input position minus 209, because load offsets cannot be negative.
     (local $at i32) (local $end i32) (local $to i32)
+    ;; The five vectors that were stored last. A load across two such recent stores would stall the CPU.
+    (local $back1 v128) (local $back2 v128) (local $back3 v128) (local $back4 v128) (local $back5 v128)
     ;; Starting from a CRC state is the same as XORing it into the first four bytes.
     (i32.store (local.get $start)
       (i32.xor (i32.load (local.get $start)) (i32.xor (local.get $seed) (i32.const -1))))
@@ -36,20 +38,27 @@
     (local.set $end
       (i32.add (local.get $at) (i32.and (i32.sub (local.get $length) (i32.const 209)) (i32.const -16))))
     (loop $clear
-      (v128.store offset=209 (local.get $at)
-        (v128.load offset=209 (local.get $at))
-        (v128.xor (v128.load offset=0 (local.get $at)))
-        (v128.xor (v128.load offset=14 (local.get $at)))
-        (v128.xor (v128.load offset=39 (local.get $at)))
-        (v128.xor (v128.load offset=54 (local.get $at)))
-        (v128.xor (v128.load offset=144 (local.get $at))))
+      (v128.load offset=209 (local.get $at))
+      (v128.xor (v128.load offset=0 (local.get $at)))
+      (v128.xor (v128.load offset=14 (local.get $at)))
+      (v128.xor (v128.load offset=39 (local.get $at)))
+      (v128.xor (v128.load offset=54 (local.get $at)))
+      ;; These are the bytes at offset 144.
+      (v128.xor (i8x16.shuffle 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 (local.get $back5) (local.get $back4)))
+      (local.set $back5 (local.get $back4))
+      (local.set $back4 (local.get $back3))
+      (local.set $back3 (local.get $back2))
+      (local.set $back2 (local.get $back1))
+      (local.set $back1)
+      (v128.store offset=209 (local.get $at) (local.get $back1))
       (local.set $at (i32.add (local.get $at) (i32.const 16)))
       (br_if $clear (i32.lt_u (local.get $at) (local.get $end))))
 
     ;; The last bytes collect in the same way. They pass nothing on, so zeros replace them.
     (local.set $end (i32.add (i32.sub (local.get $start) (i32.const 209)) (local.get $length)))
-    (local.set $length (i32.sub (local.get $end) (local.get $at)))
-    (local.set $to (i32.const 16384))
+    ;; Leading zeros do not change the state 0, and make the remainder a whole number of vectors.
+    (v128.store (i32.const 16384) (v128.const i64x2 0 0))
+    (local.set $to (i32.sub (i32.const 16608) (i32.sub (local.get $end) (local.get $at))))
     (loop $collect
       (v128.store (local.get $to)
         (v128.load offset=209 (local.get $at))
@@ -57,13 +66,18 @@
         (v128.xor (v128.load offset=14 (local.get $at)))
         (v128.xor (v128.load offset=39 (local.get $at)))
         (v128.xor (v128.load offset=54 (local.get $at)))
-        (v128.xor (v128.load offset=144 (local.get $at))))
-      (v128.store offset=209 (local.get $at) (v128.const i64x2 0 0))
+        (v128.xor (i8x16.shuffle 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 (local.get $back5) (local.get $back4))))
+      (local.set $back5 (local.get $back4))
+      (local.set $back4 (local.get $back3))
+      (local.set $back3 (local.get $back2))
+      (local.set $back2 (local.get $back1))
+      (local.set $back1 (v128.const i64x2 0 0))
+      (v128.store offset=209 (local.get $at) (local.get $back1))
       (local.set $to (i32.add (local.get $to) (i32.const 16)))
       (local.set $at (i32.add (local.get $at) (i32.const 16)))
       (br_if $collect (i32.lt_u (local.get $at) (local.get $end))))
 
-    (i32.xor (call $lookUp (i32.const 16384) (local.get $length)) (i32.const -1)))
+    (i32.xor (call $lookUp (i32.const 16384) (i32.const 224)) (i32.const -1)))
 
   ;; Returns the CRC state after $length bytes (at least 16) at $at, starting from the state 0.
   (func $lookUp (param $at i32) (param $length i32) (result i32)
