@@ -14,6 +14,8 @@ const round = (lane: number, input: number): number =>
 
 /** xxHash, 32 bits, seed 0, unsigned: the checksum of LZ4 frames (xxHash specification 0.1.1). */
 export function xxh32(bytes: Uint8Array, start: number = 0, end: number = bytes.length): number {
+  // The header of every LZ4 frame is this short.
+  if (end - start < 16) return finish(PRIME_5 + end - start, bytes, start, end)
   const state = new Xxh32()
   state.update(bytes, start, end)
   return state.digest()
@@ -64,24 +66,28 @@ export class Xxh32 {
   }
 
   digest(): number {
-    const rest = this.#rest
-    let hash =
+    const hash =
       this.#totalBytes >= 16
         ? rotate(this.#lane1, 1) +
           rotate(this.#lane2, 7) +
           rotate(this.#lane3, 12) +
           rotate(this.#lane4, 18)
         : PRIME_5
-    hash = (hash + this.#totalBytes) | 0
-    let at = 0
-    for (; at + 4 <= this.#restBytes; at += 4) {
-      hash = Math.imul(rotate((hash + Math.imul(readLittle(rest, at), PRIME_3)) | 0, 17), PRIME_4)
-    }
-    for (; at < this.#restBytes; at++) {
-      hash = Math.imul(rotate((hash + Math.imul(rest[at]!, PRIME_5)) | 0, 11), PRIME_1)
-    }
-    hash = Math.imul(hash ^ (hash >>> 15), PRIME_2)
-    hash = Math.imul(hash ^ (hash >>> 13), PRIME_3)
-    return (hash ^ (hash >>> 16)) >>> 0
+    return finish(hash + this.#totalBytes, this.#rest, 0, this.#restBytes)
   }
+}
+
+/** Adds the bytes after the last stripe to a hash, and mixes its bits. */
+function finish(state: number, bytes: Uint8Array, start: number, end: number): number {
+  let hash = state | 0
+  let at = start
+  for (; at + 4 <= end; at += 4) {
+    hash = Math.imul(rotate((hash + Math.imul(readLittle(bytes, at), PRIME_3)) | 0, 17), PRIME_4)
+  }
+  for (; at < end; at++) {
+    hash = Math.imul(rotate((hash + Math.imul(bytes[at]!, PRIME_5)) | 0, 11), PRIME_1)
+  }
+  hash = Math.imul(hash ^ (hash >>> 15), PRIME_2)
+  hash = Math.imul(hash ^ (hash >>> 13), PRIME_3)
+  return (hash ^ (hash >>> 16)) >>> 0
 }

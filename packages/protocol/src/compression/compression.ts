@@ -4,7 +4,7 @@ import { UnknownCodecError } from './errors.ts'
 import { compressGzip, GzipSource } from './gzip.ts'
 import { Lz4BlockDecoders } from './lz4-block.ts'
 import { compressLz4, type Lz4BlockCompressor } from './lz4-compressor.ts'
-import { Lz4Source } from './lz4-frame.ts'
+import { type ByteRange, Lz4Source, readSmallLz4 } from './lz4-frame.ts'
 import { instantiateLz4 } from './lz4-wasm.ts'
 import { type DecodingRules, FORMAT_RULES } from './rules.ts'
 import { ScratchBufferPool } from './scratch.ts'
@@ -37,6 +37,12 @@ export interface Compression {
   ): Uint8Array
   /** Streaming version of `decompress`; the caller closes the source. Not available for codec none. */
   open(codec: number, bytes: Uint8Array, outputBytesMax: number, rules?: DecodingRules): ChunkSource
+  /**
+   * Returns the content of the lz4 frame in `bytes[start, end)` without the objects of a stream, if it is one block of
+   * at most 64 KiB that `KAFKA_RULES` accept. Otherwise returns undefined, and `open` must decide. The result is valid
+   * until the next decompression.
+   */
+  readSmallLz4(bytes: Uint8Array, start: number, end: number): ByteRange | undefined
   /** Reports which compression implementations are in use, for the startup log line. */
   describe(): CompressionDescription
 }
@@ -136,6 +142,10 @@ class Codecs implements Compression {
       default:
         throw new UnknownCodecError(codec)
     }
+  }
+
+  readSmallLz4(bytes: Uint8Array, start: number, end: number): ByteRange | undefined {
+    return readSmallLz4(bytes, start, end, this.#lz4Decoders)
   }
 
   #loadWasmSnappy(): WasmSnappyDecoder | undefined {

@@ -92,13 +92,19 @@ export class Lz4BlockDecoders {
   readonly #idle = new Map<number, Lz4BlockDecoder>()
 
   take(blockBytesMax: number): Lz4BlockDecoder {
+    const decoder = this.peek(blockBytesMax)
+    this.#idle.delete(blockBytesMax)
+    return decoder
+  }
+
+  /** Returns a decoder that stays in the pool, so the next user of the pool overwrites its output. */
+  peek(blockBytesMax: number): Lz4BlockDecoder {
     const idle = this.#idle.get(blockBytesMax)
-    if (idle !== undefined) {
-      this.#idle.delete(blockBytesMax)
-      return idle
-    }
+    if (idle !== undefined) return idle
     this.#module ??= new WebAssembly.Module(lz4BlockModule)
-    return new Lz4BlockDecoder(this.#module, blockBytesMax)
+    const decoder = new Lz4BlockDecoder(this.#module, blockBytesMax)
+    this.giveBack(decoder)
+    return decoder
   }
 
   giveBack(decoder: Lz4BlockDecoder): void {

@@ -3,12 +3,14 @@ import { Xxh32, xxh32 } from '../checksum/xxh32.ts'
 import { CODEC_LZ4 } from './codec.ts'
 import { CorruptCompressedDataError } from './errors.ts'
 import { LZ4_HISTORY_BYTES, type Lz4BlockDecoder, type Lz4BlockDecoders } from './lz4-block.ts'
-import type { DecodingRules } from './rules.ts'
+import { type DecodingRules, KAFKA_RULES } from './rules.ts'
 import { ChunkSource } from './source.ts'
 
 const MAGIC = 0x184d2204
 const VERSION = 1
 const BLOCK_STORED = 0x8000_0000
+/** The smallest block size that a frame can declare, so every frame allows this much. */
+const SMALL_BLOCK_BYTES = 65_536
 
 interface Header {
   readonly blockBytesMax: number
@@ -71,7 +73,7 @@ export class Lz4Source extends ChunkSource {
   }
 
   #begin(): Header {
-    const header = readHeader(this.#input, this.#rules)
+    const header = readHeader(this.#input, 0, this.#input.length, this.#rules)
     this.#position = header.end
     return header
   }
@@ -138,11 +140,49 @@ export class Lz4Source extends ChunkSource {
   }
 }
 
-function readHeader(input: Uint8Array, rules: DecodingRules): Header {
-  if (input.length < 6) throw corrupt('the header is incomplete')
-  if (readLittle32(input, 0) !== MAGIC) throw corrupt('invalid magic number')
-  const flags = input[4]!
-  const descriptor = input[5]!
+/** The bytes `bytes[start, end)`. */
+export interface ByteRange {
+  readonly bytes: Uint8Array
+  readonly start: number
+  readonly end: number
+}
+
+/** See `Compression.readSmallLz4`. */
+export function readSmallLz4(
+  input: Uint8Array,
+  frameStart: number,
+  frameEnd: number,
+  decoders: Lz4BlockDecoders,
+): ByteRange | undefined {
+  try {
+    const header = readHeader(input, frameStart, frameEnd, KAFKA_RULES)
+    const start = header.end + 4
+    const size = readLittle32(input, header.end)
+    const end = start + (size & ~BLOCK_STORED)
+    const isOnlyBlock =
+      end + (header.hasContentChecksum ? 8 : 4) === frameEnd && readLittle32(input, end) === 0
+    if (!isOnlyBlock || header.hasBlockChecksums) return undefined
+    if (end === start || end - start > SMALL_BLOCK_BYTES) return undefined
+    if ((size & BLOCK_STORED) !== 0) return { bytes: input, start, end }
+    const decoder = decoders.peek(SMALL_BLOCK_BYTES)
+    const outputEnd = decoder.decompress(input, start, end, 0, SMALL_BLOCK_BYTES)
+    return { bytes: decoder.output, start: 0, end: outputEnd }
+  } catch (error) {
+    if (error instanceof CorruptCompressedDataError) return undefined
+    throw error
+  }
+}
+
+function readHeader(
+  input: Uint8Array,
+  start: number,
+  frameEnd: number,
+  rules: DecodingRules,
+): Header {
+  if (frameEnd - start < 6) throw corrupt('the header is incomplete')
+  if (readLittle32(input, start) !== MAGIC) throw corrupt('invalid magic number')
+  const flags = input[start + 4]!
+  const descriptor = input[start + 5]!
   if (flags >> 6 !== VERSION) throw corrupt(`unknown frame version ${flags >> 6}`)
   const isLinked = (flags & 0x20) === 0
   if (isLinked && !rules.acceptsLz4LinkedBlocks) {
@@ -152,9 +192,12 @@ function readHeader(input: Uint8Array, rules: DecodingRules): Header {
   const blockSize = descriptor >> 4
   if (blockSize < 4) throw corrupt(`unknown block size code ${blockSize}`)
   const hasContentSize = (flags & 0x08) !== 0
-  const end = 6 + (hasContentSize ? 8 : 0) + 1
-  if (input.length < end) throw corrupt('the header is truncated')
-  if (rules.checksLz4Header && ((xxh32(input, 4, end - 1) >>> 8) & 0xff) !== input[end - 1]) {
+  const end = start + 6 + (hasContentSize ? 8 : 0) + 1
+  if (frameEnd < end) throw corrupt('the header is truncated')
+  if (
+    rules.checksLz4Header &&
+    ((xxh32(input, start + 4, end - 1) >>> 8) & 0xff) !== input[end - 1]
+  ) {
     throw corrupt('header checksum mismatch')
   }
   return {
@@ -163,7 +206,8 @@ function readHeader(input: Uint8Array, rules: DecodingRules): Header {
     hasBlockChecksums: (flags & 0x10) !== 0,
     hasContentChecksum: (flags & 0x04) !== 0,
     contentBytes: hasContentSize
-      ? (readLittle32(input, 6) >>> 0) + (readLittle32(input, 10) >>> 0) * 0x1_0000_0000
+      ? (readLittle32(input, start + 6) >>> 0) +
+        (readLittle32(input, start + 10) >>> 0) * 0x1_0000_0000
       : undefined,
     end,
   }

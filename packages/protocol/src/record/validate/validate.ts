@@ -37,6 +37,8 @@ export const INLINE_RELIEVED_BYTES_MAX = 8_192
  * much.
  */
 const INLINE_REBUILT_BYTES_MAX = 8_192
+/** Up to this size, an lz4 batch is usually one block, and setting up a stream would be much of its cost. */
+const SMALL_LZ4_BYTES_MAX = 8_192
 /** A batch that decompresses to more than this is always validated in a worker thread. */
 export const INLINE_OUTPUT_BYTES_MAX = 262_144
 
@@ -145,7 +147,7 @@ export class BatchValidator {
 
   /**
    * Like `begin`, for a range of a request whose signed CRC is already computed. Returns undefined if the range itself
-   * may be appended, which allocates nothing.
+   * may be appended.
    */
   beginAt(
     buffer: BatchBuffer,
@@ -159,18 +161,39 @@ export class BatchValidator {
     const isValid =
       end - start >= RECORD_BATCH_OVERHEAD &&
       isValidHeader(header.read(buffer, start), end - start, crc, rules)
-    if (isValid && header.codec === CODEC_NONE) {
-      const walk = this.#walk.begin()
-      walk.position = start + RECORD_BATCH_OVERHEAD
-      walkRecords(buffer.bytes, end, header.recordsCount, walk)
-      const isWellFormed = walk.index === header.recordsCount && walk.position === end
-      if (isWellFormed && this.#acceptInPlace(buffer, start, walk, rules, nowMs)) return undefined
-    }
+    const isWalked = isValid && this.#walkBatch(buffer.bytes, start, rules)
+    if (isWalked && this.#acceptInPlace(buffer, start, this.#walk, rules, nowMs)) return undefined
     const bytes = buffer.bytes.subarray(start, end)
     if (!isValid) return this.begin(bytes, rules, nowMs)
     this.#view.reset(bytes, 0)
     const outcome = this.#finishOrDefer(bytes, rules, nowMs, this.#validateInline(rules, nowMs))
     return outcome.kind === 'accepted' && !outcome.isRebuilt ? undefined : outcome
+  }
+
+  /**
+   * Scans the records of the batch in `#header`, if it is uncompressed or a small lz4 batch. Returns whether they are
+   * proven to be well formed. `#walk` then has their totals.
+   */
+  #walkBatch(bytes: Uint8Array, position: number, rules: AppendRules): boolean {
+    const { codec, sizeBytes } = this.#header
+    const start = position + RECORD_BATCH_OVERHEAD
+    if (codec === CODEC_NONE) return this.#walkRange(bytes, start, position + sizeBytes)
+    if (codec !== CODEC_LZ4 || sizeBytes > SMALL_LZ4_BYTES_MAX) return false
+    const records = this.#tools.compression.readSmallLz4(bytes, start, position + sizeBytes)
+    return (
+      records !== undefined &&
+      isWithinOutputLimits(records.end - records.start, rules) &&
+      this.#walkRange(records.bytes, records.start, records.end) &&
+      this.#walk.isInOrder
+    )
+  }
+
+  #walkRange(bytes: Uint8Array, start: number, end: number): boolean {
+    const { recordsCount } = this.#header
+    const walk = this.#walk.begin()
+    walk.position = start
+    walkRecords(bytes, end, recordsCount, walk)
+    return walk.index === recordsCount && walk.position === end
   }
 
   /**
@@ -187,9 +210,7 @@ export class BatchValidator {
     const header = this.#header.read(buffer, start)
     return (
       isValidHeader(header, header.sizeBytes, header.crc | 0, rules) &&
-      checked.decompressedBytes <= rules.decompressedBytesMax &&
-      // The size of the largest record is not known here, but it is below that of all records together.
-      checked.decompressedBytes <= rules.decompressedRecordBytesMax &&
+      isWithinOutputLimits(checked.decompressedBytes, rules) &&
       this.#acceptInPlace(buffer, start, checked, rules, nowMs)
     )
   }
@@ -294,6 +315,14 @@ export class BatchValidator {
       }
     )
   }
+}
+
+function isWithinOutputLimits(decompressedBytes: number, rules: AppendRules): boolean {
+  // The size of the largest record is not known here, but it is below that of all records together.
+  return (
+    decompressedBytes <= rules.decompressedBytesMax &&
+    decompressedBytes <= rules.decompressedRecordBytesMax
+  )
 }
 
 /** Returns the batch without a partial batch that may follow it. Usually none does, which saves creating a view. */
