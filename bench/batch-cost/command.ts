@@ -13,7 +13,7 @@ import { printTable } from '../micro/measure.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
 import type { LoadTiming, ShapeResult } from '../saturate/measure-loads.ts'
-import { REAL_SHAPE } from '../saturate/shapes.ts'
+import { PRODUCTION_SHAPE, REAL_SHAPE } from '../saturate/shapes.ts'
 import { formatRatio } from '../targets/table.ts'
 import { startFlatSide } from './flat-side.ts'
 import { type CostLoad, type CostSide, findProgram, startSamsaSide } from './sides.ts'
@@ -22,12 +22,18 @@ const PROFILE_SWITCH = new URL('profile-switch.ts', import.meta.url).href
 const LEAD_IN_SECONDS = 0.2
 const PROFILE_SECONDS = 4
 
+const SINGLE_SHAPE = { ...findShape('produce 1KiB p1'), recordBytes: 100, recordsPerBatch: 1 }
+
 const LOADS = new Map<string, CostLoad>([
   ['plain', { shape: findShape('produce 1KiB p100'), nodes: 1 }],
   ['idempotent', { shape: { ...REAL_SHAPE, consumerGroups: 0 }, nodes: 1 }],
+  ['lz4', { shape: { ...PRODUCTION_SHAPE, consumerGroups: 0 }, nodes: 1 }],
+  ['single', { shape: SINGLE_SHAPE, nodes: 1 }],
   ['real', { shape: REAL_SHAPE, nodes: 1 }],
   ['cluster', { shape: REAL_SHAPE, nodes: 3 }],
 ])
+/** The flat server neither decompresses nor serves consumers. */
+const FLAT_LOADS = ['plain', 'single', 'idempotent']
 
 const USAGE = `usage: pnpm bench batch-cost [SIDE...]
 Measures the CPU time per batch of 1 KiB over 100 partitions, with the data in memory. Takes about 10 s per side.
@@ -36,11 +42,13 @@ A side is one of:
   unbundled          the working tree's TypeScript files, so that a profile names them
   PATH               a packed .tgz file, a launcher (.mjs), or a project in which Samsa is installed
   COMMIT             a commit of this repository, which is built first
-  flat               a server that only validates and appends; for the loads plain and idempotent
+  flat               a server that only validates and appends; for the loads ${FLAT_LOADS.join(', ')}
 Options:
   --load NAME        plain: acks=1 without idempotence, one record per batch
+                     single: the same, with one partition and one record of 100 bytes per request
                      idempotent: acks=all, five keyed records per batch
-                     real: the same, with two consumer groups at the log end (the default)
+                     lz4: the same, compressed
+                     real: idempotent, with two consumer groups at the log end (the default)
                      cluster: the real load on three nodes, whose times are added up
   --rounds N         interleaved rounds (4)
   --seconds N        measured time in each round (1.2)
@@ -65,8 +73,8 @@ export async function batchCost(args: readonly string[]): Promise<void> {
   const seconds = parseNumberOption('--seconds', values.seconds, 0.1)
   const warmSeconds = load.nodes * parseNumberOption('--warm-seconds', values['warm-seconds'], 0)
   const names = positionals.length === 0 ? ['sources'] : positionals
-  if (names.includes('flat') && load.shape === REAL_SHAPE)
-    throw new Error('the flat server serves no consumers: use --load plain or --load idempotent')
+  if (names.includes('flat') && !FLAT_LOADS.includes(values.load))
+    throw new Error(`the flat server supports only the loads ${FLAT_LOADS.join(', ')}`)
   const programs: (SamsaProgram | 'flat')[] = []
   for (const name of names) programs.push(name === 'flat' ? name : await findProgram(name))
   moveTemporaryDirectory(values.data)
@@ -139,14 +147,18 @@ function computeCost({ shape }: CostLoad, result: ShapeResult): BatchCost {
 function printCosts(names: readonly string[], costs: readonly (readonly BatchCost[])[]): void {
   const rows = costs.map((rounds, at) => {
     const medianOf = (key: keyof BatchCost): number => median(rounds.map((cost) => cost[key]))
-    const pairs = rounds.map(({ user }, round) => [user, costs[0]![round]!.user] as const)
+    const ratioOf = (key: keyof BatchCost): string => {
+      const pairs = rounds.map((cost, round) => [cost[key], costs[0]![round]![key]] as const)
+      return at === 0 ? '' : formatRatio(estimateRatio(pairs))
+    }
     return [
       names[at]!,
       ...(['user', 'system', 'process', 'generator'] as const).map((key) =>
         medianOf(key).toFixed(2),
       ),
       medianOf('megabytesPerSecond').toFixed(0),
-      at === 0 ? '' : formatRatio(estimateRatio(pairs)),
+      ratioOf('megabytesPerSecond'),
+      ratioOf('user'),
       rounds.map(({ user }) => user.toFixed(2)).join(' '),
     ]
   })
@@ -158,6 +170,7 @@ function printCosts(names: readonly string[], costs: readonly (readonly BatchCos
       'process',
       'generator',
       'MB/s',
+      'MB/s ÷ first side',
       'user ÷ first side',
       'user by round',
     ],

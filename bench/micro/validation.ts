@@ -3,6 +3,8 @@
  * parts. The batches are in shared memory, as in a Produce request.
  */
 import {
+  ATTRIBUTES_OFFSET,
+  BatchBuffer,
   BatchValidator,
   BatchView,
   CODEC_NONE,
@@ -10,7 +12,7 @@ import {
   KAFKA_RULES,
 } from '@samsa/protocol'
 import { buildShapeBatch } from '../saturate/payload.ts'
-import { SHAPES, type WorkloadShape } from '../saturate/shapes.ts'
+import { PRODUCTION_SHAPE, REAL_SHAPE, SHAPES, type WorkloadShape } from '../saturate/shapes.ts'
 import { newBatchTools } from './batch-tools.ts'
 import { measureNanoseconds, printTable } from './measure.ts'
 
@@ -28,9 +30,11 @@ function buildSharedBatch(shape: WorkloadShape, index: number): BatchView {
   return new BatchView(shared)
 }
 
-function validate({ bytes }: BatchView): void {
-  const { kind } = validator.begin(bytes, DEFAULT_APPEND_RULES, nowMs)
-  if (kind !== 'accepted') throw new Error(`a batch of the benchmark was ${kind}`)
+function validate(buffer: BatchBuffer): void {
+  const { length } = buffer.bytes
+  const crc = tools.checksum.crc32c(buffer.bytes, ATTRIBUTES_OFFSET, length) | 0
+  const outcome = validator.beginAt(buffer, 0, length, crc, DEFAULT_APPEND_RULES, nowMs)
+  if (outcome !== undefined) throw new Error(`a batch of the benchmark was ${outcome.kind}`)
 }
 
 function decompress(batch: BatchView): void {
@@ -41,11 +45,12 @@ function decompress(batch: BatchView): void {
 }
 
 const rows = [['ns per batch', 'bytes', 'validation', 'CRC', 'decompression']]
-for (const shape of SHAPES) {
+for (const shape of [...SHAPES, REAL_SHAPE, PRODUCTION_SHAPE]) {
   if (shape.kind === 'consume' || shape.connections === 1 || shape.partitions === 1) continue
   const batches = Array.from({ length: BATCHES }, (_, index) => buildSharedBatch(shape, index))
+  const buffers = batches.map(({ bytes }) => new BatchBuffer(bytes))
   const times = measureNanoseconds([
-    { name: 'validation', run: () => batches.forEach(validate) },
+    { name: 'validation', run: () => buffers.forEach(validate) },
     { name: 'CRC', run: () => batches.forEach((batch) => batch.computeCrc(tools.checksum)) },
     { name: 'decompression', run: () => batches.forEach(decompress) },
   ])
