@@ -154,3 +154,15 @@ test('after many changes to ranges of keys, the map is correct and its keys can 
   })
   fc.assert(check, { numRuns: 40 })
 })
+
+test('a key that many deletions leave alone in a deep subtree can be deleted without hiding others', () => {
+  const names = Array.from({ length: 100_000 }, (_, index) => String(index).padStart(5, '0'))
+  const middle = names.slice(20_000, 80_000).filter((name) => name !== '40000')
+  const map = SortedMap.empty<string>()
+    .with(names.map((name) => [name, name]))
+    .with(middle.map((name) => [name, undefined]))
+    .delete('40000')
+  const kept = names.toSpliced(20_000, 60_000)
+  expect(kept.filter((name) => map.get(name) !== name).length).toBe(0)
+  expect(map.size).toBe(kept.length)
+})
