@@ -250,6 +250,9 @@ test.each([
     ...batches.map((_, baseOffset) => ({ errorCode: ErrorCode.NONE, baseOffset })),
   ])
   let { records } = await client.fetch(topic, 0, 0)
+  // After a few megabytes, a TLS connection sends in larger writes.
+  for (let repeat = 0; repeat < 3; repeat++)
+    expect(Buffer.compare((await client.fetch(topic, 0, 0)).records, records)).toBe(0)
   for (const sent of batches) {
     expect(
       records.subarray(RECORDS_OFFSET, sent.length).equals(sent.subarray(RECORDS_OFFSET)),

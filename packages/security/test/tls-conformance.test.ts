@@ -70,7 +70,23 @@ const pauseAmongRecords: DoorCase = {
   },
 }
 
-defineConformanceTests('bytes under TLS', [...netDataCases, pauseAmongRecords], () =>
+const largeWrites: DoorCase = {
+  promise: 'large writes are allowed from when the peer has read megabytes until the socket closes',
+  async check(world) {
+    const { near, far, close } = await acceptOne(world)
+    const bytes = pattern(8_000_000)
+    expect(near.socket.reserveLargeWrites!()).toBe(false)
+    await near.write(bytes.subarray(0, 5_000_000))
+    expect(near.socket.reserveLargeWrites!()).toBe(true)
+    near.socket.write([bytes.subarray(5_000_000, 5_000_010), bytes.subarray(5_000_010)], () => {})
+    await far.has(bytes.length)
+    expect(far.received.equals(bytes)).toBe(true)
+    await close()
+    expect(near.socket.reserveLargeWrites!()).toBe(false)
+  },
+}
+
+defineConformanceTests('bytes under TLS', [...netDataCases, pauseAmongRecords, largeWrites], () =>
   securedWorld(settings),
 )
 defineConformanceTests('connections under TLS 1.3', netLifecycleCases, () => securedWorld(settings))

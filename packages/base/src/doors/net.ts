@@ -50,6 +50,12 @@ export interface Socket {
    */
   sendFile(file: FileDescriptor, position: number, sizeBytes: number): number
   /**
+   * Tries to let the socket encrypt `LARGE_TLS_WRITE_BYTES` at once, until it closes. That costs less CPU and more
+   * memory, so it succeeds only for a few sockets whose peers have read megabytes. Only sockets that encrypt in this
+   * thread have this method, and their `sendFile` never sends anything.
+   */
+  reserveLargeWrites?(): boolean
+  /**
    * Queues a byte range of an open file after earlier writes. Only sockets that a network thread serves have this
    * method. The file must stay open until `done` is called. `unreadableAt` is the position in the range at which a
    * read failed, which also closes the connection; otherwise it is −1, even if the connection closed first.
@@ -69,6 +75,9 @@ export interface Socket {
   /** Closes immediately and drops queued writes; the peer may see RST. `onClose` follows asynchronously. */
   destroy(): void
 }
+
+/** Encrypting this much takes 0.1 to 0.5 ms. See `Socket.reserveLargeWrites`. */
+export const LARGE_TLS_WRITE_BYTES = 524_288
 
 export interface FileRange {
   readonly file: FileDescriptor

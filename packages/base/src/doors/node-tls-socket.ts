@@ -6,14 +6,13 @@ import { type Address, addressText, NetError, type Socket, type SocketHandlers }
 import { addressOf, LARGE_WRITE_BYTES } from './node-socket.ts'
 import { tlsError } from './node-tls-errors.ts'
 import { onTlsError, readInto } from './node-tls-handle.ts'
-import { SliceQueue } from './slice-queue.ts'
+import { type SharedSlices, SliceQueue } from './slice-queue.ts'
 
 /** Scratch buffers shared by all TLS sockets of a `NodeNet`. OpenSSL does not use them after its call returns. */
 export interface TlsBuffers {
   /** Holds one decrypted TLS record. */
   readonly record: Uint8Array
-  /** Buffer for the plaintext of one write to a TLS socket. */
-  readonly slice: Uint8Array
+  readonly slices: SharedSlices
 }
 
 /** The TCP socket under an accepted TLS connection. */
@@ -66,7 +65,7 @@ export class NodeTlsSocket implements Socket {
     this.local = addressOf(socket.localAddress, socket.localPort)
     this.#socket = socket
     this.#description = `connection ${isOutgoing ? 'to' : 'from'} ${addressText(this.remote)}`
-    this.#slices = new SliceQueue(buffers.slice)
+    this.#slices = new SliceQueue(buffers.slices)
     this.#state = isOutgoing ? 'connecting' : 'open'
     const read = (): void => readInto(socket, buffers.record, (bytes) => this.#onRead(bytes))
     if (isOutgoing)
@@ -100,6 +99,10 @@ export class NodeTlsSocket implements Socket {
   /** Zero-copy sending is not possible with TLS. */
   sendFile(): number {
     return 0
+  }
+
+  reserveLargeWrites(): boolean {
+    return this.#slices.reserveLargeSlices()
   }
 
   pause(): void {
@@ -157,7 +160,7 @@ export class NodeTlsSocket implements Socket {
 
   #onClose(): void {
     this.#state = 'destroyed'
-    this.#slices.clear()
+    this.#slices.close()
     for (const { sizeBytes, done } of this.#writes.splice(0)) {
       this.unsentBytes -= sizeBytes
       done(this.#failure ?? this.#closedError())

@@ -14,15 +14,11 @@ import { ignoreStaleVerifyErrors, onTlsError } from './node-tls-handle.ts'
 import { NodeTlsHandshake } from './node-tls-handshake.ts'
 import { applyServerRules, checkClient } from './node-tls-peer.ts'
 import { NodeTlsSocket, type TlsBuffers } from './node-tls-socket.ts'
+import { SharedSlices } from './slice-queue.ts'
 import type { TlsSettings } from './tls.ts'
 
 /** Maximum plaintext size of a TLS record. */
 const RECORD_BYTES = 16_384
-/**
- * Size of one TLS write. This much is encrypted in about 0.1 ms and is still in the CPU cache when the kernel
- * copies it.
- */
-const SLICE_BYTES = 262_144
 
 /** TLS using Node's OpenSSL. Creating an instance loads `node:tls`. */
 export class NodeTls implements TlsServing {
@@ -30,7 +26,7 @@ export class NodeTls implements TlsServing {
   readonly #contexts = new WeakMap<TlsSettings, SecureContext>()
   readonly #buffers: TlsBuffers = {
     record: new Uint8Array(RECORD_BYTES),
-    slice: new Uint8Array(SLICE_BYTES),
+    slices: new SharedSlices(),
   }
 
   accept(socket: Socket, settings: TlsSettings, handlers: HandshakeHandlers): TlsHandshake {

@@ -1,8 +1,27 @@
+import { LARGE_TLS_WRITE_BYTES } from './net.ts'
+
+/**
+ * Size of an ordinary TLS write. This much is encrypted in about 0.1 ms and is still in the CPU cache when the kernel
+ * copies it.
+ */
+const SLICE_BYTES = 262_144
 /**
  * A buffer of at least this size is written to the TLS socket directly, instead of being joined with other buffers
  * first.
  */
 const UNCOPIED_BYTES_MIN = 65_536
+/** Node keeps the memory of a connection's largest TLS write until it closes, so only a few get large writes. */
+const LARGE_QUEUES_MAX = 32
+/** The kernel's buffers may accept about this much for a peer that never reads. */
+const UNREAD_BYTES_MAX = 4 * 1024 * 1024
+
+/** What the `SliceQueue`s of one event loop share. */
+export class SharedSlices {
+  /** The buffer in which small pieces are joined. */
+  readonly scratch: Uint8Array = new Uint8Array(LARGE_TLS_WRITE_BYTES)
+  /** The number of open queues that return large slices. */
+  largeCount = 0
+}
 
 /**
  * Queues buffers for encryption and returns them in slices of an efficient size. Small buffers are joined, because
@@ -10,15 +29,13 @@ const UNCOPIED_BYTES_MIN = 65_536
  * blocking call.
  */
 export class SliceQueue {
-  readonly #scratch: Uint8Array
+  readonly #shared: SharedSlices
   readonly #pieces: Uint8Array[] = []
+  #takenBytes = 0
+  #state: 'ordinary' | 'large' | 'closed' = 'ordinary'
 
-  /**
-   * Takes the buffer in which small writes are joined, which several queues may share. Its size is also the maximum
-   * size of one TLS write.
-   */
-  constructor(scratch: Uint8Array) {
-    this.#scratch = scratch
+  constructor(shared: SharedSlices) {
+    this.#shared = shared
   }
 
   get isEmpty(): boolean {
@@ -29,26 +46,44 @@ export class SliceQueue {
     if (piece.length > 0) this.#pieces.push(piece)
   }
 
+  /** See `Socket.reserveLargeWrites`. */
+  reserveLargeSlices(): boolean {
+    if (this.#state !== 'ordinary') return this.#state === 'large'
+    if (this.#takenBytes <= UNREAD_BYTES_MAX || this.#shared.largeCount >= LARGE_QUEUES_MAX)
+      return false
+    this.#state = 'large'
+    this.#shared.largeCount++
+    return true
+  }
+
   /**
-   * Removes and returns the next bytes to write. They are valid until the next `take` on any queue that shares this
-   * queue's buffer. The queue must not be empty.
+   * Removes and returns the next bytes to write. They are valid until the next `take` on any queue of the event loop.
+   * The queue must not be empty.
    */
   take(): Uint8Array {
-    const scratch = this.#scratch
-    if (this.#pieces.length === 1 || this.#pieces[0]!.length >= UNCOPIED_BYTES_MIN) {
-      return this.#takeOfFirst(scratch.length)
-    }
+    const sizeBytesMax = this.#state === 'large' ? LARGE_TLS_WRITE_BYTES : SLICE_BYTES
+    const isUncopied = this.#pieces.length === 1 || this.#pieces[0]!.length >= UNCOPIED_BYTES_MIN
+    const slice = isUncopied ? this.#takeOfFirst(sizeBytesMax) : this.#join(sizeBytesMax)
+    this.#takenBytes += slice.length
+    return slice
+  }
+
+  /** Drops the queued bytes, and lets another queue have large slices. */
+  close(): void {
+    this.#pieces.length = 0
+    if (this.#state === 'large') this.#shared.largeCount--
+    this.#state = 'closed'
+  }
+
+  #join(sizeBytesMax: number): Uint8Array {
+    const { scratch } = this.#shared
     let sizeBytes = 0
-    while (!this.isEmpty && sizeBytes < scratch.length) {
-      const part = this.#takeOfFirst(scratch.length - sizeBytes)
+    while (!this.isEmpty && sizeBytes < sizeBytesMax) {
+      const part = this.#takeOfFirst(sizeBytesMax - sizeBytes)
       scratch.set(part, sizeBytes)
       sizeBytes += part.length
     }
     return scratch.subarray(0, sizeBytes)
-  }
-
-  clear(): void {
-    this.#pieces.length = 0
   }
 
   #takeOfFirst(sizeBytesMax: number): Uint8Array {

@@ -1,3 +1,4 @@
+import { LARGE_TLS_WRITE_BYTES } from '@samsa/base'
 import type { DiskError, FileSend, FileSpan, NetError, Piece, Socket, TurnJob } from '@samsa/base'
 
 /**
@@ -13,32 +14,38 @@ const PROBE_BYTES = 32_768
 /** The most that one write takes from in-memory buffers, if a response is sent in slices. */
 const SLICE_BYTES = 65_536
 const IDLE_CHUNKS_MAX = 16
-/** With more large buffers than this in use, most belong to slow peers, and further connections get small ones. */
-const LARGE_CHUNKS_MAX = 64
+/** With this much in large buffers, most belong to slow peers, and further connections get small ones. */
+const LARGE_CHUNKS_BYTES_MAX = 64 * CHUNK_BYTES
 
 /** Pool of buffers for sending file data that must be read into memory first. Each sending connection uses one. */
 export class ChunkBuffers {
-  readonly #large: Uint8Array[] = []
-  readonly #small: Uint8Array[] = []
-  #largeInUse = 0
+  /** The unused buffers, by size. */
+  readonly #idle = new Map<number, Uint8Array[]>(
+    [PROBE_BYTES, CHUNK_BYTES, LARGE_TLS_WRITE_BYTES].map((sizeBytes) => [sizeBytes, []]),
+  )
+  #largeBytesInUse = 0
 
   /** Takes the most recently returned buffer, which is the likeliest to be in the CPU cache. */
-  take(): Uint8Array {
-    if (this.#largeInUse >= LARGE_CHUNKS_MAX) return this.#small.pop() ?? allocate(PROBE_BYTES)
-    this.#largeInUse++
-    return this.#large.pop() ?? allocate(CHUNK_BYTES)
+  take(isForLargeTlsWrites: boolean = false): Uint8Array {
+    const sizeBytes = this.#chooseSize(isForLargeTlsWrites)
+    if (sizeBytes > PROBE_BYTES) this.#largeBytesInUse += sizeBytes
+    return (
+      this.#idle.get(sizeBytes)!.pop() ?? new Uint8Array(Buffer.allocUnsafeSlow(sizeBytes).buffer)
+    )
   }
 
   giveBack(chunk: Uint8Array): void {
-    const isLarge = chunk.length === CHUNK_BYTES
-    if (isLarge) this.#largeInUse--
-    const idle = isLarge ? this.#large : this.#small
+    if (chunk.length > PROBE_BYTES) this.#largeBytesInUse -= chunk.length
+    const idle = this.#idle.get(chunk.length)!
     if (idle.length < IDLE_CHUNKS_MAX) idle.push(chunk)
   }
-}
 
-function allocate(sizeBytes: number): Uint8Array {
-  return new Uint8Array(Buffer.allocUnsafeSlow(sizeBytes).buffer)
+  #chooseSize(isForLargeTlsWrites: boolean): number {
+    if (this.#largeBytesInUse >= LARGE_CHUNKS_BYTES_MAX) return PROBE_BYTES
+    // A few TLS connections must not leave only small buffers for all others.
+    const hasRoom = this.#largeBytesInUse < LARGE_CHUNKS_BYTES_MAX / 2
+    return isForLargeTlsWrites && hasRoom ? LARGE_TLS_WRITE_BYTES : CHUNK_BYTES
+  }
 }
 
 /** The callbacks through which the component that sends responses (`PieceSender`) notifies its connection. */
@@ -170,6 +177,7 @@ export class PieceSender implements TurnJob {
         this.#index++
         continue
       }
+      if (this.#socket.reserveLargeWrites !== undefined) return this.#readForTls(piece, groupBytes)
       // If in-memory bytes precede a file range, send them in one write with the range's first chunk. With
       // sendfile, they need a write of their own.
       if (this.#group.length > 0) {
@@ -191,6 +199,21 @@ export class PieceSender implements TurnJob {
     else this.#write()
   }
 
+  /** Reads the next part of a file range, which is encrypted together with the `groupBytes` that precede it. */
+  #readForTls(span: FileSpan, groupBytes: number): void {
+    this.#chunk ??= this.#buffers.take(this.#reserveLargeWrites())
+    // Leave room for a partition's header, or the chunk's last bytes would need a TLS write of their own.
+    const headerBytes = groupBytes < PROBE_BYTES ? groupBytes : 0
+    this.#readChunk(span, LARGE_TLS_WRITE_BYTES - headerBytes)
+  }
+
+  /** A response is sent in slices when memory is short, and large writes would then hold more. */
+  #reserveLargeWrites(): boolean {
+    const isSliced = this.#groupBytesMax < Infinity
+    if (isSliced || this.#unsentBytes < LARGE_TLS_WRITE_BYTES) return false
+    return this.#socket.reserveLargeWrites!()
+  }
+
   #advance(span: FileSpan, count: number): void {
     this.#at += count
     if (this.#at < span.byteLength) return
@@ -198,10 +221,10 @@ export class PieceSender implements TurnJob {
     this.#at = 0
   }
 
-  #readChunk(span: FileSpan): void {
+  #readChunk(span: FileSpan, sizeBytesMax: number = Infinity): void {
     this.#chunk ??= this.#buffers.take()
     const sizeBytes = this.#usesSendFile && this.#isFull ? PROBE_BYTES : this.#chunk.length
-    this.#readBytes = Math.min(sizeBytes, span.byteLength - this.#at)
+    this.#readBytes = Math.min(sizeBytes, sizeBytesMax, span.byteLength - this.#at)
     span.read(this.#chunk.subarray(0, this.#readBytes), this.#at, this.#onRead)
   }
 

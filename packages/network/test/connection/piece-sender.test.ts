@@ -1,3 +1,4 @@
+import { LARGE_TLS_WRITE_BYTES } from '@samsa/base'
 import type { FileSpan, Piece, TransferDone, TurnJob } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { ChunkBuffers, PieceSender } from '../../src/connection/piece-sender.ts'
@@ -115,4 +116,50 @@ test('with sendfile, connections alternate', () => {
   while (turns.length > 0) turns.shift()!.runTurn()
   expect(order.join(' ')).toBe('a b a b a done b done')
   expect(sockets.flatMap(({ writes }) => writes)).toEqual([])
+})
+
+class FakeTlsSocket extends FakeSocket {
+  allowsLargeWrites = true
+  reservationCount = 0
+
+  reserveLargeWrites(): boolean {
+    this.reservationCount++
+    return this.allowsLargeWrites
+  }
+}
+
+test('over TLS, a header and the records after it fill one large write', () => {
+  const socket = new FakeTlsSocket({ drainsItself: false })
+  const offer = () => expect.unreachable('TLS cannot use sendfile')
+  const span = { ...spanOf(2 * LARGE_TLS_WRITE_BYTES + 17), offer }
+  const pieces = [Buffer.from('head'), span, Buffer.alloc(CHUNK * 5, 1), span, Buffer.from('last')]
+  let isDone = false
+  senderOn(socket).sender.send(pieces, () => (isDone = true))
+  expect(socket.unsentBytes).toBe(LARGE_TLS_WRITE_BYTES)
+  while (!isDone) socket.drain()
+  expect(Buffer.concat(socket.writes).equals(bytesOf(pieces))).toBe(true)
+})
+
+test.for([
+  ['the socket allows no large writes', { sizeBytes: CHUNK * 8, reservationCount: 1 }],
+  ['the response is small', { sizeBytes: CHUNK * 3, reservationCount: 0 }],
+  ['memory is short', { sizeBytes: CHUNK * 8, reservationCount: 0, isSliced: true }],
+] as const)('a TLS peer that does not read costs an ordinary chunk if %s', ([, plan]) => {
+  const socket = new FakeTlsSocket({ drainsItself: false })
+  socket.allowsLargeWrites = plan.reservationCount === 0
+  senderOn(socket).sender.send([spanOf(plan.sizeBytes)], () => {}, 'isSliced' in plan)
+  expect([socket.unsentBytes, socket.reservationCount]).toEqual([CHUNK, plan.reservationCount])
+})
+
+test('large TLS writes do not raise the memory that a crowd of slow peers holds in large chunks', () => {
+  const buffers = new ChunkBuffers()
+  const takeAndGiveBack = (isForLargeTlsWrites: boolean): number[] => {
+    const chunks = Array.from({ length: 100 }, () => buffers.take(isForLargeTlsWrites))
+    for (const chunk of chunks) buffers.giveBack(chunk)
+    return chunks.map(({ length }) => length).filter((length) => length >= CHUNK)
+  }
+  const sum = (sizes: number[]): number => sizes.reduce((total, size) => total + size)
+  const sizes = takeAndGiveBack(true)
+  expect(new Set(sizes)).toEqual(new Set([LARGE_TLS_WRITE_BYTES, CHUNK]))
+  expect(sum(sizes)).toBe(sum(takeAndGiveBack(false)))
 })
