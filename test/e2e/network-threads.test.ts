@@ -38,6 +38,7 @@ import type { SaslLogin } from '@samsa/security'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { eventually } from '../support/eventually.ts'
+import { freePortPair } from '../support/free-ports.ts'
 import { getPage } from '../support/http-page.ts'
 import { batch } from '../support/inputs/batches.ts'
 import { LATEST, PlainClient } from '../support/plain-client.ts'
@@ -188,6 +189,8 @@ beforeAll(async () => {
       'super.users=User:ANONYMOUS;User:CN=node;User:alice',
     ],
   })
+  // The first request for a port opens a socket that reserves ports until this process exits.
+  await freePortPair()
   heldBefore = new Set(heldResources())
   await formatStorage({ config })
   node = await startNode({
