@@ -17,6 +17,7 @@ const REASONS: readonly string[] = [
   'a block is larger than its frame allows',
   'a block ends inside an offset field',
   'a back-reference points before the start of the output',
+  'a back-reference is too close to the end of a block, which Kafka clients cannot read',
 ]
 
 interface Exports {
@@ -27,6 +28,7 @@ interface Exports {
     floor: number,
     to: number,
     limit: number,
+    checksEnd: number,
   ) => number
 }
 
@@ -59,7 +61,7 @@ export class Lz4BlockDecoder {
   /**
    * Decompresses the LZ4 block in `input[start, end)` to the given position in the output buffer, and returns the
    * end position. Writes at most `outputBytesMax` bytes. Back-references may reach to the start of the output
-   * buffer. Throws `CorruptCompressedDataError`.
+   * buffer. For `checksEnd`, see `DecodingRules.checksLz4BlockEnd`. Throws `CorruptCompressedDataError`.
    */
   decompress(
     input: Uint8Array,
@@ -67,6 +69,7 @@ export class Lz4BlockDecoder {
     end: number,
     at: number,
     outputBytesMax: number,
+    checksEnd: boolean = false,
   ): number {
     assert(end - start <= this.blockBytesMax, "an lz4 block must fit in the decoder's input buffer")
     assert(
@@ -76,7 +79,7 @@ export class Lz4BlockDecoder {
     const inputAt = this.#inputAt
     copyRange(input, start, end, this.#memory, inputAt)
     const inputEnd = inputAt + end - start
-    const outputEnd = this.#decompress(inputAt, inputEnd, 0, at, at + outputBytesMax)
+    const outputEnd = this.#decompress(inputAt, inputEnd, 0, at, at + outputBytesMax, +checksEnd)
     if (outputEnd >= 0) return outputEnd
     throw new CorruptCompressedDataError(CODEC_LZ4, REASONS[-outputEnd - 1]!)
   }

@@ -8,10 +8,13 @@
 
   ;; Reads [$from, $end) and writes from $to up to $limit. Back-references may reach down to $floor.
   ;; Returns the end of the output, or a negative error: see REASONS in lz4-block.ts.
+  ;; $checksEnd is 0 or 1: see `checksLz4BlockEnd` in rules.ts.
   (func (export "decompress")
     (param $from i32) (param $end i32) (param $floor i32) (param $to i32) (param $limit i32)
+    (param $checksEnd i32)
     (result i32)
-    (local $token i32) (local $length i32) (local $offset i32) (local $match i32)
+    (local $token i32) (local $length i32) (local $offset i32) (local $match i32) (local $first i32)
+    (local.set $first (local.get $to))
     (loop $sequence
       ;; Most sequences have both lengths in their token and a back-reference of at least 16 bytes.
       ;; Away from the ends of the buffers, they need only copies of a fixed size. Any other sequence
@@ -56,9 +59,20 @@
       (call $copy (local.get $from) (local.get $to) (i32.add (local.get $to) (local.get $length)))
       (local.set $from (i32.add (local.get $from) (local.get $length)))
       (local.set $to (i32.add (local.get $to) (local.get $length)))
-      (if (i32.eq (local.get $from) (local.get $end)) (then (return (local.get $to))))
+      (if (i32.eq (local.get $from) (local.get $end))
+        (then
+          ;; At least five literals must follow the last back-reference, if there is one.
+          (if (i32.and (local.get $checksEnd) (i32.lt_u (local.get $length) (i32.const 5)))
+            (then
+              (if (i32.gt_u (i32.sub (local.get $to) (local.get $first)) (local.get $length))
+                (then (return (i32.const -7))))))
+          (return (local.get $to))))
 
-      ;; A copy of earlier output.
+      ;; A copy of earlier output. It must start at least 12 bytes before $limit.
+      (if (i32.and
+            (local.get $checksEnd)
+            (i32.lt_u (i32.sub (local.get $limit) (local.get $to)) (i32.const 12)))
+        (then (return (i32.const -7))))
       (if (i32.lt_u (i32.sub (local.get $end) (local.get $from)) (i32.const 2))
         (then (return (i32.const -5))))
       (local.set $offset (i32.load16_u (local.get $from)))

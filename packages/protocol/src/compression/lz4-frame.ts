@@ -92,7 +92,10 @@ export class Lz4Source extends ChunkSource {
     const at = header.isLinked ? this.#keepHistory(output) : 0
     let blockEnd = at + end - start
     if (isStored) copyBytes(this.#input.subarray(start, end), output, at)
-    else blockEnd = decoder.decompress(this.#input, start, end, at, header.blockBytesMax)
+    else {
+      const checksEnd = this.#rules.checksLz4BlockEnd
+      blockEnd = decoder.decompress(this.#input, start, end, at, header.blockBytesMax, checksEnd)
+    }
     this.#historyEnd = blockEnd
     return this.#emit(output, at, blockEnd)
   }
@@ -165,7 +168,8 @@ export function readSmallLz4(
     if (end === start || end - start > SMALL_BLOCK_BYTES) return undefined
     if ((size & BLOCK_STORED) !== 0) return { bytes: input, start, end }
     const decoder = decoders.peek(SMALL_BLOCK_BYTES)
-    const outputEnd = decoder.decompress(input, start, end, 0, SMALL_BLOCK_BYTES)
+    const checksEnd = KAFKA_RULES.checksLz4BlockEnd
+    const outputEnd = decoder.decompress(input, start, end, 0, SMALL_BLOCK_BYTES, checksEnd)
     return { bytes: decoder.output, start: 0, end: outputEnd }
   } catch (error) {
     if (error instanceof CorruptCompressedDataError) return undefined
