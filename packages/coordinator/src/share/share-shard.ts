@@ -154,7 +154,7 @@ export class ShareShard implements ShardState {
 
   onMetadata({ topics }: MetadataDelta): void {
     if (topics.deleted.length === 0 || this.states.size === 0) return
-    // All partitions get the change in one turn, in which even jobs that need no pause would add up.
+    // All partitions get this change in the same turn. Even short jobs would add up there, so start in a later one.
     new TimeSlice(this.#options.clock).onNext(() =>
       this.#rewrite(({ base }) => !this.#options.hasTopic(base.id)),
     )

@@ -36,7 +36,7 @@ export interface AppendPlan {
 /** An append is written, waits for the next write, or has its result without being written. */
 type Decision = 'write' | 'wait' | AppendResult
 
-/** A pure function: it changes none of its arguments, and never calls a table's owner. `applyPlan` follows. */
+/** A pure function: it changes none of its arguments, and never calls a table's owner. See `applyPlan`. */
 export function planAppend(
   state: AppendState,
   queue: AppendQueue,

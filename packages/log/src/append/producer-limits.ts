@@ -21,7 +21,10 @@ const header = new BatchHeader()
 
 /**
  * Finds the limits of up to `countMax` queued appends. They depend on the time, and on rejections and evictions since an
- * append was queued, so they are valid for one call of `planAppend`. The producer state remembers each refused retry.
+ * append was queued, so they are valid for one call of `planAppend`.
+ *
+ * The producer state remembers each refused retry, even one that waits for a later write. That is safe, because it can
+ * only make the log reject more batches with a retriable error.
  */
 export function findProducerLimits(
   producerState: ProducerState,

@@ -11,10 +11,7 @@ interface Leaf<Value> {
 
 interface Branch<Value> {
   readonly isLeaf: false
-  /**
-   * The smallest key in each child's subtree. The first entry may be a key that has since been deleted, which is
-   * harmless.
-   */
+  /** The smallest key in each child's subtree. */
   readonly keys: readonly string[]
   readonly children: readonly Node<Value>[]
 }
@@ -133,7 +130,7 @@ export class SortedMap<Value> {
   }
 }
 
-/** Reads the entries of leaves in order. It allocates nothing, since a large change leaves few leaves shared. */
+/** Reads the entries of leaves in order. It allocates nothing per entry, because a large change touches most leaves. */
 class LeafCursor<Value> {
   readonly #leaves: readonly Leaf<Value>[]
   #leaf = 0
@@ -225,7 +222,7 @@ function changedLeaf<Value>(
   return divide(keys).map((part, at) => ({ isLeaf: true, keys: part, values: valueParts[at]! }))
 }
 
-/** Merges each of these adjacent nodes that has too few entries with a neighbor. Only a lone node stays too small. */
+/** Merges each of these adjacent nodes that has too few entries with a neighbor. A node stays too small only if it has none. */
 function withSmallJoined<Value>(nodes: readonly Node<Value>[]): Node<Value>[] {
   const result: Node<Value>[] = []
   for (const node of nodes) {

@@ -44,7 +44,7 @@ export class LargeMessages {
 
   /** Completes the response that `writer` holds, and then runs `lastSteps`. Rejects with `EncodeError`. */
   finishResponse(writer: Writer, lastSteps?: Steps<void>): Completion<Sliced<Piece[]>> {
-    const steps = fillGapsBefore(writer, lastSteps)
+    const steps = fillGapsThenRun(writer, lastSteps)
     const mayPause = this.#pausedResponses < PAUSED_RESPONSES_MAX
     const oneStep = { next: () => ({ done: true, value: atOnce(steps) }) as const }
     return this.#run(mayPause ? steps : oneStep, (resume) => {
@@ -88,7 +88,7 @@ export class LargeMessages {
   }
 }
 
-function* fillGapsBefore(writer: Writer, lastSteps: Steps<void> | undefined): Steps<Piece[]> {
+function* fillGapsThenRun(writer: Writer, lastSteps: Steps<void> | undefined): Steps<Piece[]> {
   const pieces = yield* fillGaps(writer)
   if (lastSteps !== undefined) yield* lastSteps
   return pieces
