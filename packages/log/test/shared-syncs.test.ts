@@ -3,7 +3,8 @@ import { createMemoryPool, createMetrics, type Disk, silentLogger } from '@samsa
 import { defaultLogConfig, openLogManager, writeMetaProperties } from '@samsa/log'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { type CrashMode, crashModes, type SimHost, Simulation } from '@samsa/testkit'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { SharedSyncs } from '../src/files/shared-syncs.ts'
 import { batchOf } from './support/batches.ts'
 import { append } from './support/log-calls.ts'
 import { CLUSTER_ID, TOPIC_ID, tools } from './support/log-fixture.ts'
@@ -156,3 +157,32 @@ test('a partition directory on another file system gets syncs of its own', () =>
     const synced = calls.filter((call) => call.startsWith('syncDirectory /a/'))
     expect(new Set(synced)).toEqual(new Set(['syncDirectory /a/t-1']))
   }))
+
+test('logs that arrive one by one during a slow sync share the next one', async () => {
+  const { clock, disk } = new Simulation({ seed: 1 }).host('node').doors
+  const slow = Promise.withResolvers<void>()
+  const syncAll = vi.fn<() => Promise<void>>(() => slow.promise)
+  const syncs = new SharedSyncs(disk, clock, syncAll, 64)
+  const closing: Promise<void>[] = []
+  for (let log = 0; log < 20; log++) {
+    closing.push(syncs.run(() => Promise.resolve()))
+    await new Promise((resolve) => setImmediate(resolve))
+  }
+  slow.resolve()
+  await Promise.all(closing)
+  expect(syncAll).toHaveBeenCalledTimes(2)
+})
+
+test.each(['.snapshot', `${EPOCHS}.tmp`, `${MANIFEST}.tmp`, '.timeindex'])(
+  'without space for one %s file, every batch is durable but there is no clean shutdown marker',
+  (name) =>
+    withNode({ partitions: 3 }, async ({ manager, volume, afterPowerFailure }) => {
+      const segments = [...filesOf(volume)].filter(([path]) => path.endsWith('.log'))
+      const fault = volume.faults.inject({ operation: 'write', code: 'DISK_FULL', path: name })
+      await manager.close()
+      expect(fault.hits).toBe(1)
+      const files = afterPowerFailure('dropUnsynced')
+      expect(segments.map(([path]) => [path, files.get(path)])).toEqual(segments)
+      expect(volume.filePaths()).not.toContain(MARKER)
+    }),
+)

@@ -18,6 +18,7 @@ export class SharedSyncs {
   /** The tasks that wait for a sync that has not started. */
   #waiting: ((sync: Promise<void>) => void)[] = []
   #runningCount = 0
+  #isSyncing = false
   /** The newest sync. After a failure it stays, because a later sync would report success for the dropped pages. */
   #lastSync: Promise<void> = Promise.resolve()
 
@@ -67,8 +68,10 @@ export class SharedSyncs {
     const next = this.#ready.shift()
     if (next !== undefined) return this.#burst.run(next)
     this.#runningCount--
-    if (this.#runningCount > 0 || this.#waiting.length === 0) return
-    this.#lastSync = this.#lastSync.then(this.#syncAll)
+    // Tasks that arrive during a sync join the next round of the tasks that it serves, which all leave once more.
+    if (this.#runningCount > 0 || this.#isSyncing || this.#waiting.length === 0) return
+    this.#isSyncing = true
+    this.#lastSync = this.#lastSync.then(this.#syncAll).finally(() => (this.#isSyncing = false))
     for (const resolve of this.#waiting) resolve(this.#lastSync)
     this.#waiting = []
   }
