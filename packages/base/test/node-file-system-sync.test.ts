@@ -23,7 +23,7 @@ async function lockDirectory(calls: Partial<SystemCalls> | undefined) {
     await lock.release()
     fs.rmSync(root, { recursive: true })
   })
-  return { disk, root }
+  return { disk, root, lock }
 }
 
 test.each([
@@ -59,4 +59,12 @@ test('a failed syncfs rejects with DISK_IO', async ({ skip }) => {
   skip(!hasSyncfs, 'needs Linux 5.17 with ext4 or XFS')
   const { disk, root } = await lockDirectory({ syncFileSystem: () => Promise.resolve(false) })
   await expect(disk.syncFileSystem(root, 200)).rejects.toMatchObject({ code: 'DISK_IO' })
+})
+
+test("releasing a lock again does not close the file that has reused the directory's descriptor", async () => {
+  const { root, lock } = await lockDirectory(undefined)
+  await lock.release()
+  const files = Array.from({ length: 16 }, () => fs.openSync(`${root}/other`, 'a'))
+  await lock.release()
+  for (const file of files) expect(() => fs.closeSync(file)).not.toThrow()
 })

@@ -23,6 +23,8 @@ export function isSyncfsReliable(kernelRelease: string, fileSystemType: number):
 export class FileSystemSync {
   readonly #path: string
   readonly #file: number
+  /** The kernel reuses the descriptor's number at once, so a second close would close another file. */
+  #isClosed = false
 
   private constructor(path: string, file: number) {
     this.#path = path
@@ -52,6 +54,8 @@ export class FileSystemSync {
   }
 
   async close(): Promise<void> {
+    if (this.#isClosed) return
+    this.#isClosed = true
     await promisify(fs.close)(this.#file).catch(() => undefined)
   }
 }
