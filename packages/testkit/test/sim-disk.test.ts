@@ -263,6 +263,16 @@ describe('a fault', () => {
     expect(fault.hits).toBe(2)
   })
 
+  test('in opening files also fails the read of a whole file', async () => {
+    const { simulation, host } = machine(1)
+    const { disk } = host.doors
+    await simulation.complete(() => disk.open('/data/x', 'create'))
+    host.volume.inject({ operation: 'open', code: 'DISK_TOO_MANY_FILES' })
+    await expect(simulation.complete(() => disk.readFile('/data/x', 1))).rejects.toMatchObject({
+      code: 'DISK_TOO_MANY_FILES',
+    })
+  })
+
   test('with infinite times fails until it is removed', async () => {
     const { simulation, host } = machine(1)
     const { disk } = host.doors

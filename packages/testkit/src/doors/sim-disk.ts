@@ -172,6 +172,7 @@ export class SimDisk implements Disk {
 
   readFile(path: string, sizeBytesMax: number): Promise<Uint8Array> {
     return this.#metadata('read', path, () => {
+      this.#throwInjectedFault('open', path)
       const { node } = this.#volume.find('read', path)
       if (node === undefined) throw notFound('read', path)
       if (node instanceof SimDirectory)
