@@ -231,6 +231,11 @@ export class BrokerPart {
     this.#channel.close()
   }
 
+  /** Ends the creation and deletion of logs. No metadata change may follow. */
+  async closeReplicas(): Promise<void> {
+    await this.#serving?.replicas.close()
+  }
+
   #createLifecycle(): BrokerLifecycle {
     const { clusterId, config, doors, loggers, metadata, nodeConfig, nodeId } = this.#parts
     const { incarnationId, logs } = this.#options

@@ -311,6 +311,7 @@ export class NodeAssembly implements RunningNode {
     this.#registration?.close()
     await this.#metadata?.close()
     await this.#controller?.listeners.close()
+    await this.#broker?.closeReplicas()
     await this.#logs?.close()
     this.#security.close()
     this.#options.wheel.close()

@@ -113,6 +113,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   /** Includes every opening partition that this node leads. `hasOpeningLeaders` removes those that have finished. */
   readonly #openingLeaders = new Set<LocalPartition>()
   #image: MetadataImage | undefined
+  #isClosed = false
 
   constructor(options: ReplicaManagerOptions) {
     this.appends = new ClientAppends(options)
@@ -282,6 +283,15 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     return this.#work.whenIdle()
   }
 
+  /**
+   * Finishes deleting logs, and leaves those that are not being created yet to the next start. Call it after the last
+   * metadata change and before the logs close: a deletion after the last checkpoint would look like lost records.
+   */
+  close(): Promise<void> {
+    this.#isClosed = true
+    return this.whenSettled()
+  }
+
   publish(delta: MetadataDelta, image: MetadataImage): void {
     const isFirst = this.#image === undefined
     this.#image = image
@@ -418,7 +428,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       return
     }
     this.#work.add(name, async () => {
-      if (partition.isStopped) return
+      if (partition.isStopped || this.#isClosed) return
       try {
         const opened = await this.#openLog(partition, placement)
         if (partition.isStopped) return
