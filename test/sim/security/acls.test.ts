@@ -122,7 +122,7 @@ test(
         patternType: 'match',
         principal: 'User:ANONYMOUS',
       }),
-    ).toEqual([prefixes[0], denial])
+    ).toEqual([denial, prefixes[0]])
     expect((await admin.deleteAcls([{ permission: 'deny' }])).map(valueOf)).toEqual([[denial]])
     expect(await readable()).toEqual(names.slice(0, -1))
     expect(await world.create('node', 'new')).toBe(TOPIC_AUTHORIZATION_FAILED)

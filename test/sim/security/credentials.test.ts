@@ -96,7 +96,7 @@ test(
       expect((await alice.renew(hmac)).errorCode).toBe(ErrorCode.DELEGATION_TOKEN_EXPIRED)
       expect((await alice.expire(hmac, 5000n)).errorCode).toBe(ErrorCode.DELEGATION_TOKEN_EXPIRED)
       const fresh = await alice.create()
-      expect(await alice.ids()).toEqual([tokenId, fresh.tokenId])
+      expect(await alice.ids()).toEqual([tokenId, fresh.tokenId].sort())
       await world.sleep(5000)
       expect(await alice.ids()).toEqual([fresh.tokenId])
     },

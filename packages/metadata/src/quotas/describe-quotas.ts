@@ -36,7 +36,10 @@ export function describeClientQuotas(
   const entries = [...Map.groupBy(found, ({ entity }) => entityKey(entity)).values()].map(
     (records) => ({
       entity: records[0]!.entity,
-      values: records.map(({ key, value }) => ({ key, value, unknownTaggedFields: null })),
+      // Kafka's tool prints keys whose hashes collide in this order, and Apache Kafka usually sends them descending.
+      values: records
+        .toReversed()
+        .map(({ key, value }) => ({ key, value, unknownTaggedFields: null })),
       unknownTaggedFields: null,
     }),
   )
