@@ -51,6 +51,8 @@ export async function requestTierStarts(
     if (start?.errorCode !== ErrorCode.NONE)
       return replication.onLeaderRangeError(start?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)
     const { log } = partition
+    // If the metadata finished loading between the searches below, the second choice would win.
+    if (tier.hasLaterRecords(log) === undefined) return replication.onTierStart(NO_SEGMENT)
     const logStartOffset = offset(Math.max(start.offset, log.logStartOffset))
     const skipsLocal =
       tier.settings().startsAtPendingUpload &&
