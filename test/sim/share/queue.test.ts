@@ -272,7 +272,7 @@ describe('starting', () => {
         const worker = await work()
         await world.sleep(1000)
         await world.client.admin.deleteTopic(TOPIC)
-        await world.sleep(7000)
+        await world.sleep(8000)
         await world.client.admin.createTopic({ name: TOPIC, partitions: 1 })
         await world.produce(3)
         await world.sleep(40_000)
