@@ -33,7 +33,7 @@ export interface ChoiceOptions {
   readonly groupOffsets: ReplayedOffsets
   /** How much later than a required marker the end of its transaction is searched. */
   readonly searchMsMax: number
-  /** Whether every transaction that has a marker among the parts has all of them there. */
+  /** Whether every transaction that has a marker among the parts has all of them there, or `lacksMarker`. */
   readonly hasAllMarkers: boolean
 }
 
@@ -113,6 +113,22 @@ class ProducerHistory {
     for (const [index, part] of this.#committed.slice(0, count).entries())
       if (this.isCertain || index < required || !part.isProgress)
         include(part, this.#options.groupOffsets)
+    this.#includeUnmarked(this.#committed[count - 1]!.marker)
+  }
+
+  /** A part without its marker belongs to the last included transaction, or to an earlier one, if its epoch is lower. */
+  #includeUnmarked(marker: CommitMarker): void {
+    for (const part of this.#all.filter((it) => it.lacksMarker && !it.isIncluded)) {
+      if (part.epoch! < marker.epoch) {
+        part.marker = marker
+        include(part, this.#options.groupOffsets)
+      } else if (part.epoch === marker.epoch && this.#sharesEpochs()) this.isCertain = false
+    }
+  }
+
+  /** Whether the producer's transactions may share an epoch, as before Kafka 4.0. */
+  #sharesEpochs(): boolean {
+    return !this.#committed.some(({ epoch, marker }) => epoch !== undefined && epoch < marker.epoch)
   }
 
   /** Returns the number of parts up to the end of a transaction, which is at least `required`. */

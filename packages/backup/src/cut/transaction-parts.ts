@@ -32,6 +32,8 @@ export interface TransactionPart extends OpenTransaction {
   readonly offsets: { readonly timeMs: number; readonly commits: OffsetCommit[] } | undefined
   /** Undefined if the transaction was still open. */
   marker: CommitMarker | undefined
+  /** Whether it has committed, but the backup ends before its marker, which an open transaction has hidden. */
+  lacksMarker: boolean
   isIncluded: boolean
 }
 
@@ -87,6 +89,19 @@ export class PartCollector {
     for (const commit of commits) part.offsets.commits.push(commit)
   }
 
+  /** Call it at the end of a backup's partition, which has committed every transaction that it does not list as open. */
+  endBackup(openTransactions: readonly OpenTransaction[] = []): void {
+    for (const [producerId, parts] of this.#parts) {
+      const last = parts.at(-1)
+      if (last === undefined || last.marker !== undefined) continue
+      const isOpen = openTransactions.some(
+        (it) => it.producerId === producerId && it.firstOffset < last.endOffset,
+      )
+      const isTooLate = (parts.at(-2)?.marker?.timeMs ?? -Infinity) > this.#query.untilMs
+      last.lacksMarker = !isOpen && !isTooLate
+    }
+  }
+
   #finish(parts: TransactionPart[], part: TransactionPart, batch: BatchView): void {
     const cursor = openRecords(batch, this.#query.tools.compression)
     // Compaction leaves an empty marker only of a transaction that has no records any more.
@@ -118,6 +133,7 @@ export class PartCollector {
       isProgress: this.isProgress || this.#hasOffsets,
       offsets: hasCommits ? { timeMs: batch.maxTimestamp, commits: [] } : undefined,
       marker: undefined,
+      lacksMarker: false,
       isIncluded: false,
     }
   }

@@ -75,6 +75,7 @@ export async function scanPartition(
       if (!isLeftOpen(next, batch)) collector.add(batch)
     }
   }
+  if (source.endOffset === next.endOffset) collector.endBackup(next.openTransactions)
   if (timeline.isDisordered)
     point.findings.addWarning(
       'Timestamps are out of order in these topics, so they may lack records from before that time, or have later ones',
@@ -102,6 +103,7 @@ export async function scanCommits(
       else if (!isLeftOpen(source, batch)) collector.add(batch)
     }
   }
+  collector.endBackup(source.openTransactions)
   return collector.parts
 }
 
