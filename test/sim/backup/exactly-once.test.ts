@@ -80,6 +80,17 @@ test('an exactly-once application has the right totals after a restore, also to 
   expect(await runCounter(1, 1, 2, 1)).toEqual(['exact', 'exact', 'exact'])
 })
 
+// One broker responds so fast that a backup often falls between the markers of a transaction.
+test.for(Array.from({ length: scaled(20) }, (_, index) => index + 1))(
+  'every cut of one broker is exact, or names the group of the older protocol (seed %d)',
+  slow,
+  async (seed) => {
+    const level = seed % 3 === 0 ? 1 : 2
+    const allowed = level === 1 ? ['exact', 'named'] : ['exact']
+    expect((await runCounter(seed, 1, level, 4)).filter((it) => !allowed.includes(it))).toEqual([])
+  },
+)
+
 test.for(Array.from({ length: scaled(2) }, (_, index) => index + 1))(
   'with an epoch for each transaction, every cut of three brokers is exact (seed %d)',
   slow,

@@ -5,6 +5,7 @@
  * | Step | Afterwards |
  * | --- | --- |
  * | `scanOffset`, open transactions | Every transaction that is still to be decided can be found from here on. |
+ * | wait for markers | The group coordinators have applied the commits of the transactions that were no longer open. |
  * | group offsets, wait for markers | All that was committed before the group offsets has its markers. |
  * | `dueOffset` | A marker below it makes its transaction a part of the backup. |
  * | wait for markers, `endOffset` | These transactions, and those that they have read, are whole below the ends. |
@@ -83,8 +84,9 @@ export async function readRanges(
   await fillOffsets(admin, ranges, 'stableOffset', 'read_committed')
   await fillOffsets(admin, ranges, 'scanOffset')
   const before = await describeProducers(admin, ranges, (it) => it.stableOffset < it.scanOffset)
-  await readGroupOffsets()
   const stalled = new Set<number>()
+  await awaitCommitMarkers(readers, stalled)
+  await readGroupOffsets()
   await awaitCommitMarkers(readers, stalled)
   await fillOffsets(admin, ranges, 'dueOffset')
   await awaitCommitMarkers(readers, stalled)
