@@ -297,6 +297,28 @@ test('a point in time has later offsets only for the transactions of groups that
     ])
   }))
 
+test('a group that first commits after a point in time skips no earlier record, or the plan names it', () =>
+  new BackupWorld().run(async (world) => {
+    const { source } = world
+    const position = { topic: 'in', partition: 0, offset: 2 }
+    await source.admin.createTopic({ name: 'in', partitions: 1 })
+    await produce(source, 'in', ['a'])
+    await backUp(world)
+    await produce(source, 'in', ['b'])
+    const atMs = await markTime(world)
+    await source.admin.alterGroupOffsets('plain', [position])
+    await using producer = new Producer({ ...source.options(), transactionalId: 'x' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    const group = { groupId: 'exact', generationId: -1, memberId: '', groupInstanceId: null }
+    await producer.sendOffsetsToTransaction([position], group)
+    await producer.commitTransaction()
+    await backUp(world)
+    const { groups, warnings } = await plan(world, { atMs, newName: 'old' }, source)
+    expect(groups).toMatchObject([{ groupId: 'plain', topics: [{ offsets: [[0, 1]] }] }])
+    expect(warnings).toEqual([expect.stringMatching(/may skip.*: plain\.$/)])
+  }))
+
 test('a corrupt batch at the end of a topic is a gap of that topic alone', () =>
   new BackupWorld().run(async (world) => {
     for (const name of ['bad', 'good']) {

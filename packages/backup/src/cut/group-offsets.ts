@@ -55,6 +55,11 @@ export class ReplayedOffsets {
     return [...this.#commits.values()]
   }
 
+  /** The groups that commit in transactions, whether or not one of those is replayed. */
+  get transactionalGroups(): ReadonlySet<string> {
+    return new Set(this.groupsOf(this.#groupsByProducer.keys()))
+  }
+
   replay(commits: readonly OffsetCommit[], markerMs?: number): void {
     for (const commit of commits) {
       const key = keyOf(commit)

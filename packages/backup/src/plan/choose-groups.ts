@@ -2,6 +2,7 @@ import type { GroupBackup, GroupOffset, Manifest } from '../format/manifest.ts'
 import { checkGroups, requireGroups } from '../restore/group-offsets.ts'
 import type { GroupToRestore, RestoreTargets } from '../restore/index.ts'
 import type { Choice } from './choose-topics.ts'
+import type { Findings } from './findings.ts'
 import type { NamedTopic } from './plan-topics.ts'
 
 /** A group's offsets, by the topic's name in the target cluster and by partition. */
@@ -9,13 +10,17 @@ type Offsets = Map<string, Map<number, GroupOffset>>
 
 export const SKIP_GROUPS = '--skip groups'
 
+const MAY_SKIP =
+  'These groups lack offsets in the backup before that time, and may skip its records. If they need them, reset their offsets before you start them'
+
 /** A group with members prevents a restore, unless the topics get new names, which the group does not read. */
 export async function planGroups(
   { options, next, findings }: Choice,
   topics: readonly NamedTopic[],
   targets: RestoreTargets,
 ): Promise<GroupToRestore[]> {
-  const groups = chooseGroups(topics, next)
+  const groups = chooseGroups(topics, next, findings)
+  findings.flushWarnings()
   const ranges = new Map(topics.map(({ name, partitions }) => [name, partitions]))
   for (const { state, source } of targets.topics)
     if (state === 'restored') ranges.delete(source.name)
@@ -37,8 +42,13 @@ export async function planGroups(
 /**
  * Takes each topic's offsets from its own backup. For a point in time, a later transaction's commit replaces them. A group without one
  * must not skip the records that the next backup adds. So it starts before them at the latest, also if it first commits in the next backup.
+ * Such a group may not have read the earlier records either. If it uses transactions, it is known to have had no offset, and gets none.
  */
-function chooseGroups(topics: readonly NamedTopic[], next: Manifest | undefined): GroupToRestore[] {
+function chooseGroups(
+  topics: readonly NamedTopic[],
+  next: Manifest | undefined,
+  findings: Findings,
+): GroupToRestore[] {
   const groups = new Map<string, Omit<GroupBackup, 'topics'> & { readonly offsets: Offsets }>()
   const add = (
     { groupId, type }: Omit<GroupBackup, 'topics'>,
@@ -51,6 +61,15 @@ function chooseGroups(topics: readonly NamedTopic[], next: Manifest | undefined)
     groups.set(groupId, group)
     group.offsets.set(target.name, ofTopic.set(stored[0], stored))
   }
+  const addFirst = (group: GroupBackup, target: NamedTopic, offset: GroupOffset): void => {
+    if (groups.get(group.groupId)?.offsets.get(target.name)?.has(offset[0])) return
+    const { startOffset, transactionalGroups } = target.partitions[offset[0]]!
+    if (offset[1] > startOffset) {
+      if (transactionalGroups?.has(group.groupId)) return
+      findings.addWarning(MAY_SKIP, group.groupId)
+    }
+    add(group, target, offset)
+  }
   const addAll = (manifest: Manifest, targets: readonly NamedTopic[]): void => {
     const bySource = new Map(targets.map((it) => [it.topic.name, it]))
     for (const group of manifest.groups)
@@ -58,9 +77,10 @@ function chooseGroups(topics: readonly NamedTopic[], next: Manifest | undefined)
         const target = bySource.get(name)
         for (const stored of target === undefined ? [] : offsets) {
           const addedAt = findFirstAdded(target!, stored[0], next)
-          if (addedAt !== undefined && stored[1] > addedAt)
-            add(group, target!, [stored[0], addedAt])
-          else if (addedAt !== undefined || manifest !== next) add(group, target!, stored)
+          const isCapped = addedAt !== undefined && stored[1] > addedAt
+          const offset: GroupOffset = isCapped ? [stored[0], addedAt] : stored
+          if (manifest !== next) add(group, target!, offset)
+          else if (addedAt !== undefined) addFirst(group, target!, offset)
         }
       }
   }

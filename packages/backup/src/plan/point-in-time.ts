@@ -42,6 +42,8 @@ export interface ExtendedPartition extends PartitionSource {
   readonly latestMs?: number
   /** The groups' last transactional commits between the earlier backup and the point in time. */
   readonly commits?: readonly ReplayedCommit[]
+  /** The groups that commit in transactions between the two backups, for any partition. */
+  readonly transactionalGroups?: ReadonlySet<string>
 }
 
 export interface PartitionToExtend {
@@ -105,6 +107,7 @@ export async function extendPartitions(
     groupOffsets.commits.filter((it) => isBackedUp(it.groupId)),
     partitionNameOf,
   )
+  const { transactionalGroups } = groupOffsets
   return partitions.map((it) => {
     const scan = scans.get(it)
     const own = commits.get(nameOf(it.before)) ?? []
@@ -117,6 +120,7 @@ export async function extendPartitions(
     return {
       ...(scan === undefined ? it.before : finish(it.before, scan, own, atMs)),
       commits: own,
+      transactionalGroups,
     }
   })
 }
