@@ -36,6 +36,7 @@ function choose(sketches: readonly Sketch[], hasAllMarkers = true) {
         ms === undefined
           ? undefined
           : { epoch: (epoch ?? -1) + 1, timeMs: ms, isDue: ms <= CUT_MS },
+      lacksMarker: false,
       isIncluded: false,
     }),
   )
