@@ -86,6 +86,7 @@ export class TextSerde {
 
   /**
    * `avroStyle` selects Avro's JSON encoding, or plain JSON with unwrapped optional values and numeric decimals.
+   * Only the plain style checks logical types, because Avro's JSON encoding knows only the underlying ones.
    * `onWarning` is called for each record whose JSON may be incomplete or of the wrong Protobuf message.
    */
   constructor(
@@ -175,7 +176,8 @@ export class TextSerde {
 
   async #compile(source: SchemaSource): Promise<Codec> {
     if (source.format === 'AVRO') {
-      const { AvroSchema, avroFromJson, avroToJson } = await import('./formats/avro.ts')
+      const { AvroSchema, avroFromJson, avroToJson, checkLogicalTypes } =
+        await import('./formats/avro.ts')
       const { buildAvroExample } = await import('./examples/avro.ts')
       const schema = new AvroSchema(source)
       return {
@@ -183,11 +185,11 @@ export class TextSerde {
         avroType: schema.root,
         resolveName: () => schema.recordName,
         createEncoder: () => (json) =>
-          schema.encode(
-            translateErrors('record', 'Invalid value', () =>
-              avroFromJson(schema.root, parse(json), this.#isPlain),
-            ),
-          ),
+          translateErrors('record', 'Invalid value', () => {
+            const value = avroFromJson(schema.root, parse(json), this.#isPlain)
+            if (this.#isPlain) checkLogicalTypes(schema.root, value)
+            return schema.encode(value)
+          }),
         decode: (payload, onIncomplete) => {
           if (source.ambiguousType !== undefined)
             onIncomplete?.(describeAmbiguousTypes(source.ambiguousType))

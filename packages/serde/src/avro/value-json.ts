@@ -12,6 +12,7 @@ import {
   shortenFloat,
 } from '../json.ts'
 import { SerdeError } from '../serde-error.ts'
+import { describeExpected, UUID_TEXT } from './logical-values.ts'
 import {
   type AvroType,
   branchNameOf,
@@ -100,6 +101,8 @@ function readScalar(type: AvroType, json: Json, isPlain: boolean): unknown {
   if (scale !== undefined && (isPlain || typeof json !== 'string'))
     return parseDecimal(typeof json === 'string' ? json : (numberTextOf(json) ?? ''), type, scale)
   if (typeof json !== 'string' || /[^\x00-\xff]/.test(json)) return undefined
+  if (isPlain && logicalTypeOf(type) === 'uuid' && UUID_TEXT.test(json))
+    return Buffer.from(json.replaceAll('-', ''), 'hex')
   return kind === 'fixed' && json.length !== type.size ? undefined : Buffer.from(json, 'latin1')
 }
 
@@ -204,12 +207,5 @@ export function avroFromJson(
   }
   const value = readScalar(type, json, isPlain)
   if (value !== undefined) return value
-  const scale = printedScaleOf(type)
-  const unit = /timestamp-(milli|micro|nano)s$/.exec(String(logicalTypeOf(type)))?.[1]
-  if (unit !== undefined) return fail(`is not a whole number of ${unit}seconds since 1970`)
-  return fail(
-    scale === undefined
-      ? `is not a valid ${branchNameOf(type)}`
-      : `is not a decimal of ${precisionOf(type)} digits with ${scale} places`,
-  )
+  return fail(`is not ${describeExpected(type)}`)
 }

@@ -4,6 +4,7 @@ import { parseAvroLeniently } from '../avro/parse.ts'
 import type { SchemaSource } from '../schema-source.ts'
 import { translateErrors } from '../serde-error.ts'
 
+export { checkLogicalTypes } from '../avro/logical-values.ts'
 export { avroFromJson, avroToJson } from '../avro/value-json.ts'
 
 /**
