@@ -227,6 +227,19 @@ test('nothing is written with a schema that has a write rule, unless rules are s
   expect(await encode({ 'samsa.skip.rules': 'true' })).toEqual(Buffer.of(0, 0, 0, 0, id, 2))
 })
 
+test('samsa produce rejects an invalid UUID, and samsa consume says that a value may be a Long', () => {
+  const fields = [{ name: 'id', type: { type: 'string', logicalType: 'uuid' } }]
+  writeFileSync(join(folder, 'id.avsc'), JSON.stringify({ type: 'record', name: 'Id', fields }))
+  const lines = '{"id":"123e4567-e89b-12d3-a456-426614174000"}\n{"id":"order-1"}\n'
+  expect(samsa('produce uuids --value-schema id.avsc', lines)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('line 2, value: Field id is not a UUID'),
+  })
+  samsa('produce longs -f %v{hex}\\n', '0000019e70448800\n')
+  expect(samsa('consume longs -e -f %v{hex}').stdout).toBe('0000019e70448800')
+  expect(samsa('consume longs -e --value-format auto').stderr).toContain('may be a Java Long')
+})
+
 test('a registry that is down is a retriable error that names it', async () => {
   const converter = createConverter('ProtobufConverter', {
     'schema.registry.url': urls.registry,

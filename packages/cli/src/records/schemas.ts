@@ -113,12 +113,12 @@ export function listParts(given: SchemaArgs): Part[] {
 }
 
 /** Tests the name, because the class is in a script that is loaded lazily. */
-function explain(error: unknown, where: string): CommandError {
+function explain(error: unknown, where: string, advice = ''): CommandError {
   if (error instanceof RecordInputError) return new CommandError(`${where}: ${error.message}.`)
   if (!(error instanceof Error) || error.name !== 'SerdeError') throw error
   const isOfRecord = (error as SerdeError).kind === 'record'
   return new CommandError(
-    escapeControls(isOfRecord ? `${where}: ${error.message}` : error.message),
+    escapeControls(isOfRecord ? `${where}: ${error.message}${advice}` : error.message),
     { cause: error },
   )
 }
@@ -244,6 +244,13 @@ export async function encodeInput(
 /** Replaces a record's key and value with their JSON. Rejects with `CommandError`. */
 export type RecordDecoder = (record: ConsumedRecord) => Promise<ConsumedRecord>
 
+/** A Long, and one binary UUID in 256, starts with a zero byte like a schema's ID, so the error would mislead. */
+function adviseRaw(part: Part, { length }: Uint8Array): string {
+  const kind = { 4: 'Java Integer or Float', 8: 'Java Long or Double', 16: 'binary UUID' }[length]
+  if (kind === undefined) return ''
+  return ` The ${part} has ${length} bytes, so it may be a ${kind} without a schema. Read that with --${part}-format raw.`
+}
+
 /** Returns undefined if the options ask for raw records. */
 export async function createDecoder(
   given: SchemaArgs,
@@ -283,6 +290,7 @@ export async function createDecoder(
         throw explain(
           error,
           `cannot decode the ${part} at offset ${offset} of ${partitionName(topic, partition)}`,
+          adviseRaw(part, bytes!),
         )
       }
     }
