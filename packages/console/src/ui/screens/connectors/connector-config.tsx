@@ -1,23 +1,22 @@
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import type { ConfigProperty, Connector } from '../../../api/connectors/types.ts'
 import { Badge } from '../../components/badge.tsx'
-import { Button, IconButton } from '../../components/button.tsx'
+import { Button } from '../../components/button.tsx'
 import { samsaCommand } from '../../components/command.tsx'
 import { FormDialog } from '../../components/dialog.tsx'
-import { TextField } from '../../components/fields.tsx'
 import { formatPlural } from '../../components/format.ts'
 import { Card } from '../../components/page.tsx'
-import { Notice } from '../../components/states.tsx'
+import { Loading, Notice } from '../../components/states.tsx'
 import { type Column, Table } from '../../components/table.tsx'
 import { Dotted } from '../../components/values.tsx'
 import { showToast } from '../../components/toast.tsx'
-import { useQuery, write } from '../../frame/query.ts'
+import { ApiError } from '../../frame/api.ts'
+import { useAction, useQuery, write } from '../../frame/query.ts'
 import { navigate, pathTo } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
+import { type Changes, listChanges, toConfig, useDraft } from './config-draft.ts'
+import { ConfigInput } from './config-form.tsx'
 import { ConnectorPage } from './connector-page.tsx'
-
-/** The keys that the user has changed; null for a removed one. The others are never sent, so their secrets stay. */
-type Changes = ReadonlyMap<string, string | null>
 
 const SECRETS_FILE = 'secrets.properties'
 
@@ -84,143 +83,56 @@ function Value({ value }: { value: string | null }) {
   )
 }
 
-function Editor({ connector, onClose }: { connector: Connector; onClose: () => void }) {
-  const [changes, setChanges] = useState<Changes>(new Map())
-  const [isReviewing, setReviewing] = useState(false)
-  const stored = new Map(connector.config.map(({ key, value }) => [key, value]))
-  const change = (key: string, value: string | null | undefined): void => {
-    const next = new Map(changes)
-    if (value === undefined) next.delete(key)
-    else next.set(key, value)
-    setChanges(next)
+interface EditorProps {
+  connector: Connector
+  onClose: () => void
+}
+
+function Editor({ connector, onClose }: EditorProps) {
+  // The page keeps polling. Comparing with a newer config would undo what another user has changed meanwhile.
+  const [stored] = useState(() => toConfig(connector))
+  const plugins = useQuery('connectors.plugins', {}, { pollMs: 0 })
+  const draft = useDraft(plugins.data?.rows ?? [], stored)
+  const { problem, run } = useAction()
+  const [isDescribed, setDescribed] = useState(false)
+  const [reviewed, setReviewed] = useState<Changes>()
+  // If the worker cannot describe the plug-in, the form still has the stored keys.
+  useEffect(() => {
+    if (!plugins.isLoading) run(() => draft.describe(stored).finally(() => setDescribed(true)))
+  }, [plugins.isLoading])
+  const review = async (): Promise<void> => {
+    const changes = listChanges(stored, await draft.read())
+    if (changes.has('name'))
+      throw new ApiError({ kind: 'invalid', message: "A connector's name cannot be changed." })
+    if (changes.size === 0) throw new ApiError({ kind: 'invalid', message: 'Nothing has changed.' })
+    setReviewed(changes)
   }
-  const rows = [...new Set([...stored.keys(), ...changes.keys()])].map((key) => ({
-    key,
-    value: stored.get(key) ?? null,
-  }))
-  const editColumn: Column<ConfigProperty> = {
-    label: 'Value',
-    cell: ({ key }) => (
-      <ValueEditor
-        name={key}
-        stored={stored.get(key)}
-        changed={changes.get(key)}
-        onChange={(value) => change(key, value)}
-      />
-    ),
-  }
-  const actions = (
-    <span class="row">
-      <Button onClick={onClose}>Cancel</Button>
-      <Button variant="primary" disabled={changes.size === 0} onClick={() => setReviewing(true)}>
-        Review {changes.size === 0 ? 'changes' : formatPlural(changes.size, 'change')}
-      </Button>
-    </span>
-  )
+  const count = draft.text === undefined ? listChanges(stored, draft.config).size : undefined
   return (
-    <Card title="Config" actions={actions}>
-      <div class="connector-config">
-        <Table
-          label="Config"
-          columns={[keyColumn, editColumn]}
-          rows={rows}
-          keyOf={({ key }) => key}
-          empty={null}
-        />
-      </div>
-      <AddKey isTaken={(key) => rows.some((row) => row.key === key)} onAdd={change} />
-      {isReviewing && (
+    <div class="connector-form">
+      <Card title="Config" isPadded>
+        {isDescribed ? (
+          <ConfigInput draft={draft} plugins={plugins.data?.rows ?? []} run={run} />
+        ) : (
+          <Loading />
+        )}
+        {problem && <Notice tone="danger">{problem.message}</Notice>}
+        <div class="dialog-actions">
+          <Button onClick={onClose}>Cancel</Button>
+          <Button variant="primary" disabled={count === 0} onClick={() => run(review)}>
+            Review {count ? formatPlural(count, 'change') : 'changes'}
+          </Button>
+        </div>
+      </Card>
+      {reviewed && (
         <ReviewDialog
           name={connector.name}
-          stored={stored}
-          changes={changes}
-          onClose={() => setReviewing(false)}
+          stored={new Map(connector.config.map(({ key, value }) => [key, value]))}
+          changes={reviewed}
+          onClose={() => setReviewed(undefined)}
         />
       )}
-    </Card>
-  )
-}
-
-interface ValueEditorProps {
-  name: string
-  /** Null for a secret, and undefined for a new key. */
-  stored: string | null | undefined
-  changed: string | null | undefined
-  /** Undefined takes the change back. */
-  onChange: (value: string | null | undefined) => void
-}
-
-function ValueEditor({ name, stored, changed, onChange }: ValueEditorProps) {
-  if (name === 'name') return <Value value={stored ?? ''} />
-  if (changed === null)
-    return (
-      <span class="row">
-        <Badge tone="danger">Removed</Badge>
-        <Button variant="quiet" onClick={() => onChange(undefined)}>
-          Undo
-        </Button>
-      </span>
-    )
-  const value = changed ?? stored ?? ''
-  const unchanged = stored === null ? '' : stored
-  const common = {
-    value,
-    'aria-label': name,
-    class: changed === undefined ? 'mono' : 'mono changed',
-    // In a value of one line, Enter would add an invisible line break. Shift+Enter adds one on purpose.
-    onKeyDown: (event: KeyboardEvent) => {
-      if (event.key === 'Enter' && !event.shiftKey && !value.includes('\n')) event.preventDefault()
-    },
-    onInput: ({ currentTarget }: { currentTarget: { value: string } }) =>
-      onChange(currentTarget.value === unchanged ? undefined : currentTarget.value),
-  }
-  // A password manager must not fill a secret's field, and an input element would drop line breaks.
-  return (
-    <span class="field connector-editor">
-      <textarea
-        {...common}
-        rows={Math.min(8, value.split('\n').length)}
-        spellcheck={false}
-        placeholder={stored === null ? 'Secret. Leave empty to keep it.' : ''}
-      />
-      <IconButton
-        icon="trash"
-        label={`Remove ${name}`}
-        onClick={() => onChange(stored === undefined ? undefined : null)}
-      />
-    </span>
-  )
-}
-
-function AddKey({
-  isTaken,
-  onAdd,
-}: {
-  isTaken: (key: string) => boolean
-  onAdd: (key: string, value: string) => void
-}) {
-  const [text, setText] = useState('')
-  const key = text.trim()
-  const isReady = key !== '' && !isTaken(key)
-  const submit = (event: Event): void => {
-    event.preventDefault()
-    if (!isReady) return
-    onAdd(key, '')
-    setText('')
-  }
-  return (
-    <form class="card-body connector-add" onSubmit={submit}>
-      <TextField
-        label="New key"
-        placeholder="errors.tolerance"
-        value={text}
-        onChange={setText}
-        error={isTaken(key) ? 'The config has this key already.' : undefined}
-      />
-      <Button type="submit" icon="plus" disabled={!isReady}>
-        Add
-      </Button>
-    </form>
+    </div>
   )
 }
 
