@@ -3,13 +3,9 @@ import type { Worker } from 'node:worker_threads'
 import { type Clock, copyBytes } from '@samsa/base'
 import { TaskThreads } from '@samsa/service/node'
 import { ProblemError } from '../api/frame/problem.ts'
-import type {
-  AuthorizeSchema,
-  SearchResult,
-  SearchRunner,
-  SearchTask,
-} from '../api/records/search-task.ts'
-import type { WorkerRequest, WorkerResponse } from './search-worker.ts'
+import type { SchemaChecks } from '../api/records/schema-decoder.ts'
+import type { SearchResult, SearchRunner, SearchTask } from '../api/records/search-task.ts'
+import type { CheckResult, WorkerRequest, WorkerResponse } from './search-worker.ts'
 
 const THREADS_MAX = 4
 const HEAP_MIB_MAX = 512
@@ -38,7 +34,7 @@ export class SearchThreads implements SearchRunner {
     })
   }
 
-  run(task: SearchTask, authorize: AuthorizeSchema, signal: AbortSignal): Promise<SearchResult> {
+  run(task: SearchTask, checks: SchemaChecks, signal: AbortSignal): Promise<SearchResult> {
     return this.#threads.run(async (worker, stop) => {
       const send = (request: WorkerRequest): void => worker.postMessage(request)
       const readBusyMs = (): number => worker.performance.eventLoopUtilization().active
@@ -56,9 +52,12 @@ export class SearchThreads implements SearchRunner {
         for await (const [message] of on(worker, 'message', { signal: stop.signal })) {
           const response = message as WorkerResponse
           if (response.kind === 'result') return response.result
-          const { key, lookup } = response
-          authorize(lookup).then(
-            (failure) => send({ kind: 'authorized', key, ...(failure && { failure }) }),
+          const checking: Promise<CheckResult> =
+            response.kind === 'authorize'
+              ? checks.authorize(response.lookup)
+              : checks.classify(response.lookup)
+          checking.then(
+            (result) => send({ kind: 'checked', id: response.id, result }),
             (error: unknown) => stop.abort(error),
           )
         }

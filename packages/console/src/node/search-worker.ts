@@ -1,31 +1,44 @@
 /** The worker thread that compares records with a search's filter. */
 import { type MessagePort, parentPort } from 'node:worker_threads'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/client/node'
-import type { SchemaFailure, SchemaLookup } from '../api/records/schema-decoder.ts'
+import type {
+  PrefixLookup,
+  PrefixMeaning,
+  SchemaFailure,
+  SchemaLookup,
+} from '../api/records/schema-decoder.ts'
 import { Searcher, type SearchResult, type SearchTask } from '../api/records/search-task.ts'
+
+/** A call of a method of `SchemaChecks`, which runs in the main thread. */
+type Check =
+  | { readonly kind: 'authorize'; readonly lookup: SchemaLookup }
+  | { readonly kind: 'classify'; readonly lookup: PrefixLookup }
+
+export type CheckResult = SchemaFailure | PrefixMeaning | undefined
 
 export type WorkerRequest =
   | { readonly kind: 'task'; readonly task: SearchTask }
-  | { readonly kind: 'authorized'; readonly key: string; readonly failure?: SchemaFailure }
+  | { readonly kind: 'checked'; readonly id: number; readonly result: CheckResult }
 
 export type WorkerResponse =
   | { readonly kind: 'result'; readonly result: SearchResult }
-  | { readonly kind: 'authorize'; readonly key: string; readonly lookup: SchemaLookup }
+  | (Check & { readonly id: number })
 
 function serve(port: MessagePort): void {
-  const pending = new Map<string, PromiseWithResolvers<SchemaFailure | undefined>>()
+  const pending = new Map<number, (result: CheckResult) => void>()
+  let nextId = 0
 
-  function authorize(lookup: SchemaLookup): Promise<SchemaFailure | undefined> {
-    const key = `${lookup.name} ${lookup.subject}`
-    if (!pending.has(key)) {
-      pending.set(key, Promise.withResolvers())
-      port.postMessage({ kind: 'authorize', key, lookup } satisfies WorkerResponse)
-    }
-    return pending.get(key)!.promise
+  function check(call: Check): Promise<CheckResult> {
+    const id = nextId++
+    port.postMessage({ ...call, id } satisfies WorkerResponse)
+    return new Promise((resolve) => pending.set(id, resolve))
   }
 
   const tools = createBatchTools(loadNodeAccelerators())
-  const searcher = new Searcher(tools, () => performance.now(), authorize)
+  const searcher = new Searcher(tools, () => performance.now(), {
+    authorize: (lookup) => check({ kind: 'authorize', lookup }) as Promise<SchemaFailure | undefined>,
+    classify: (lookup) => check({ kind: 'classify', lookup }) as Promise<PrefixMeaning>,
+  })
 
   async function run(task: SearchTask): Promise<void> {
     const result = await searcher.run(task)
@@ -38,8 +51,8 @@ function serve(port: MessagePort): void {
   port.on('message', (request: WorkerRequest) => {
     // A rejection ends the thread, and reaches the console as the worker's error.
     if (request.kind === 'task') return void run(request.task)
-    pending.get(request.key)!.resolve(request.failure)
-    pending.delete(request.key)
+    pending.get(request.id)!(request.result)
+    pending.delete(request.id)
   })
 }
 

@@ -3,10 +3,10 @@
 import { failure, type Result, success } from '@samsa/base'
 import { compileCondition, type FilteredRecord, type RecordTest } from './conditions.ts'
 import { compilePrefilter, type Prefilter } from './prefilter.ts'
-import { type FilterNode, FilterSyntaxError, parseFilterSyntax } from './syntax.ts'
+import { type FilterCondition, type FilterNode, FilterSyntaxError, parseFilterSyntax } from './syntax.ts'
 
 export { FILTER_LENGTH_MAX } from './syntax.ts'
-export type { FilteredRecord }
+export type { FilterCondition, FilteredRecord, RecordTest }
 
 export interface RecordFilter {
   /** Never throws, whatever the record's bytes are. Decode keys and values that have a schema to JSON first. */
@@ -28,8 +28,14 @@ export interface FilterFailure {
   readonly end: number
 }
 
-/** Compiles a filter. A blank filter matches every record. */
-export function compileFilter(text: string): Result<RecordFilter, FilterFailure> {
+/**
+ * Compiles a filter. A blank filter matches every record. `extend` can replace the test of each condition, before any
+ * `not` applies to it. `mayMatchWithin` does not know of the records that only the replacement matches.
+ */
+export function compileFilter(
+  text: string,
+  extend: (test: RecordTest, condition: FilterCondition) => RecordTest = (test) => test,
+): Result<RecordFilter, FilterFailure> {
   const summary = { readsKey: false, readsValue: false, texts: [] as string[] }
   const compile = (node: FilterNode, isNegated: boolean): RecordTest => {
     if (node.kind === 'not') {
@@ -43,7 +49,7 @@ export function compileFilter(text: string): Result<RecordFilter, FilterFailure>
       const isContent = ['any', 'key', 'value', 'header'].includes(field.name)
       const isText = operator === 'contains' || operator === '='
       if (isContent && isText && !isNegated && literal.text !== '') summary.texts.push(literal.text)
-      return compileCondition(node)
+      return extend(compileCondition(node), node)
     }
     const tests = node.operands.map((operand) => compile(operand, isNegated))
     const decisive = node.kind === 'or'

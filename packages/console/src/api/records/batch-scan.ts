@@ -13,9 +13,8 @@ import {
 } from '@samsa/protocol'
 import type { FilteredRecord } from '@samsa/serde/filter'
 import type { OperationContext } from '../frame/operation.ts'
-import { requireSchemaAccess } from '../services/registry-access.ts'
 import type { ScanWarnings } from './scan-warnings.ts'
-import { describeSchemaFailure, type SchemaLookup } from './schema-decoder.ts'
+import { createSchemaChecks } from './schema-checks.ts'
 import type { BatchMatches, PartitionMatches } from './search-task.ts'
 import type { RecordKind, Selection } from './types.ts'
 
@@ -118,10 +117,11 @@ export class BatchScan {
   async #search(fetched: readonly FetchedSpan<Span>[]): Promise<readonly PartitionMatches[]> {
     const context = this.#context
     const { config, kafka, search, signal } = context
+    const { filter, keyFormat, timeZone, topic, valueFormat } = this.#selection
     const task = {
       searchId: this.#searchId,
-      filter: this.#selection.filter!,
-      topic: this.#selection.topic,
+      search: { filter, keyFormat, valueFormat, timeZone },
+      topic,
       registry:
         config.urls.registry.length > 0 ? [...config.services.registry.properties] : undefined,
       partitions: fetched.map(({ span: { partition, from, to }, result: { bytes } }) => ({
@@ -131,11 +131,9 @@ export class BatchScan {
         to,
       })),
     }
-    const authorize = ({ name, subject }: SchemaLookup) =>
-      requireSchemaAccess(context, name, subject).then(() => undefined, describeSchemaFailure)
     const { slots } = kafka.own(createSearchSlots)
     const { decodingProblem, partitions, records } = await slots.run(() =>
-      search.run(task, authorize, signal),
+      search.run(task, createSchemaChecks(context), signal),
     )
     this.records += records
     if (decodingProblem !== undefined)

@@ -7,6 +7,7 @@ import type { ScannedRecord, ScanVisitor, Span } from './batch-scan.ts'
 import { EVENT_INTERVAL_MS } from './read-records.ts'
 import { isMarker, requireWholeSize, viewBytes } from './record-view.ts'
 import type { Part } from './schema-decoder.ts'
+import { ShownJson } from './shown-json.ts'
 import { selectionFields, TopicScan } from './topic-scan.ts'
 import type { ExportFormat, ExportInput, RecordContract } from './types.ts'
 
@@ -19,7 +20,7 @@ export const exportRecords: Operation<RecordContract['records.export']> = {
   kind: 'stream',
   input: object<ExportInput>({
     ...selectionFields,
-    format: oneOf('json', 'original', 'csv'),
+    format: oneOf('json', 'shown', 'original', 'csv'),
     only: optional(list(textShape(40), 1000)),
   }),
   async run(input, context, emit) {
@@ -35,6 +36,7 @@ export const exportRecords: Operation<RecordContract['records.export']> = {
     const spans = await scan.open()
     warnOfMissing(scan)
     const only = input.only && new Set(input.only)
+    const shown = format === 'shown' ? new ShownJson() : undefined
     const pending: ScannedRecord[] = []
     let text = format === 'csv' ? CSV_HEAD : ''
     let [records, length, dueMs] = [0, 0, 0]
@@ -55,7 +57,7 @@ export const exportRecords: Operation<RecordContract['records.export']> = {
         only?.has(`${record.partition}-${record.offset}`) === false || pending.push(record) > 0,
       async flush() {
         for (const record of pending.splice(0)) {
-          text += await formatRecord(record, format, scan)
+          text += await formatRecord(record, format, scan, shown)
           records++
           if (text.length > CHUNK_LENGTH) await send()
         }
@@ -84,19 +86,21 @@ async function formatRecord(
   record: ScannedRecord,
   format: ExportFormat,
   scan: TopicScan,
+  shown: ShownJson | undefined,
 ): Promise<string> {
   requireWholeSize(record)
   const { topic, partition, offset, exactTimestamp, kind } = record
   const decode = async (part: Part): Promise<string | undefined> => {
-    const decoded =
-      format === 'original' || isMarker(record) ? undefined : await scan.codec.decode(record, part)
+    const [bytes, chosen] = [record[part], shown && scan.display[`${part}Format`]]
+    if (bytes === null || format === 'original' || isMarker(record)) return undefined
+    const decoded = chosen === undefined ? await scan.codec.decode(record, part) : undefined
     if (decoded?.problem !== undefined)
       scan.warnings.add(
         'export',
         `Some records were saved as bytes, because they cannot be decoded. ${decoded.problem}`,
       )
     if (decoded?.warning !== undefined) scan.warnings.add('mismatch', decoded.warning)
-    return decoded?.json
+    return shown?.write(bytes, decoded, chosen) ?? decoded?.json
   }
   const [key, value] = [await decode('key'), await decode('value')]
   const headers = `[${record.headers.map((header) => `{"key":${formatBytes(header.key)},"value":${formatBytes(header.value)}}`).join(',')}]`

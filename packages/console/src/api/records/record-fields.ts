@@ -9,10 +9,12 @@ import {
   stringifyJson,
 } from '@samsa/serde'
 import { quoteFilter } from '../../commands/search-filter.ts'
-import { describeConnectType, readLogical, type ValueType } from './logical-types.ts'
+import { convertLogical, describeConnectType, readLogical, type ValueType } from './logical-types.ts'
 import type { Part } from './schema-decoder.ts'
 import type { ChangeEvent, Field, Structure } from './types.ts'
 
+/** Larger JSON is not split into fields, because other requests wait while it is parsed. */
+export const PARSED_BYTES_MAX: number = 2 * 1024 * 1024
 const FIELDS_MAX = 1000
 const DEPTH_MAX = 8
 const NAME_LENGTH_MAX = 200
@@ -35,7 +37,8 @@ interface Located {
   readonly path: string | undefined
 }
 
-function parse(text: string): Json | undefined {
+/** Keeps the digits of numbers. Returns undefined for a text that is not JSON. */
+export function parseExactly(text: string): Json | undefined {
   try {
     return parseJson(text, (digits) => new JsonNumber(digits))
   } catch {
@@ -50,10 +53,10 @@ function enter({ type, path }: Located, name: string, json: Json = null): Locate
 
 /** Returns undefined for a text that is not JSON, or that is a single value which needs no conversion. */
 export function readStructure(text: string, part: Part, type?: ValueType): Structure | undefined {
-  const json = type !== undefined || /^\s*["[{]/.test(text) ? parse(text) : undefined
+  const json = type !== undefined || /^\s*["[{]/.test(text) ? parseExactly(text) : undefined
   if (json === undefined) return undefined
-  const payload = findPayload(json, part)
-  const root = payload ?? { json, type, path: part }
+  const payload = findPayload(json)
+  const root = payload ? { ...payload, path: `${part}.payload` } : { json, type, path: part }
   const event = part === 'value' ? readChangeEvent(root) : undefined
   if (event !== undefined) return event
   const { fields, isConverted, isCut } = new FieldList(root)
@@ -61,12 +64,15 @@ export function readStructure(text: string, part: Part, type?: ValueType): Struc
   return { fields, isConverted: isConverted || payload !== undefined, isCut }
 }
 
-function findPayload(json: Json, part: Part): Located | undefined {
+/** Opens the envelope that Kafka Connect's JsonConverter writes. */
+export function findPayload(
+  json: Json | undefined,
+): { readonly json: Json; readonly type: ValueType | undefined } | undefined {
   if (!isJsonObject(json) || Object.keys(json).length !== 2) return undefined
   const { payload, schema } = json
   if (payload === undefined || !(schema === null || (isJsonObject(schema) && 'type' in schema)))
     return undefined
-  return { json: payload, type: describeConnectType(schema), path: `${part}.payload` }
+  return { json: payload, type: describeConnectType(schema) }
 }
 
 function readChangeEvent(root: Located): Structure | undefined {
@@ -97,7 +103,7 @@ class FieldList {
   #add(at: Located, name: string, depth: number): void {
     const { json, type, path } = at
     const logical = readLogical(json, type)
-    const inner = typeof json === 'string' && /^\s*[[{]/.test(json) ? parse(json) : undefined
+    const inner = typeof json === 'string' && /^\s*[[{]/.test(json) ? parseExactly(json) : undefined
     this.isConverted ||= (logical ?? inner) !== undefined
     if (logical === undefined && inner !== undefined)
       return this.#add({ json: inner, type: undefined, path: undefined }, name, depth)
@@ -111,7 +117,10 @@ class FieldList {
     }
     if (members.length > 0) return
     const isText = typeof json === 'string'
-    const text = logical?.text ?? (isText ? json : stringifyJson(this.#convert(json, type)))
+    // A value that is listed as one field, such as an array, can contain logical types.
+    const converted = logical === undefined ? convertLogical(json, type) : undefined
+    this.isConverted ||= converted !== undefined
+    const text = logical?.text ?? (isText ? json : stringifyJson(converted ?? json))
     const isScalar = !isJsonObject(json) && !isJsonArray(json) && text.length <= TEXT_LENGTH_MAX
     const literal = isScalar && (isText ? quoteFilter(json) : stringifyJson(json))
     const field: Field = {
@@ -121,22 +130,6 @@ class FieldList {
       stored: path !== undefined && literal !== false ? { path, literal } : undefined,
     }
     this.fields.push(shorten(field, TEXT_LENGTH_MAX))
-  }
-
-  /** Converts the logical types inside a value that is listed as one field, such as an array. */
-  #convert(json: Json, type: ValueType | undefined): Json {
-    if (type === undefined) return json
-    const logical = readLogical(json, type)
-    this.isConverted ||= logical !== undefined
-    if (logical !== undefined) return logical.text
-    if (isJsonArray(json)) {
-      const itemType = type.child()
-      return json.map((item) => this.#convert(item, itemType))
-    }
-    if (!isJsonObject(json)) return json
-    return Object.fromEntries(
-      Object.entries(json).map(([name, value]) => [name, this.#convert(value!, type.child(name))]),
-    )
   }
 }
 

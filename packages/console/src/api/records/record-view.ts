@@ -1,16 +1,15 @@
 import { isUtf8 } from 'node:buffer'
 import { crc32 } from 'node:zlib'
 import { toBuffer } from '@samsa/base'
-import { shortenFloat } from '@samsa/serde'
 import { ProblemError } from '../frame/problem.ts'
 import { type Fields, list, oneOf, optional, text as textShape } from '../frame/shape.ts'
 import type { ScannedRecord } from './batch-scan.ts'
 import { buildKeyFilters } from './key-filters.ts'
-import { describeAvroType, describeCoordinatorType } from './logical-types.ts'
-import { readStructure, trimToRow } from './record-fields.ts'
+import { fixedFormats, isText } from './part-formats.ts'
+import { PARSED_BYTES_MAX, readStructure, trimToRow } from './record-fields.ts'
 import { type SchemaCodec } from './schema-codec.ts'
 import type { Part } from './schema-decoder.ts'
-import type { Content, Display, GetInput, PartFormat, RecordView } from './types.ts'
+import type { Content, Display, Formats, GetInput, PartFormat, RecordView } from './types.ts'
 
 export type ViewForm = GetInput['form'] | 'row'
 
@@ -22,14 +21,12 @@ const ROW_DECODED_BYTES_MAX = 1024 * 1024
 const FINGERPRINT_BYTES = 4096
 
 const formatShape = optional(oneOf<PartFormat>('text', 'hex', 'integer', 'float', 'uuid'))
+export const formatFields: Fields<Formats> = { keyFormat: formatShape, valueFormat: formatShape }
 export const displayFields: Fields<Display> = {
-  keyFormat: formatShape,
-  valueFormat: formatShape,
+  ...formatFields,
   columns: optional(list(textShape(), 30)),
 }
 
-/** Larger JSON is not split into fields, because other requests wait while it is parsed. */
-const PARSED_BYTES_MAX = 2 * 1024 * 1024
 const ROW_PARSED_BYTES_MAX = 256 * 1024
 
 const WHOLE = { partBytes: Infinity, headers: Infinity, headerBytes: Infinity }
@@ -38,14 +35,6 @@ const limits = {
   preview: { partBytes: 64 * 1024, headers: 100, headerBytes: 2048 },
   whole: WHOLE,
   original: WHOLE,
-}
-
-/** Small binary numbers are valid UTF-8 too, so control characters other than whitespace and ESC mean binary. */
-function isText(bytes: Uint8Array): boolean {
-  return (
-    isUtf8(bytes) &&
-    !bytes.subarray(0, 1024).some((byte) => byte < 9 || (byte > 13 && byte < 32 && byte !== 27))
-  )
 }
 
 /** Shows at most `bytesMax` bytes, and never half of a character. */
@@ -58,21 +47,6 @@ function viewEncoded(bytes: Uint8Array, bytesMax: number, encoding: 'text' | 'ba
   if (encoding === 'text') while (end < bytes.length && (bytes[end]! & 0xc0) === 0x80) end--
   const text = toBuffer(bytes).toString(encoding === 'text' ? 'utf8' : encoding, 0, end)
   return { sizeBytes: bytes.length, encoding, text, isTruncated: end < bytes.length }
-}
-
-/** The readers of each format, by the number of bytes. */
-const fixedFormats: Readonly<
-  Record<'integer' | 'float' | 'uuid', Record<number, (bytes: Buffer) => number | bigint | string>>
-> = {
-  integer: {
-    2: (bytes) => bytes.readInt16BE(),
-    4: (bytes) => bytes.readInt32BE(),
-    8: (bytes) => bytes.readBigInt64BE(),
-  },
-  float: { 4: (bytes) => shortenFloat(bytes.readFloatBE()), 8: (bytes) => bytes.readDoubleBE() },
-  uuid: {
-    16: (bytes) => bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
-  },
 }
 
 function viewInFormat(bytes: Uint8Array, bytesMax: number, format: PartFormat): Content {
@@ -102,7 +76,7 @@ async function viewPart(
     return viewBytes(bytes, partBytes, form === 'original')
   if (chosen !== undefined) return viewInFormat(bytes, partBytes, chosen)
   const isRow = form === 'row'
-  const { json, ...decoding } =
+  const { json, type, ...decoding } =
     (await codec.decode(record, part, isRow ? ROW_DECODED_BYTES_MAX : WHOLE_BYTES_MAX)) ?? {}
   const shown = json === undefined ? toBuffer(bytes) : Buffer.from(json)
   const format = codec.isCoordinatorTopic ? 'coordinator' : undefined
@@ -118,8 +92,6 @@ async function viewPart(
     shown.length > (isRow ? ROW_PARSED_BYTES_MAX : PARSED_BYTES_MAX)
   )
     return content
-  const avroType = json === undefined ? undefined : await codec.findAvroType(record, part)
-  const type = format === undefined ? describeAvroType(avroType) : describeCoordinatorType()
   const structure = readStructure(json ?? shown.toString(), part, type)
   return {
     ...content,

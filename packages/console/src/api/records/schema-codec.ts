@@ -2,7 +2,8 @@ import type { SerdeError, TextEncoder, TextSerde } from '@samsa/serde/text'
 import type { OperationContext } from '../frame/operation.ts'
 import { ProblemError } from '../frame/problem.ts'
 import { openSubject, requireSchemaAccess } from '../services/registry-access.ts'
-import { NO_REGISTRY, type Part, SchemaDecoder, type SchemaLookup } from './schema-decoder.ts'
+import { createSchemaChecks } from './schema-checks.ts'
+import { NO_REGISTRY, type Part, SchemaDecoder } from './schema-decoder.ts'
 import type { Payload, SchemaChoice } from './types.ts'
 
 function createSerdeSlot(): { serde?: TextSerde; close(): void } {
@@ -20,25 +21,14 @@ async function openSerde({ config, kafka }: OperationContext): Promise<TextSerde
   ))
 }
 
-async function openSchema(
-  context: OperationContext,
-  { name, subject }: SchemaLookup,
-): Promise<TextSerde> {
-  const serde = await openSerde(context)
-  await requireSchemaAccess(context, name, subject)
-  return serde
-}
-
 /** Converts a topic's keys and values with the schema registry, for one request. */
 export class SchemaCodec extends SchemaDecoder {
   readonly #context: OperationContext
   readonly #topic: string
 
   constructor(context: OperationContext, topic: string) {
-    super(
-      context.config.urls.registry.length > 0 ? (lookup) => openSchema(context, lookup) : undefined,
-      topic,
-    )
+    const registry = { ...createSchemaChecks(context), openSerde: () => openSerde(context) }
+    super(context.config.urls.registry.length > 0 ? registry : undefined, topic)
     this.#context = context
     this.#topic = topic
   }

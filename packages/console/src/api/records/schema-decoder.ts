@@ -1,6 +1,5 @@
 /** The search thread loads this file too, so it imports nothing of the HTTP server or the Kafka client. */
-import type { Awaitable } from '@samsa/serde'
-import type { AvroType } from '@samsa/serde/avro-schema'
+import { type Awaitable, whenReady } from '@samsa/serde'
 import type { TextSerde } from '@samsa/serde/text'
 import { findSchemaHeader, findSchemaName } from '@samsa/serde/wire'
 import type { Problem } from '../frame/types.ts'
@@ -9,6 +8,7 @@ import {
   coordinatorFormats,
   decodeCoordinatorRecord,
 } from './coordinator-records.ts'
+import { describeAvroType, describeCoordinatorType, type ValueType } from './logical-types.ts'
 
 export type Part = 'key' | 'value'
 /** A schema's ID or GUID. */
@@ -20,7 +20,35 @@ export interface SchemaLookup {
   readonly subject: string
 }
 
-type OpenSchema = (lookup: SchemaLookup) => Promise<TextSerde>
+/** The ID at the start of a key or a value that has the size of a Long or a UUID. */
+export interface PrefixLookup extends SchemaLookup {
+  readonly sizeBytes: number
+}
+
+/**
+ * What such an ID is.
+ *
+ * - `schema`: the topic has a subject, so a failure to decode is reported.
+ * - `either`: the topic may use that schema. Bytes that do not match it are binary data.
+ * - `binary`: the start of a number or a UUID.
+ */
+export type PrefixMeaning = 'schema' | 'either' | 'binary'
+
+/** The methods never reject. */
+export interface SchemaChecks {
+  /** Resolves with undefined if the user may see the schema. */
+  authorize(lookup: SchemaLookup): Promise<SchemaFailure | undefined>
+  classify(lookup: PrefixLookup): Promise<PrefixMeaning>
+}
+
+export interface SchemaRegistry extends SchemaChecks {
+  openSerde(): Promise<TextSerde>
+}
+
+interface OpenedSchema {
+  readonly serde: TextSerde
+  readonly type: ValueType | undefined
+}
 
 export interface RecordParts {
   readonly key: Uint8Array | null
@@ -31,12 +59,15 @@ export interface RecordParts {
 export type Decoded =
   | {
       readonly json: string
+      /** Undefined if the JSON has no logical type to convert. */
+      readonly type: ValueType | undefined
       readonly schemaId: number | undefined
       readonly warning: string | undefined
       readonly problem?: undefined
     }
   | {
       readonly json?: undefined
+      readonly type?: undefined
       readonly schemaId: number | undefined
       readonly warning?: undefined
       readonly problem: string
@@ -50,6 +81,9 @@ export interface SchemaFailure {
 export const NO_REGISTRY = "Set schema.registry.url in the console's config to use schemas."
 /** Binary data can look like any number of schema IDs, and each would cost a request to the registry. */
 const FAILED_SCHEMAS_MAX = 20
+/** A Long below 2^56, and one binary UUID in 256, starts with a zero byte like a schema's ID. */
+export const LONG_BYTES = 8
+const UUID_BYTES = 16
 
 const prefixIdOf = (name: SchemaName, header: Uint8Array | undefined): number | undefined =>
   header === undefined ? (name as number) : undefined
@@ -64,22 +98,24 @@ export function describeSchemaFailure(error: unknown): SchemaFailure {
 
 /** Decodes keys and values to JSON, for one request. */
 export class SchemaDecoder {
-  readonly #openSchema: OpenSchema | undefined
+  readonly #registry: SchemaRegistry | undefined
   readonly #coordinator: CoordinatorFormat | undefined
   readonly #subjects: Readonly<Record<Part, string>>
   readonly #failures = new Map<SchemaName, { count: number; problem: string }>()
   readonly #loaded = new Set<SchemaName>()
-  readonly #permitted: Readonly<Record<Part, Map<SchemaName, TextSerde>>> = {
+  readonly #permitted: Readonly<Record<Part, Map<SchemaName, OpenedSchema>>> = {
     key: new Map(),
     value: new Map(),
   }
+  /** By part, size and ID. */
+  readonly #meanings = new Map<string, PrefixMeaning>()
+  readonly #binaryPrefixes: Record<Part, number> = { key: 0, value: 0 }
   /** Set once no further schema is requested. */
   #outage: string | undefined
 
-  /** `openSchema` rejects if the user may not see the schema. It is undefined if the console has no registry. */
-  constructor(openSchema: OpenSchema | undefined, topic: string) {
+  constructor(registry: SchemaRegistry | undefined, topic: string) {
     this.#subjects = { key: `${topic}-key`, value: `${topic}-value` }
-    this.#openSchema = openSchema
+    this.#registry = registry
     this.#coordinator = coordinatorFormats.get(topic)
   }
 
@@ -92,7 +128,7 @@ export class SchemaDecoder {
     record: RecordParts,
     part: Part,
     bytesMax: number = Infinity,
-  ): Awaitable<Decoded> | undefined {
+  ): Awaitable<Decoded | undefined> {
     const bytes = part === 'key' ? record.key : record.value
     if (bytes === null) return undefined
     if (this.#coordinator !== undefined) {
@@ -103,7 +139,7 @@ export class SchemaDecoder {
           record.key,
           part === 'value' ? bytes : undefined,
         )
-        return { json, schemaId: undefined, warning: undefined }
+        return { json, type: describeCoordinatorType(), schemaId: undefined, warning: undefined }
       } catch (error) {
         return { schemaId: undefined, problem: (error as Error).message }
       }
@@ -117,21 +153,49 @@ export class SchemaDecoder {
         schemaId: prefixIdOf(name, header),
         problem: describeTooLarge(part),
       }
-    return this.#decodeWith(name, part, bytes, header)
-  }
-
-  /** Returns the Avro type of a part that `decode` has just decoded. */
-  async findAvroType(record: RecordParts, part: Part): Promise<AvroType | undefined> {
-    const [bytes, header] = [record[part]!, findSchemaHeader(record.headers, part)]
-    const serde = this.#permitted[part].get(findSchemaName(bytes, header)!)
-    return serde?.findAvroType(bytes, header, this.#subjects[part])
+    return header === undefined && (bytes.length === LONG_BYTES || bytes.length === UUID_BYTES)
+      ? this.#decodeAmbiguous(name, part, bytes)
+      : this.#decodeWith(name, part, bytes, header)
   }
 
   /** Lets a live tail notice that the registry has recovered, or that the user's ACLs have changed. */
   reset(): void {
     for (const permitted of Object.values(this.#permitted)) permitted.clear()
     this.#failures.clear()
+    this.#meanings.clear()
+    this.#binaryPrefixes.key = this.#binaryPrefixes.value = 0
     this.#outage = undefined
+  }
+
+  #decodeAmbiguous(
+    name: SchemaName,
+    part: Part,
+    bytes: Uint8Array,
+  ): Awaitable<Decoded | undefined> {
+    return whenReady(this.#classify(name, part, bytes.length), (meaning) => {
+      if (meaning === 'binary') return undefined
+      return whenReady(this.#decodeWith(name, part, bytes, undefined), (decoded) =>
+        meaning === 'schema' || (decoded.problem ?? decoded.warning) === undefined
+          ? decoded
+          : undefined,
+      )
+    })
+  }
+
+  #classify(name: SchemaName, part: Part, sizeBytes: number): Awaitable<PrefixMeaning> {
+    if (this.#registry === undefined) return 'binary'
+    const key = `${part} ${sizeBytes} ${name}`
+    const known = this.#meanings.get(key)
+    if (known !== undefined) return known
+    if (this.#binaryPrefixes[part] >= FAILED_SCHEMAS_MAX) return 'binary'
+    if (this.#outage !== undefined) return 'schema'
+    return this.#registry
+      .classify({ name, subject: this.#subjects[part], sizeBytes })
+      .then((meaning) => {
+        this.#meanings.set(key, meaning)
+        if (meaning === 'binary') this.#binaryPrefixes[part]++
+        return meaning
+      })
   }
 
   #decodeWith(
@@ -141,7 +205,7 @@ export class SchemaDecoder {
     header: Uint8Array | undefined,
   ): Awaitable<Decoded> {
     const [schemaId, subject] = [prefixIdOf(name, header), this.#subjects[part]]
-    if (this.#openSchema === undefined) return { schemaId, problem: NO_REGISTRY }
+    if (this.#registry === undefined) return { schemaId, problem: NO_REGISTRY }
     const failure = this.#failures.get(name)
     // The first failure may be the record's own, so a schema gets a second attempt.
     if (failure !== undefined && failure.count > 1) return { schemaId, problem: failure.problem }
@@ -149,25 +213,38 @@ export class SchemaDecoder {
       return { schemaId, problem: this.#outage }
     let warning: string | undefined
     const warn = (text: string): void => void (warning ??= text)
-    const succeed = (json: string): Decoded => {
-      this.#loaded.add(name)
-      return { schemaId, json, warning }
-    }
+    const decode = ({ serde, type }: OpenedSchema): Awaitable<Decoded> =>
+      whenReady(serde.decode(bytes, header, subject, warn), (json) => {
+        this.#loaded.add(name)
+        return { schemaId, json, type, warning }
+      })
     try {
-      const json =
-        this.#permitted[part].get(name)?.decode(bytes, header, subject, warn) ??
-        this.#openSchema({ name, subject }).then((serde) => {
-          this.#permitted[part].set(name, serde)
-          return serde.decode(bytes, header, subject, warn)
-        })
-      if (typeof json === 'string') return succeed(json)
-      return json.then(succeed, (error: unknown) => ({
+      const opened = this.#permitted[part].get(name) ?? this.#open(name, part, bytes, header)
+      const decoded = whenReady(opened, decode)
+      if (!(decoded instanceof Promise)) return decoded
+      return decoded.catch((error: unknown) => ({
         schemaId,
         problem: this.#recordFailure(name, describeSchemaFailure(error)),
       }))
     } catch (error) {
       return { schemaId, problem: (error as Error).message }
     }
+  }
+
+  /** Rejects if the user may not see the schema, or if it cannot be loaded. */
+  async #open(
+    name: SchemaName,
+    part: Part,
+    bytes: Uint8Array,
+    header: Uint8Array | undefined,
+  ): Promise<OpenedSchema> {
+    const subject = this.#subjects[part]
+    const failure = await this.#registry!.authorize({ name, subject })
+    if (failure !== undefined) throw Object.assign(new Error(), failure)
+    const serde = await this.#registry!.openSerde()
+    const type = describeAvroType(await serde.findAvroType(bytes, header, subject))
+    this.#permitted[part].set(name, { serde, type })
+    return { serde, type }
   }
 
   #recordFailure(name: SchemaName, { kind, message: problem }: SchemaFailure): string {

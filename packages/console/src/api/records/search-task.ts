@@ -12,15 +12,13 @@ import {
   ensureValid,
   RecordCursor,
 } from '@samsa/protocol'
-import { compileFilter, type FilteredRecord, type RecordFilter } from '@samsa/serde/filter'
+import type { Awaitable } from '@samsa/serde'
+import type { FilteredRecord } from '@samsa/serde/filter'
 import type { TextSerde } from '@samsa/serde/text'
-import {
-  type Decoded,
-  type Part,
-  SchemaDecoder,
-  type SchemaFailure,
-  type SchemaLookup,
-} from './schema-decoder.ts'
+import { type MutableRecord, RecordMatcher } from './record-matcher.ts'
+import { type Decoded, type SchemaChecks, SchemaDecoder } from './schema-decoder.ts'
+import { mayBeEnvelope } from './shown-json.ts'
+import type { Search } from './types.ts'
 
 /** A task returns what it has after this long, so that progress is shown and other searches get the thread. */
 const TASK_MS = 200
@@ -34,7 +32,8 @@ const SCHEMA_HEADER_SUFFIX = '_schema_id'
 export interface SearchTask {
   /** Tasks with the same ID belong to one request, and share the schemas that its user may see. */
   readonly searchId: string
-  readonly filter: string
+  /** Its filter is valid. */
+  readonly search: Search
   readonly topic: string
   /** The registry client's properties; undefined if the console has no registry. */
   readonly registry: readonly (readonly [string, string])[] | undefined
@@ -73,21 +72,16 @@ export interface SearchResult {
   readonly decodingProblem: string | undefined
 }
 
-/** Resolves with undefined if the user may see the schema. */
-export type AuthorizeSchema = (lookup: SchemaLookup) => Promise<SchemaFailure | undefined>
-
 export interface SearchRunner {
   /** Rejects with `ProblemError` if the task exceeds a limit, or if it does not end soon after the signal. */
-  run(task: SearchTask, authorize: AuthorizeSchema, signal: AbortSignal): Promise<SearchResult>
+  run(task: SearchTask, checks: SchemaChecks, signal: AbortSignal): Promise<SearchResult>
   close(): Promise<void>
 }
 
-interface Search {
-  readonly filter: RecordFilter
+interface RunningSearch {
+  readonly matcher: RecordMatcher
   readonly decoder: SchemaDecoder
 }
-
-type MutableRecord = { -readonly [Key in keyof FilteredRecord]: FilteredRecord[Key] }
 
 const NO_HEADERS: FilteredRecord['headers'] = []
 
@@ -95,8 +89,8 @@ const NO_HEADERS: FilteredRecord['headers'] = []
 export class Searcher {
   readonly #tools: BatchTools
   readonly #nowMs: () => number
-  readonly #authorize: AuthorizeSchema
-  readonly #searches = new Map<string, Search>()
+  readonly #checks: SchemaChecks
+  readonly #searches = new Map<string, RunningSearch>()
   readonly #cursor = new RecordCursor()
   /** Reused for every record. */
   readonly #record: MutableRecord = {
@@ -117,10 +111,10 @@ export class Searcher {
   #isOver = false
   #decodingProblem: string | undefined
 
-  constructor(tools: BatchTools, nowMs: () => number, authorize: AuthorizeSchema) {
+  constructor(tools: BatchTools, nowMs: () => number, checks: SchemaChecks) {
     this.#tools = tools
     this.#nowMs = nowMs
-    this.#authorize = authorize
+    this.#checks = checks
   }
 
   async run(task: SearchTask): Promise<SearchResult> {
@@ -136,18 +130,15 @@ export class Searcher {
     return { partitions, records: this.#records, decodingProblem: this.#decodingProblem }
   }
 
-  #createSearch({ searchId, filter, registry, topic }: SearchTask): Search {
-    const compiled = compileFilter(filter)
-    if (!compiled.ok) throw new Error('the filter of a search task was not validated')
-    const openSchema = async (lookup: SchemaLookup): Promise<TextSerde> => {
-      const failure = await this.#authorize(lookup)
-      if (failure !== undefined) throw Object.assign(new Error(), failure)
+  #createSearch(task: SearchTask): RunningSearch {
+    const { searchId, registry, topic } = task
+    const openSerde = async (): Promise<TextSerde> => {
       const { TextSerde } = await import('@samsa/serde/text')
       return (this.#serde ??= new TextSerde(registry!, 'plain'))
     }
     const search = {
-      filter: compiled.value,
-      decoder: new SchemaDecoder(registry && openSchema, topic),
+      matcher: new RecordMatcher(task.search),
+      decoder: new SchemaDecoder(registry && { ...this.#checks, openSerde }, topic),
     }
     if (this.#searches.set(searchId, search).size > SEARCHES_KEPT_MAX)
       this.#searches.delete(this.#searches.keys().next().value!)
@@ -155,7 +146,7 @@ export class Searcher {
   }
 
   async #searchPartition(
-    search: Search,
+    search: RunningSearch,
     { partition, bytes, from, to }: FetchedPartition,
   ): Promise<PartitionMatches> {
     const batches = new Map<number, BatchMatches>()
@@ -171,7 +162,7 @@ export class Searcher {
       let problem: string | undefined
       try {
         payload = this.#openBatch(batch)
-        if (this.#rulesOut(search.filter, batch, payload)) {
+        if (this.#rulesOut(search.matcher, batch, payload)) {
           nextOffset = this.#skipBatch(batch, payload, nextOffset, to)
           continue
         }
@@ -202,9 +193,10 @@ export class Searcher {
     return payload
   }
 
-  #rulesOut({ mayMatchWithin }: RecordFilter, batch: BatchView, payload: Uint8Array): boolean {
-    if (mayMatchWithin === undefined || mayHaveSchemaPrefix(payload, batch.recordsCount))
-      return false
+  #rulesOut(matcher: RecordMatcher, batch: BatchView, payload: Uint8Array): boolean {
+    const { mayMatchWithin } = matcher.filter
+    if (mayMatchWithin === undefined || matcher.convertsAll) return false
+    if (mayNeedDecoding(payload, batch.recordsCount, matcher.readsShown)) return false
     const text = toBuffer(payload).toString('latin1')
     return !mayMatchWithin(text) && !text.includes(SCHEMA_HEADER_SUFFIX)
   }
@@ -226,16 +218,16 @@ export class Searcher {
 
   /** Adds the matches among the cursor's next records to `offsets`. If it returns a promise, call it again after that. */
   #compare(
-    { filter, decoder }: Search,
+    { matcher, decoder }: RunningSearch,
     { isControl }: BatchView,
     from: number,
     to: number,
     offsets: number[],
   ): Promise<void> | undefined {
     const [cursor, record] = [this.#cursor, this.#record]
-    const { matches, readsValue } = filter
+    const { readsValue } = matcher.filter
     // A coordinator's key has the type of its value.
-    const readsKey = filter.readsKey || decoder.isCoordinatorTopic
+    const readsKey = matcher.filter.readsKey || decoder.isCoordinatorTopic
     while (!this.#isOver && cursor.next()) {
       const { offset } = cursor
       if (offset < from) continue
@@ -250,37 +242,34 @@ export class Searcher {
       const key = isControl ? undefined : decoder.decode(record, 'key')
       const value = isControl ? undefined : decoder.decode(record, 'value')
       if (key instanceof Promise || value instanceof Promise)
-        return this.#compareLater(filter, key, value, offsets)
-      if (key !== undefined) this.#replace('key', key)
-      if (value !== undefined) this.#replace('value', value)
-      if (matches(record)) offsets.push(offset)
+        return this.#compareLater(matcher, key, value, offsets)
+      if (this.#matches(matcher, key, value)) offsets.push(offset)
       this.#chargeBytes(cursor.sizeBytes)
     }
     return undefined
   }
 
   async #compareLater(
-    { matches }: RecordFilter,
-    key: Promise<Decoded> | Decoded | undefined,
-    value: Promise<Decoded> | Decoded | undefined,
+    matcher: RecordMatcher,
+    key: Awaitable<Decoded | undefined>,
+    value: Awaitable<Decoded | undefined>,
     offsets: number[],
   ): Promise<void> {
-    if (key !== undefined) this.#replace('key', await key)
-    if (value !== undefined) this.#replace('value', await value)
-    if (matches(this.#record)) offsets.push(this.#record.offset)
+    if (this.#matches(matcher, await key, await value)) offsets.push(this.#record.offset)
   }
 
-  #replace(part: Part, { json, problem }: Decoded): void {
-    if (json === undefined) this.#decodingProblem ??= problem
-    else this.#record[part] = Buffer.from(json)
+  #matches(matcher: RecordMatcher, key: Decoded | undefined, value: Decoded | undefined): boolean {
+    this.#decodingProblem ??= key?.problem ?? value?.problem
+    return matcher.matches(this.#record, key, value)
   }
 }
 
 /**
- * Whether a key or a value starts with a zero byte, or the records are malformed. `RecordCursor` would take several
- * times as long as the prefilter.
+ * Whether a record may match by a text that its bytes lack, or the records are malformed. That holds if a key or a value
+ * starts with a zero byte and, with `readsShown`, for an envelope of Kafka Connect or a binary number. `RecordCursor`
+ * would take several times as long as the prefilter.
  */
-function mayHaveSchemaPrefix(payload: Uint8Array, count: number): boolean {
+function mayNeedDecoding(payload: Uint8Array, count: number, readsShown: boolean): boolean {
   let at = 0
   const readVarint = (): number => {
     let raw = 0
@@ -288,6 +277,14 @@ function mayHaveSchemaPrefix(payload: Uint8Array, count: number): boolean {
     for (; payload[at]! >= 0x80; shift += 7) raw |= (payload[at++]! & 0x7f) << shift
     raw |= payload[at++]! << shift
     return (raw >>> 1) ^ -(raw & 1)
+  }
+  const readPart = (isHeader: boolean): boolean => {
+    const size = readVarint()
+    if (size <= 0) return false
+    const start = at
+    at += size
+    if (!isHeader && payload[start] === 0) return true
+    return readsShown && (mayBeEnvelope(payload, start) || mayBeNumber(payload, start, size))
   }
   for (let index = 0; index < count; index++) {
     const length = readVarint()
@@ -297,13 +294,22 @@ function mayHaveSchemaPrefix(payload: Uint8Array, count: number): boolean {
     at++
     readVarint()
     readVarint()
-    const keyBytes = readVarint()
-    if (keyBytes > 0 && payload[at] === 0) return true
-    at += Math.max(0, keyBytes)
-    if (readVarint() > 0 && payload[at] === 0) return true
+    if (readPart(false) || readPart(false)) return true
+    for (let headers = readsShown ? readVarint() : 0; headers > 0 && at < end; headers--) {
+      const nameBytes = readVarint()
+      at += Math.max(0, nameBytes)
+      if (readPart(true)) return true
+    }
     at = end
   }
   return at !== payload.length
+}
+
+function mayBeNumber(payload: Uint8Array, start: number, size: number): boolean {
+  if (size !== 4 && size !== 8) return false
+  for (let at = start; at < start + size; at++)
+    if (payload[at]! < 0x20 || payload[at]! > 0x7f) return true
+  return false
 }
 
 /** Stops at a batch that is invalid or in an old format, which the scan reports when it reaches it. */

@@ -30,6 +30,7 @@ import {
 import type { UserClients } from '../frame/user-clients.ts'
 import { findTopic, topicName } from '../topics/read-topic.ts'
 import { BatchScan, type FetchedSpan, type ScanVisitor, type Span } from './batch-scan.ts'
+import { formatFields } from './record-view.ts'
 import { ScanWarnings } from './scan-warnings.ts'
 import { SchemaCodec } from './schema-codec.ts'
 import type { Display, OffsetRange, ScanProgress, Selection } from './types.ts'
@@ -53,6 +54,8 @@ export const selectionFields: Fields<Selection> = {
     list(object<OffsetRange>({ partition: partitionShape, from: int64(), to: int64() }), 50_000),
   ),
   filter: optional(text(FILTER_LENGTH_MAX)),
+  timeZone: optional(text(100)),
+  ...formatFields,
   includesHidden: optional(boolean()),
 }
 

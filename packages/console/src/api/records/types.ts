@@ -32,8 +32,16 @@ export interface OffsetRange {
   readonly to: Int64Text
 }
 
+/** A filter matches values as they are stored and as they are shown, so the formats and the time zone belong to it. */
+export interface Search extends Formats {
+  /** In the syntax of docs/producing-and-consuming.md. */
+  readonly filter?: string | undefined
+  /** The IANA zone in which timestamps are shown. Without it, they are compared as the text of their `Field`. */
+  readonly timeZone?: string | undefined
+}
+
 /** The records of a topic that meet all the given conditions. */
-export interface Selection {
+export interface Selection extends Search {
   readonly topic: string
   /** The topic to which `ranges` belong. A new topic of the same name is rejected. */
   readonly topicId?: string | undefined
@@ -43,8 +51,6 @@ export interface Selection {
   /** Each partition ends before its first record at or after this time. */
   readonly toTimeMs?: number | undefined
   readonly ranges?: readonly OffsetRange[] | undefined
-  /** In the syntax of docs/producing-and-consuming.md. */
-  readonly filter?: string | undefined
   /** Adds transaction markers, and the records of aborted and open transactions. */
   readonly includesHidden?: boolean | undefined
 }
@@ -52,11 +58,14 @@ export interface Selection {
 /** `integer` and `float` are big-endian, as Java's serializers write them. */
 export type PartFormat = 'text' | 'hex' | 'integer' | 'float' | 'uuid'
 
-/** How records are shown. It does not change which records a filter matches. */
-export interface Display {
+export interface Formats {
   /** By default, a part is decoded with the schema that it names, or shown as text if it is text. */
   readonly keyFormat?: PartFormat | undefined
   readonly valueFormat?: PartFormat | undefined
+}
+
+/** How records are shown. */
+export interface Display extends Formats {
   /** The fields that a row must have, besides its first ones. */
   readonly columns?: readonly string[] | undefined
 }
@@ -75,7 +84,7 @@ export interface Field {
   readonly text: string
   /** That of the whole text, if `text` is only its beginning. */
   readonly checksum?: number | undefined
-  /** The field as a filter sees it. Absent in a list, and if no filter can compare it. */
+  /** The field as it is stored, for a filter. Absent in a list, and if no filter can compare it. */
   readonly stored?: { readonly path: string; readonly literal: string } | undefined
 }
 
@@ -193,7 +202,8 @@ export interface CountEvent {
   readonly offsets: number
 }
 
-export type ExportFormat = 'json' | 'original' | 'csv'
+/** `shown` is `json` with dates, decimals and binary numbers as a list shows them. */
+export type ExportFormat = 'json' | 'shown' | 'original' | 'csv'
 
 export interface ExportInput extends Selection {
   readonly format: ExportFormat

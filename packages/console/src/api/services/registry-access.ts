@@ -114,13 +114,21 @@ export function requireSchemaAccess(
 ): Promise<void> {
   return context.kafka.cached(`schema access ${id} ${subject}`, PERMISSION_MS_MAX, async () => {
     if (await seesAllSubjects(context)) return
-    if ((await filterSubjects(context, await listSubjectsOf(context, id, subject))).length > 0)
-      return
+    if ((await listVisibleSubjects(context, id, subject)).length > 0) return
     throw new ProblemError(
       'forbidden',
       `Schema ${id} does not exist, or you may not describe the topic of any of its subjects.`,
     )
   })
+}
+
+/** Returns the subjects of a schema that the user may see. */
+export async function listVisibleSubjects(
+  context: OperationContext,
+  id: number | string,
+  subject: string,
+): Promise<readonly string[]> {
+  return filterSubjects(context, await listSubjectsOf(context, id, subject))
 }
 
 async function listSubjectsOf(

@@ -57,7 +57,7 @@ interface FormDialogProps extends DialogProps {
   /** The `samsa` command that does the same. */
   command: string | undefined
   /** How the command differs from the button. */
-  commandNote?: string
+  commandNote?: string | undefined
   /** Whether closing stops the work. A write goes on, so its dialog stays until the outcome is known. */
   isCancellable?: boolean
   isDestructive?: boolean

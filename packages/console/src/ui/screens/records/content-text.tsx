@@ -1,13 +1,19 @@
 import type { ChangeEvent, Content, Field, RecordKind } from '../../../api/records/types.ts'
+import {
+  createInstantFormat,
+  formatHex,
+  guessInteger,
+  INVISIBLE,
+  readNearlyText,
+} from '../../../commands/value-text.ts'
 import { Badge, type Tone } from '../../components/badge.tsx'
 import { formatTime, timeZone } from '../../components/format.ts'
 import { navigate, queryParam, withQuery } from '../../frame/router.ts'
 import { unescapeJson } from './json-tokens.ts'
 
 const MARKS_MAX = 200
-/** Characters that are invisible or reorder the text around them, except for tabs and line breaks. */
-const INVISIBLE = /[^\P{Cc}\t\n\r]|\p{Bidi_Control}/gu
-const INVALID_SHARE_MAX = 0.2
+const formatUtcInstant = createInstantFormat('UTC')
+const formatLocalInstant = createInstantFormat(timeZone)
 
 export function searchFor(filter: string): void {
   navigate(
@@ -29,10 +35,6 @@ export function decodeBase64(text: string): Uint8Array<ArrayBuffer> {
   return bytes
 }
 
-export function formatHex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ')
-}
-
 export function isUtc(): boolean {
   return queryParam('utc') !== undefined
 }
@@ -48,17 +50,6 @@ export function formatTimestamp(timestamp: string): string {
   return isUtc() ? new Date(ms).toISOString().replace('T', ' ').slice(0, -1) : formatTime(ms)
 }
 
-function hasInvisible(text: string): boolean {
-  return text.search(INVISIBLE) >= 0
-}
-
-/** Returns the text of bytes that are not valid UTF-8 but nearly so, such as Latin-1. */
-function readAsText(bytes: Uint8Array): string | undefined {
-  const text = new TextDecoder().decode(bytes)
-  const invalid = text.split('\uFFFD').length - 1
-  return !hasInvisible(text) && invalid <= INVALID_SHARE_MAX * text.length ? text : undefined
-}
-
 /** Guesses that bytes are nearly text, or an Integer or a Long as Java's serializers write it. */
 export function guessContent({
   format,
@@ -67,12 +58,10 @@ export function guessContent({
 }: Content): readonly [text: string, label: string] | undefined {
   if (format !== undefined) return undefined
   const bytes = decodeBase64(text)
-  const nearly = readAsText(bytes)
+  const nearly = readNearlyText(bytes)
   if (nearly !== undefined) return [nearly, 'not UTF-8']
-  if (isTruncated) return undefined
-  const view = new DataView(bytes.buffer)
-  if (bytes.length === 4) return [String(view.getInt32(0)), 'guess: int32']
-  return bytes.length === 8 ? [String(view.getBigInt64(0)), 'guess: int64'] : undefined
+  const integer = isTruncated ? undefined : guessInteger(bytes)
+  return integer === undefined ? undefined : [integer, `guess: int${8 * bytes.length}`]
 }
 
 function BinaryText({ content }: { content: Content }) {
@@ -143,10 +132,7 @@ function JsonLine({ text }: { text: string }) {
 
 function formatField({ checksum, kind, text }: Field): string {
   if (kind !== 'instant') return checksum === undefined ? text : `${text}…`
-  // The digits after the second may be more than a Date holds.
-  return (
-    formatTimestamp(String(Date.parse(`${text.slice(0, 19)}Z`))).slice(0, -4) + text.slice(19, -1)
-  )
+  return isUtc() ? formatUtcInstant(text) : formatLocalInstant(text)
 }
 
 export function FieldText({

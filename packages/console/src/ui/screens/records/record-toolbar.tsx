@@ -4,7 +4,7 @@ import { quoteFilter, toFilter } from '../../../commands/search-filter.ts'
 import { Button, IconButton } from '../../components/button.tsx'
 import { Checkbox, SearchField } from '../../components/fields.tsx'
 import { queryParam, setQuery } from '../../frame/router.ts'
-import { formatTimestamp, isUtc } from './content-text.tsx'
+import { formatTimestamp, isUtc, shownZone } from './content-text.tsx'
 import { parseColumns } from './record-columns.ts'
 
 const HOUR_MS = 3_600_000
@@ -13,6 +13,7 @@ const examples = [
   ['"timeout" or "refused"', 'several phrases, each in quotes'],
   ['key = customer-7', 'exactly this key'],
   ['value.user.id = 42', 'a field of JSON, Avro or Protobuf'],
+  ['value.due >= 2026-03-14', 'a date, a time or a decimal, as it is shown'],
   ['value.total >= 100 and not refund', 'combined with and, or, not and ( )'],
   ['header.source contains web', 'a header'],
   ['key ~ /^eu-\\d+/i', 'a regular expression'],
@@ -57,6 +58,8 @@ export function readView(topic: string): { selection: Selection; order: ReadInpu
   const fromOffset = isLive ? undefined : readDigits('offset', 19)
   const fromTimeMs = !isLive && fromOffset === undefined ? readTime('time') : undefined
   const isForward = queryParam('order') === 'oldest' || (fromOffset ?? fromTimeMs) !== undefined
+  const filter = toFilter(queryParam('q')?.trim() ?? '') || undefined
+  const { keyFormat, valueFormat } = readDisplay()
   return {
     selection: {
       topic,
@@ -64,7 +67,10 @@ export function readView(topic: string): { selection: Selection; order: ReadInpu
       fromOffset,
       fromTimeMs,
       toTimeMs: isLive ? undefined : readTime('until'),
-      filter: toFilter(queryParam('q')?.trim() ?? '') || undefined,
+      filter,
+      timeZone: filter && shownZone(),
+      keyFormat,
+      valueFormat,
       includesHidden: queryParam('hidden') !== undefined || undefined,
     },
     order: isLive ? 'live' : isForward ? 'oldest' : 'newest',

@@ -60,6 +60,16 @@ export function formatConsume(
   })
 }
 
+/** Warns that the command's filter may match fewer records than the search. */
+function describeCommand({ filter }: Selection, rows: readonly RecordView[]): string | undefined {
+  const isConverted = rows
+    .flatMap(({ key, value }) => [key, value])
+    .some((part) => part?.structure?.isConverted || part?.format || part?.encoding === 'base64')
+  return filter && isConverted
+    ? "The command's filter sees dates, decimals and binary numbers only as they are stored."
+    : undefined
+}
+
 interface ScanDialogProps {
   selection: Selection
   rows: readonly RecordView[]
@@ -96,6 +106,7 @@ export function CountDialog({ selection, rows, onClose }: ScanDialogProps) {
   }, [])
   const isExact =
     end !== undefined && end.problem === undefined && count?.progress.warnings.length === 0
+  const note = formatConsume(selection, rows) && describeCommand(selection, rows)
   const { aborted = 0, markers = 0, offsets = 0, open = 0, records = 0 } = count ?? {}
   return (
     <Dialog title="Count records" onClose={onClose}>
@@ -123,6 +134,7 @@ export function CountDialog({ selection, rows, onClose }: ScanDialogProps) {
         <Command
           text={joinPipeline(formatConsume({ ...selection, includesHidden: false }, rows), 'wc -l')}
         />
+        {note && <small>{note}</small>}
       </div>
     </Dialog>
   )
@@ -141,17 +153,18 @@ function rangesOf(rows: readonly RecordView[]): OffsetRange[] {
 
 const formatHints: Readonly<Record<ExportFormat, string>> = {
   json: 'One line for each record. Keys and values with a schema are decoded.',
+  shown: 'Dates, decimals and binary numbers are written as in the list, with timestamps in UTC.',
   original: 'Nothing is decoded, so samsa produce -f json can write the same bytes again.',
   csv: 'Text that a spreadsheet would run as a formula gets an apostrophe in front.',
 }
 
-/** No command writes CSV or markers, or filters by decoded fields while it prints the original bytes. */
+/** No command writes CSV, shown values or markers, or filters by decoded fields while it prints the original bytes. */
 function formatDownload(
   selection: Selection,
   format: ExportFormat,
   rows: readonly RecordView[],
 ): string | undefined {
-  if (selection.includesHidden || format === 'csv') return undefined
+  if (selection.includesHidden || format === 'csv' || format === 'shown') return undefined
   if (format === 'json') return formatConsume(selection, rows)
   return selection.filter ? undefined : formatConsume(selection, [])
 }
@@ -164,6 +177,8 @@ export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
   useEffect(() => () => abort.abort(), [])
   const includesHidden = selection.includesHidden && format !== 'original'
   const listed = rows.filter(({ kind }) => includesHidden || kind === 'record')
+  const command =
+    scope === 'all' ? formatDownload({ ...selection, includesHidden }, format, rows) : undefined
   const download = async (): Promise<void> => {
     const events: ExportEvent[] = []
     const input = {
@@ -191,9 +206,8 @@ export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
     <FormDialog
       title="Download records"
       action="Download"
-      command={
-        scope === 'all' ? formatDownload({ ...selection, includesHidden }, format, rows) : undefined
-      }
+      command={command}
+      commandNote={command && describeCommand(selection, rows)}
       isCancellable
       onSubmit={download}
       onClose={onClose}
@@ -215,6 +229,7 @@ export function DownloadDialog({ selection, rows, onClose }: ScanDialogProps) {
         hint={formatHints[format]}
         options={[
           ['json', 'JSON lines'],
+          ['shown', 'JSON lines with the values as shown'],
           ['original', 'JSON lines with the original bytes'],
           ['csv', 'CSV'],
         ]}

@@ -1,0 +1,114 @@
+/**
+ * Compares records with a search's filter. A condition holds if it holds for the stored value, as in
+ * `samsa consume --filter`, or for the value as a list shows it: `20526` and `2026-03-14` find the same date.
+ */
+import {
+  compileFilter,
+  type FilterCondition,
+  type FilteredRecord,
+  type RecordFilter,
+} from '@samsa/serde/filter'
+import { createInstantFormat } from '../../commands/value-text.ts'
+import type { Decoded, Part } from './schema-decoder.ts'
+import { ShownJson } from './shown-json.ts'
+import type { Search } from './types.ts'
+
+export type MutableRecord = { -readonly [Key in keyof FilteredRecord]: FilteredRecord[Key] }
+
+/** A part of a number, a time, a UUID or hex digits, alone or among JSON. No other text needs the shown values. */
+const SHOWN_TEXT = /(?:^|[",:[])(?:[\da-ftz .:+-]+|nan|-?infinity)(?:$|[",\]}])/i
+const HEX_TEXT = /^[\da-f]{2}(?: [\da-f]{2})+$/i
+/** A timestamp in ISO 8601 is compared in UTC, and any other in the user's time zone. */
+const ISO_TEXT = /\dT\d|\dZ$/i
+
+function mayMatchShown({ field, operator, literal }: FilterCondition): boolean {
+  if (!['any', 'key', 'value', 'header'].includes(field.name)) return false
+  // The filter for the text key "42" must stay exact, and not match the Integer 42 too.
+  const isWholeKey = field.name === 'key' && field.path.length === 0 && operator === '='
+  if (isWholeKey && literal.isQuoted && /^-?\d+$/.test(literal.text)) return false
+  return operator === '~' || SHOWN_TEXT.test(literal.text)
+}
+
+export class RecordMatcher {
+  readonly filter: RecordFilter
+  /** Whether a condition compares with the shown values. */
+  readonly readsShown: boolean
+  /** Whether the filter's prefilter is of no use, because any bytes may be shown as a text that matches. */
+  readonly convertsAll: boolean
+  readonly #search: Search
+  readonly #json: ShownJson
+  /** The current record before it was decoded, and the results. */
+  readonly #bytes: Record<Part, Uint8Array | null> = { key: null, value: null }
+  readonly #decoded: Record<Part, Decoded | undefined> = { key: undefined, value: undefined }
+  /** The current record as it is shown: null if that is the same, and undefined until a condition needs it. */
+  #shown: FilteredRecord | null | undefined
+
+  constructor(search: Search) {
+    const texts: string[] = []
+    const compiled = compileFilter(search.filter ?? '', (test, condition) => {
+      if (!mayMatchShown(condition)) return test
+      texts.push(condition.literal.text)
+      return (record) => {
+        if (test(record)) return true
+        if (this.#shown === undefined) this.#shown = this.#show(record)
+        return this.#shown !== null && test(this.#shown)
+      }
+    })
+    if (!compiled.ok) throw new Error('the filter of a search task was not validated')
+    const { keyFormat, timeZone, valueFormat } = search
+    const showsHex = texts.some((text) => HEX_TEXT.test(text))
+    const isLocal = timeZone !== undefined && !texts.some((text) => ISO_TEXT.test(text))
+    this.filter = compiled.value
+    this.readsShown = texts.length > 0
+    this.convertsAll = showsHex || (this.readsShown && (keyFormat ?? valueFormat) !== undefined)
+    this.#search = search
+    this.#json = new ShownJson({
+      showsHex,
+      omitsUnchanged: true,
+      formatInstant: isLocal ? createInstantFormat(timeZone) : undefined,
+    })
+  }
+
+  /** Replaces the record's key and value with their JSON, if they were decoded. */
+  matches(record: MutableRecord, key: Decoded | undefined, value: Decoded | undefined): boolean {
+    this.#bytes.key = record.key
+    this.#bytes.value = record.value
+    this.#decoded.key = key
+    this.#decoded.value = value
+    this.#shown = undefined
+    if (key?.json !== undefined) record.key = Buffer.from(key.json)
+    if (value?.json !== undefined) record.value = Buffer.from(value.json)
+    return this.filter.matches(record)
+  }
+
+  #show(record: FilteredRecord): FilteredRecord | null {
+    const key = this.#showPart(this.#bytes.key, this.#decoded.key, this.#search.keyFormat)
+    const value = this.#showPart(this.#bytes.value, this.#decoded.value, this.#search.valueFormat)
+    const headers = this.#showHeaders(record.headers)
+    if ((key ?? value ?? headers) === undefined) return null
+    return {
+      ...record,
+      key: key ?? record.key,
+      value: value ?? record.value,
+      headers: headers ?? record.headers,
+    }
+  }
+
+  #showHeaders(headers: FilteredRecord['headers']): FilteredRecord['headers'] | undefined {
+    let shown: FilteredRecord['headers'][number][] | undefined
+    for (const header of headers) {
+      const value = this.#showPart(header.value, undefined, undefined)
+      if (value !== undefined) (shown ??= []).push({ key: header.key, value })
+    }
+    return shown
+  }
+
+  #showPart(
+    bytes: Uint8Array | null,
+    decoded: Decoded | undefined,
+    format: Search['keyFormat'],
+  ): Buffer | undefined {
+    const json = bytes === null ? undefined : this.#json.write(bytes, decoded, format)
+    return json === undefined ? undefined : Buffer.from(json)
+  }
+}
