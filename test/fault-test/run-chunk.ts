@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import type { Outcome, Version } from './programs/program.ts'
 
@@ -35,13 +36,16 @@ export async function runChunk(
 ): Promise<readonly FinishedSeed[]> {
   const child = spawn(process.execPath, listArguments(subject, first, count), {
     stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: count * SEED_MS_MAX,
   })
-  const [report, log] = await Promise.all([
-    text(child.stdout),
-    text(child.stderr),
-    once(child, 'close'),
-  ])
+  // A seed that hangs must not get the time of all the seeds after it.
+  const timer = setTimeout(() => child.kill('SIGKILL'), SEED_MS_MAX)
+  let log = ''
+  createInterface({ input: child.stderr }).on('line', (line) => {
+    log += `${line}\n`
+    if (/^seed \d+: [a-z-]+ in /.test(line)) timer.refresh()
+  })
+  const [report] = await Promise.all([text(child.stdout), once(child, 'close')])
+  clearTimeout(timer)
   const finished: FinishedSeed[] = []
   for (let seed = first; seed < first + count; seed++) {
     const lines = log.match(new RegExp(`(?<=^seed ${seed}: ).*`, 'gm')) ?? []

@@ -1,5 +1,5 @@
 /** The entry point of `fault-test.cjs`, which `faultTest` and `samsa fault-test` load (docs/adr/0045-fault-tests.md). */
-import { BrokerError } from '@samsa/base'
+import { BrokerError, waitAtMost } from '@samsa/base'
 import { NodeClock } from '@samsa/base/node'
 import type * as api from '../../types/testing.d.ts'
 import { checkFunction } from '../options.ts'
@@ -10,11 +10,12 @@ import type { Launcher } from './application/launcher.ts'
 import { formatFault } from './plan.ts'
 import { formatFailure, formatSeed, formatSuccess, formatUntested } from './report/format-report.ts'
 import { type Coverage, listChecksOff, listMissedSituations } from './report/untested.ts'
-import { type Failure, runSeed, type StartCluster } from './run-seed.ts'
+import { type Failure, runSeed, type StartCluster, waitForStart } from './run-seed.ts'
 import { Schemas } from './schemas.ts'
 import type { SeedOptions } from './seed-parts.ts'
 import { type FaultTestSettings, resolveSettings } from './settings.ts'
 import { shrink, type Shrunk } from './shrink.ts'
+import { startWatchdog, type Watchdog } from './watchdog.ts'
 
 export { createCommandLauncher }
 export { listWithShell, submitWithShell } from './application/shell-commands.ts'
@@ -74,47 +75,47 @@ function createLauncher(
 }
 
 /** Runs seeds until one does not pass. */
-export function runSeeds(
+export async function runSeeds(
   settings: FaultTestSettings,
   launcher: Launcher,
   start: StartCluster,
 ): Promise<CheckedResult> {
-  return holdingProcess(
-    (settings.hasRegistry ? runWithRegistry : runAll)(settings, launcher, start),
-  )
+  const clock = new NodeClock({ holdsProcess: false })
+  const blockedMsMax = Math.max(settings.timeoutMs, settings.kafka.timeoutMs)
+  const watchdog = startWatchdog(clock, blockedMsMax, settings.seeds[0]!)
+  try {
+    const run = { settings, launcher, start, clock, watchdog }
+    return await holdingProcess(settings.hasRegistry ? runWithRegistry(run) : runAll(run))
+  } finally {
+    watchdog.stop()
+  }
+}
+
+interface Run extends Pick<SeedOptions, 'settings' | 'launcher' | 'clock'> {
+  readonly start: StartCluster
+  readonly watchdog: Watchdog
 }
 
 /** The registry has a node of its own, so that no fault hits it, and cached schema IDs stay valid in all seeds. */
-async function runWithRegistry(
-  settings: FaultTestSettings,
-  launcher: Launcher,
-  start: StartCluster,
-): Promise<CheckedResult> {
+async function runWithRegistry(run: Run): Promise<CheckedResult> {
+  const { clock, settings, start } = run
   const { timeoutMs } = settings.kafka
-  const { kafka } = await start(
-    { storage: 'memory', with: ['registry'], timeoutMs },
-    () => undefined,
-  )
+  const starting = start({ storage: 'memory', with: ['registry'], timeoutMs }, () => undefined)
+  const { kafka } = await waitForStart(clock, timeoutMs, 'the schema registry', starting)
   try {
-    return await runAll(
-      settings,
-      launcher,
-      start,
-      await Schemas.open(kafka.urlOf('registry'), settings),
-    )
+    return await runAll(run, await Schemas.open(kafka.urlOf('registry'), settings))
   } finally {
-    await kafka.stop()
+    await waitAtMost(clock, timeoutMs, kafka.stop(), () =>
+      settings.log(`the schema registry did not stop in ${timeoutMs} ms`),
+    )
   }
 }
 
 async function runAll(
-  settings: FaultTestSettings,
-  launcher: Launcher,
-  start: StartCluster,
+  { settings, launcher, start, clock, watchdog }: Run,
   schemas?: Schemas,
 ): Promise<CheckedResult> {
   const { log, plan, signal } = settings
-  const clock = new NodeClock({ holdsProcess: false })
   const seeds: api.SeedResult[] = []
   const covered: Coverage[] = []
   const listUntested = (): readonly string[] => [
@@ -124,6 +125,7 @@ async function runAll(
   let index = 0
   const nextIndex = (): number => index++
   for (const seed of settings.seeds) {
+    watchdog.beginSeed(seed)
     const options = { settings, launcher, clock, schemas, seed, plan, nextIndex, log, signal }
     const { result, failure, coverage, isLeftRunning } = await runSeed(start, options)
     seeds.push(result)

@@ -1,6 +1,8 @@
+import { type Clock, waitAtMost } from '@samsa/base'
 import type * as api from '../../types/testing.d.ts'
-import type { startHookedCluster } from '../testing/hooked-cluster.ts'
-import { describeThrown, type Finding, FindingError } from './finding.ts'
+import type { HookedCluster, startHookedCluster } from '../testing/hooked-cluster.ts'
+import { timeoutError } from '../testing/wait.ts'
+import { describeThrown, type Finding, FindingError, notRun } from './finding.ts'
 import { formatFault, type PlannedFault } from './plan.ts'
 import { explain } from './report/causes.ts'
 import { type Coverage, measureCoverage } from './report/untested.ts'
@@ -24,8 +26,21 @@ export interface FinishedSeed {
   readonly result: api.SeedResult
   readonly failure: Failure | undefined
   readonly coverage: Coverage
-  /** An application in this process may still be running, and would disturb further runs. */
+  /** The cluster or an application in this process may still be running, and would disturb further runs. */
   readonly isLeftRunning: boolean
+}
+
+/** Rejects with TESTING_TIMED_OUT if a cluster does not start in time, and kills it should it still start. */
+export function waitForStart(
+  clock: Clock,
+  timeoutMs: number,
+  what: string,
+  starting: Promise<HookedCluster>,
+): Promise<HookedCluster> {
+  return waitAtMost(clock, timeoutMs, starting, () => {
+    starting.then(({ kafka }) => kafka.kill()).catch(() => {})
+    throw timeoutError(`${what} to start`, timeoutMs, 'its nodes are still starting')
+  })
 }
 
 /** Runs one seed on a cluster of its own, and leaves nothing of that cluster running. */
@@ -34,20 +49,27 @@ export async function runSeed(start: StartCluster, options: SeedOptions): Promis
   signal?.throwIfAborted()
   const startMs = clock.monotonicMs()
   let parts: SeedParts | undefined
-  const cluster = await start(settings.kafka, (request, next) => parts?.intercept(request, next))
+  const { timeoutMs } = settings.kafka
+  const starting = start(settings.kafka, (request, next) => parts?.intercept(request, next))
+  const cluster = await waitForStart(clock, timeoutMs, `the cluster of seed ${seed}`, starting)
   let stopWatching: (() => void) | undefined
   let steps: Steps
   let hasStopped: boolean
+  let isKilled: boolean
   try {
     parts = await SeedParts.create(cluster, options)
     steps = new Steps(parts, options)
     stopWatching = watch(parts, options)
     hasStopped = await runSteps(parts, steps)
   } finally {
-    await cluster.kafka.kill().finally(stopWatching)
+    const killed = cluster.kafka.kill().then(() => true)
+    isKilled = await waitAtMost(clock, timeoutMs, killed, () => false).finally(stopWatching)
   }
   signal?.throwIfAborted()
-  const { finding, injector, targets, timeline } = parts
+  const { injector, targets, timeline } = parts
+  const finding =
+    parts.finding ??
+    (isKilled ? undefined : notRun(`The test's cluster did not stop in ${timeoutMs} ms.`).finding)
   const { hits } = injector
   return {
     result: {
@@ -68,21 +90,22 @@ export async function runSeed(start: StartCluster, options: SeedOptions): Promis
       lastRequests: targets.observer.lastRequests,
     },
     coverage: measureCoverage(targets, steps.profile, hits),
-    isLeftRunning: !hasStopped,
+    isLeftRunning: !hasStopped || !isKilled,
   }
 }
 
 /** Runs the steps until the first finding, and returns whether the application could be stopped. */
 async function runSteps(parts: SeedParts, steps: Steps): Promise<boolean> {
   const { injector, targets, timeline, traffic } = parts
-  const { control, instances, settings } = targets
+  const { clock, control, instances, settings } = targets
   const fail = (error: unknown): void => parts.fail(error)
   if (settings.output !== undefined) traffic.read(settings.output)
   await Promise.race([steps.run(), parts.failed]).catch(fail)
   timeline.close()
   injector.disarm()
   // A restart in progress must finish, or it would start a node after the cluster has stopped.
-  const [closed] = await Promise.allSettled([instances.close('kill'), injector.settle()])
+  const settled = waitAtMost(clock, settings.kafka.timeoutMs, injector.settle(), () => {})
+  const [closed] = await Promise.allSettled([instances.close('kill'), settled])
   traffic.close()
   control.close()
   return closed.status === 'fulfilled'

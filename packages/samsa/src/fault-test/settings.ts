@@ -54,7 +54,8 @@ export interface FaultTestSettings extends Pick<
   readonly input: string | undefined
   readonly output: string | undefined
   readonly guarantees: readonly api.Guarantee[]
-  readonly kafka: api.KafkaOptions
+  /** Its timeout limits each wait for the test's own cluster. */
+  readonly kafka: api.KafkaOptions & { readonly timeoutMs: number }
   readonly record: (index: number) => api.WorkloadRecord
   readonly identify: (record: api.KafkaRecord) => string | null | undefined
   readonly group: string | undefined
@@ -161,7 +162,7 @@ function checkCombinations(options: SharedOptions): void {
   for (const [isBroken, text] of rules) if (isBroken) throw new TypeError(`${CALLED}: ${text}.`)
 }
 
-function buildKafkaOptions(options: SharedOptions): api.KafkaOptions {
+function buildKafkaOptions(options: SharedOptions): FaultTestSettings['kafka'] {
   const { input, output, topics = {}, configs, port } = options
   const own = [input, output, options.deadLetter].flatMap((name) =>
     name === undefined ? [] : [[name, PARTITIONS]],

@@ -163,7 +163,7 @@ export class Steps {
     await this.#waiter.untilClientActs(() => injector.hits.includes(planned))
     injector.disarm()
     if (!injector.hits.includes(planned)) return
-    await this.#waiter.untilSettled(injector.settle())
+    await this.#waiter.untilFaultEnds(formatFault(planned))
     await this.#waiter.untilClientActs(() => members.all.length >= size)
     await this.#waitForRecovery(formatFault(planned), 1)
     await this.#checkOutput()

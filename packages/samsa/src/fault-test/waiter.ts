@@ -1,5 +1,5 @@
 import { sleep } from '@samsa/base'
-import { type Finding, FindingError } from './finding.ts'
+import { type Finding, FindingError, notRun } from './finding.ts'
 import type { SeedOptions, SeedParts } from './seed-parts.ts'
 import { BURST_RECORDS } from './traffic.ts'
 
@@ -39,7 +39,8 @@ export class Waiter {
     while (!(await isDone(clock.monotonicMs() - sinceMs))) {
       await this.#pause()
       const [nowMs, before] = [clock.monotonicMs(), done]
-      done = workload.countDone(count)
+      // A listing may lose rows and show them again, which is no progress.
+      done = Math.max(done, workload.countDone(count))
       if (done > before) [sinceMs, notices] = [nowMs, 0]
       if (nowMs - sinceMs > settings.timeoutMs) throw new FindingError(describeTimeout())
       if (nowMs - sinceMs > (notices + 1) * NOTICE_INTERVAL_MS)
@@ -54,10 +55,18 @@ export class Waiter {
     while (!isDone() && clock.monotonicMs() < endMs) await this.#pause()
   }
 
-  async untilSettled(work: Promise<unknown>): Promise<void> {
-    const settled = work.then(() => true)
-    for (let isSettled = false; !isSettled;)
-      isSettled = await Promise.race([settled, this.#pause().then(() => false)])
+  /** Waits for a fault to end, which may take a restart of the cluster or of the application. */
+  async untilFaultEnds(fault: string): Promise<void> {
+    const { clock, log, seed, settings } = this.#options
+    const waitMsMax = settings.kafka.timeoutMs + settings.timeoutMs
+    const startMs = clock.monotonicMs()
+    const ended = this.#parts.injector.settle().then(() => true)
+    for (let notices = 0; !(await Promise.race([ended, this.#pause().then(() => false)]));) {
+      const waitedMs = clock.monotonicMs() - startMs
+      if (waitedMs > waitMsMax) throw notRun(`The fault ${fault} did not end in ${waitMsMax} ms.`)
+      if (waitedMs > (notices + 1) * NOTICE_INTERVAL_MS)
+        log(`seed ${seed}: waiting ${(++notices * NOTICE_INTERVAL_MS) / 1000} s for ${fault} to end`)
+    }
   }
 
   checkGuarantee(): void {

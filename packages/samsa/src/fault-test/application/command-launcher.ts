@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline'
 import { stripVTControlCharacters } from 'node:util'
 import { notRun } from '../finding.ts'
 import type { Instance, LaunchContext, Launcher } from './launcher.ts'
+import { HAS_PROCESS_GROUPS, killWhenOrphaned, signalGroup } from './process-group.ts'
 
 /** How long a process has after SIGTERM, as in `docker stop`. */
 const STOP_MS_MAX = 10_000
@@ -33,8 +34,7 @@ export function createCommandLauncher(options: CommandOptions): Launcher {
           SAMSA_INSTANCE: String(context.instance),
         },
         stdio: ['ignore', 'pipe', 'pipe'],
-        // In a process group of its own, the application can be killed together with a wrapper such as `npm start`.
-        detached: process.platform !== 'win32',
+        detached: HAS_PROCESS_GROUPS,
       })
       await once(child, 'spawn').catch(({ code, message }: NodeJS.ErrnoException) => {
         const hint = program!.includes(' ') ? '. Remove the quotes around the command' : ''
@@ -46,27 +46,12 @@ export function createCommandLauncher(options: CommandOptions): Launcher {
   }
 }
 
-/**
- * Kills a process group if this process dies, even by SIGKILL, which closes the pipe that a shell is reading. Returns
- * the function that ends the watch. On Windows, children end with their parent anyway.
- */
-function killWhenOrphaned(groupId: number): () => void {
-  if (process.platform === 'win32') return () => {}
-  const shell = spawn('/bin/sh', ['-c', `read line || kill -s KILL -- -${groupId}`], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-  })
-  // The test also runs in an image without a shell.
-  shell.on('error', () => {})
-  return () => void shell.kill('SIGKILL')
-}
-
 class ProcessInstance implements Instance {
   readonly #child: ChildProcess
   readonly #lines: string[] = []
   /** Resolves when the process has exited, and its descendants have closed the pipes that they inherited. */
   readonly #closed: Promise<unknown>
-  readonly #killAtExit = (): void => this.#signal('SIGKILL')
+  readonly #killAtExit = (): void => signalGroup(this.#child, 'SIGKILL')
   readonly #endWatch: () => void
   #isEnding = false
 
@@ -95,14 +80,14 @@ class ProcessInstance implements Instance {
 
   async stop(): Promise<void> {
     this.#isEnding = true
-    this.#signal('SIGTERM')
+    signalGroup(this.#child, 'SIGTERM')
     await this.#waitForClose(STOP_MS_MAX)
     await this.kill()
   }
 
   async kill(): Promise<void> {
     this.#isEnding = true
-    this.#signal('SIGKILL')
+    signalGroup(this.#child, 'SIGKILL')
     this.#endWatch()
     // A descendant that has left the process group may keep the pipes open.
     await this.#waitForClose(1000)
@@ -113,14 +98,5 @@ class ProcessInstance implements Instance {
 
   async #waitForClose(timeoutMs: number): Promise<void> {
     await Promise.race([this.#closed, once(AbortSignal.timeout(timeoutMs), 'abort')])
-  }
-
-  #signal(signal: NodeJS.Signals): void {
-    try {
-      if (process.platform === 'win32') this.#child.kill(signal)
-      else process.kill(-this.#child.pid!, signal)
-    } catch {
-      // The whole process group has already exited.
-    }
   }
 }

@@ -1,7 +1,10 @@
 /** Turns the shell commands of `--stored` and `--submit` into the options of `faultTest`. */
-import { exec } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import type { Readable } from 'node:stream'
 import { tryParseJson } from '@samsa/base'
 import { findId, type SharedOptions } from '../settings.ts'
+import { HAS_PROCESS_GROUPS, killWhenOrphaned, signalGroup } from './process-group.ts'
 
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024
 
@@ -42,21 +45,43 @@ export function submitWithShell(command: string, options: ShellOptions): SharedO
   }
 }
 
-function runShell(
+/** Killing only the shell of a command that hangs would leave its programs running, so its whole group is killed. */
+async function runShell(
   command: string,
   run: string,
   input: string,
   { environment, timeoutMs }: ShellOptions,
 ): Promise<string> {
   const env = { ...environment, SAMSA_RUN: run }
-  const limits = { timeout: timeoutMs, killSignal: 'SIGKILL', maxBuffer: OUTPUT_BYTES_MAX } as const
-  return new Promise((resolve, reject) => {
-    const child = exec(command, { env, ...limits }, (error, stdout, stderr) => {
-      if (error === null) return resolve(stdout)
-      const end = error.signal ?? `code ${error.code}`
-      reject(new Error(`The command exited with ${end}: ${command}\n${stderr}`))
+  const child = spawn(command, { env, shell: true, detached: HAS_PROCESS_GROUPS })
+  await once(child, 'spawn')
+  const endWatch = killWhenOrphaned(child.pid!)
+  const signal = AbortSignal.timeout(timeoutMs)
+  // A command may exit without reading its input.
+  child.stdin.on('error', () => {}).end(input)
+  const [stdout, stderr] = await Promise.all([
+    readOutput(child.stdout),
+    readOutput(child.stderr),
+    once(child, 'close', { signal }),
+  ])
+    .catch((error: Error) => {
+      signalGroup(child, 'SIGKILL')
+      child.stdout.destroy()
+      child.stderr.destroy()
+      const problem = signal.aborted ? `did not end in ${timeoutMs} ms` : error.message
+      throw new Error(`The command ${problem}: ${command}`)
     })
-    // A command may exit without reading its input.
-    child.stdin!.on('error', () => {}).end(input)
-  })
+    .finally(endWatch)
+  if (child.exitCode === 0) return stdout
+  const end = child.signalCode ?? `code ${child.exitCode}`
+  throw new Error(`The command exited with ${end}: ${command}\n${stderr}`)
+}
+
+async function readOutput(stream: Readable): Promise<string> {
+  let text = ''
+  for await (const chunk of stream.setEncoding('utf8')) {
+    text += chunk as string
+    if (text.length > OUTPUT_BYTES_MAX) throw new Error('printed too much')
+  }
+  return text
 }

@@ -1,0 +1,75 @@
+/**
+ * The brokers and every timeout of a fault test share one event loop with a `start` function. If code never lets that
+ * loop run, as in a client that retries without a pause, only another thread can report it. Nothing can resume such a
+ * test, so that thread kills the process.
+ */
+import { url as inspectorUrl } from 'node:inspector'
+import { isMainThread, Worker } from 'node:worker_threads'
+import type { Clock } from '@samsa/base'
+
+const BEAT_MS = 500
+const STACK_MS_MAX = 2000
+
+/**
+ * The thread counts its own ticks instead of reading a clock, so that a process that was suspended does not count as
+ * blocked. The inspector interrupts running JavaScript, but not a synchronous system call.
+ */
+const THREAD_SOURCE = `
+const { parentPort, workerData: { blockedMsMax, readsStack } } = require('node:worker_threads')
+let seed
+let ticks = 0
+parentPort.on('message', (current) => {
+  seed = current
+  ticks = 0
+})
+const ticking = setInterval(() => {
+  if (++ticks * ${BEAT_MS} <= blockedMsMax) return
+  clearInterval(ticking)
+  setTimeout(report, readsStack ? ${STACK_MS_MAX} : 0)
+  if (!readsStack) return
+  const session = new (require('node:inspector').Session)()
+  session.connectToMainThread()
+  session.post('Runtime.evaluate', { expression: 'new Error().stack' }, (_, found) =>
+    report(found?.result.value),
+  )
+}, ${BEAT_MS})
+function report(stack = '') {
+  const frames = stack.split('\\n').slice(2).map((frame) => '  ' + frame.trim())
+  require('node:fs').writeSync(2, [
+    'Seed ' + seed + ': the test cannot continue, and kills its process.',
+    '  The event loop has been blocked for ' + blockedMsMax + ' ms, by synchronous code or by promises that never wait',
+    '  for I/O or a timer. Run the application as a command to give it a process of its own.',
+    ...(frames.length === 0 ? [] : ['', 'The running code', ...frames]),
+    '',
+  ].join('\\n'))
+  process.kill(process.pid, 'SIGKILL')
+}
+`
+
+export interface Watchdog {
+  /** Sets the seed that a report names. */
+  beginSeed(seed: number): void
+  stop(): void
+}
+
+export function startWatchdog(clock: Clock, blockedMsMax: number, firstSeed: number): Watchdog {
+  // A breakpoint blocks the event loop too.
+  if (inspectorUrl() !== undefined) return { beginSeed() {}, stop() {} }
+  const workerData = { blockedMsMax, readsStack: isMainThread }
+  const worker = new Worker(THREAD_SOURCE, { eval: true, execArgv: [], workerData })
+  // The test works without its watchdog.
+  worker.on('error', () => {}).unref()
+  let seed = firstSeed
+  const beat = (): void => {
+    worker.postMessage(seed)
+    timer = clock.setTimer(BEAT_MS, beat)
+  }
+  let timer = clock.setTimer(0, beat)
+  return {
+    beginSeed: (next) => worker.postMessage((seed = next)),
+    stop() {
+      timer.cancel()
+      void worker.terminate()
+    },
+  }
+}
