@@ -132,7 +132,8 @@ test.for([
 ])('each shown field of a $format key and value is found', async (each) => {
   const { format: topic, schema, shown, values } = each
   await kafka.createTopic(topic, 1)
-  for (const part of schema ? ['key', 'value'] : []) await register(`${topic}-${part}`, schema, topic)
+  for (const part of schema ? ['key', 'value'] : [])
+    await register(`${topic}-${part}`, schema, topic)
   for (const value of values) await produce(topic, value, schema ? 'schema' : 'text')
   const first = await get(topic, 0)
   for (const part of ['key', 'value'] as const) {
@@ -222,7 +223,10 @@ test("a record of a Long's size is decoded in a dead-letter topic, and an unknow
   ]
   const read = async (topic: string) => {
     await kafka.createTopic(topic, 1)
-    await kafka.produce(topic, values.map((value) => ({ value })))
+    await kafka.produce(
+      topic,
+      values.map((value) => ({ value })),
+    )
     const views = await Promise.all(values.map((_, offset) => get(topic, offset)))
     return views.map(({ value }) => (value!.problem ? 'reported' : value!.encoding))
   }

@@ -43,10 +43,13 @@ test.each([
   ['"2026-04-21"', false],
   ['value.payload.paid > 2026-04-21T23:00 and value.payload.paid < 2026-04-21T23:59', true],
   [`'["1970-01-01T00:00:00Z"]'`, true],
-])("in Berlin, %s is %s for a record of Kafka Connect, also once its schema is known", (filter, is) => {
-  const matches = createTest({ filter, timeZone: 'Europe/Berlin' })
-  expect([matches(envelope), matches(envelope)]).toEqual([is, is])
-})
+])(
+  'in Berlin, %s is %s for a record of Kafka Connect, also once its schema is known',
+  (filter, is) => {
+    const matches = createTest({ filter, timeZone: 'Europe/Berlin' })
+    expect([matches(envelope), matches(envelope)]).toEqual([is, is])
+  },
+)
 
 test('each record is read with its own schema, in any layout', () => {
   const matches = createTest({ filter: 'value.payload.price = 1234.56' })
@@ -59,7 +62,15 @@ test('each record is read with its own schema, in any layout', () => {
     envelope.slice(0, -9),
     `${envelope.slice(0, -1)},"other":1}`,
   ]
-  expect(values.map((value) => matches(value))).toEqual([true, false, false, true, true, false, false])
+  expect(values.map((value) => matches(value))).toEqual([
+    true,
+    false,
+    false,
+    true,
+    true,
+    false,
+    false,
+  ])
 })
 
 test.each<[Search, string, boolean]>([

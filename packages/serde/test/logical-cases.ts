@@ -89,6 +89,12 @@ export const logicalCases: readonly LogicalCase[] = [
   },
   // A logical type on the wrong type, or an unknown one, is ignored.
   ...[logical('long', 'time-millis'), logical('long', 'uuid'), logical('long', 'other')].map(
-    (type) => ({ type, allowed: LONGS, forbidden: [], malformed: ['"a"'], expected: 'a valid long' }),
+    (type) => ({
+      type,
+      allowed: LONGS,
+      forbidden: [],
+      malformed: ['"a"'],
+      expected: 'a valid long',
+    }),
   ),
 ]

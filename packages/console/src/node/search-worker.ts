@@ -36,7 +36,8 @@ function serve(port: MessagePort): void {
 
   const tools = createBatchTools(loadNodeAccelerators())
   const searcher = new Searcher(tools, () => performance.now(), {
-    authorize: (lookup) => check({ kind: 'authorize', lookup }) as Promise<SchemaFailure | undefined>,
+    authorize: (lookup) =>
+      check({ kind: 'authorize', lookup }) as Promise<SchemaFailure | undefined>,
     classify: (lookup) => check({ kind: 'classify', lookup }) as Promise<PrefixMeaning>,
   })
 

@@ -65,7 +65,9 @@ export class Waiter {
       const waitedMs = clock.monotonicMs() - startMs
       if (waitedMs > waitMsMax) throw notRun(`The fault ${fault} did not end in ${waitMsMax} ms.`)
       if (waitedMs > (notices + 1) * NOTICE_INTERVAL_MS)
-        log(`seed ${seed}: waiting ${(++notices * NOTICE_INTERVAL_MS) / 1000} s for ${fault} to end`)
+        log(
+          `seed ${seed}: waiting ${(++notices * NOTICE_INTERVAL_MS) / 1000} s for ${fault} to end`,
+        )
     }
   }
 

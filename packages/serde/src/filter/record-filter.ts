@@ -3,7 +3,12 @@
 import { failure, type Result, success } from '@samsa/base'
 import { compileCondition, type FilteredRecord, type RecordTest } from './conditions.ts'
 import { compilePrefilter, type Prefilter } from './prefilter.ts'
-import { type FilterCondition, type FilterNode, FilterSyntaxError, parseFilterSyntax } from './syntax.ts'
+import {
+  type FilterCondition,
+  type FilterNode,
+  FilterSyntaxError,
+  parseFilterSyntax,
+} from './syntax.ts'
 
 export { FILTER_LENGTH_MAX } from './syntax.ts'
 export type { FilterCondition, FilteredRecord, RecordTest }

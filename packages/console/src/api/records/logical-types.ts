@@ -1,5 +1,12 @@
 /** Reads the times, dates, decimals and UUIDs that Avro and Kafka Connect store as integers and bytes. */
-import { isJsonArray, isJsonObject, type Json, JsonNumber, numberTextOf, setMember } from '@samsa/serde'
+import {
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  numberTextOf,
+  setMember,
+} from '@samsa/serde'
 import {
   type AvroType,
   branchNameOf,

@@ -9,7 +9,12 @@ import {
   stringifyJson,
 } from '@samsa/serde'
 import { quoteFilter } from '../../commands/search-filter.ts'
-import { convertLogical, describeConnectType, readLogical, type ValueType } from './logical-types.ts'
+import {
+  convertLogical,
+  describeConnectType,
+  readLogical,
+  type ValueType,
+} from './logical-types.ts'
 import type { Part } from './schema-decoder.ts'
 import type { ChangeEvent, Field, Structure } from './types.ts'
 
