@@ -82,7 +82,7 @@ test('a blocked event loop is reported with its code, and the process ends', asy
   const entry = JSON.stringify(new URL('../src/fault-test/index.ts', import.meta.url))
   const script = `
     async function retryAtOnce() {
-      for (;;) await Array.from({ length: 1e5 }, Math.random)
+      for (;;) await Array.from({ length: 10 }, Math.random)
     }
     import(${entry}).then(({ resolveSettings, runSeeds }) => {
       const settings = resolveSettings({ output: 'a', guarantee: 'at-least-once', seeds: [7], timeoutMs: 1000 })

@@ -6,6 +6,7 @@ import {
   type EachBatchPayload,
   Kafka,
   type KafkaMessage,
+  type LogEntry,
   logLevel,
   Partitioners,
   type Producer,
@@ -14,18 +15,32 @@ import {
 import type { Program, Start } from './program.ts'
 
 const pipeline = { input: 'orders', output: 'invoices' } as const
+const EMPTY_FETCHES_MAX = 1000
 
 export function createProducer(brokers: string[], config: ProducerConfig = {}): Producer {
   const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING })
   return kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner, ...config })
 }
 
+/**
+ * If kafkajs 2.2.4 is disconnected while it replaces its fetchers after a change of brokers, it starts new ones that
+ * loop without ever letting the event loop run. They call nothing but the debug log, so an error from there ends them.
+ */
+function createConsumer(brokers: string[], config: Partial<ConsumerConfig>): Consumer {
+  let emptyFetches = 0
+  const onLog = ({ level, log }: LogEntry): void => {
+    if (level !== logLevel.DEBUG || log.message !== 'consumer not running, exiting') return
+    if (++emptyFetches > EMPTY_FETCHES_MAX) throw new Error('the consumer has been stopped')
+  }
+  const kafka = new Kafka({ brokers, logLevel: logLevel.DEBUG, logCreator: () => onLog })
+  return kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, ...config })
+}
+
 export async function subscribe(
   brokers: string[],
   config: Partial<ConsumerConfig> = {},
 ): Promise<Consumer> {
-  const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING })
-  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, ...config })
+  const consumer = createConsumer(brokers, config)
   await consumer.connect()
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   return consumer
@@ -106,8 +121,7 @@ const startTransactions =
       const transactionalId = `billing-${instance}`
       const producer = createProducer(brokers, { transactionalId, maxInFlightRequests: 1 })
       const retry = { restartOnFailure: () => Promise.resolve(false) }
-      const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING })
-      const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, retry })
+      const consumer = createConsumer(brokers, { retry })
       close = () => consumer.disconnect().then(() => producer.disconnect())
       await producer.connect()
       // The first transaction fences the previous producer, whose transaction then ends before the offsets are read.

@@ -8,11 +8,14 @@ import { isMainThread, Worker } from 'node:worker_threads'
 import type { Clock } from '@samsa/base'
 
 const BEAT_MS = 500
-const STACK_MS_MAX = 2000
+const STACK_MS_MAX = 10_000
+const KAFKAJS_CAUSE =
+  'A kafkajs consumer loops forever if it is disconnected just as its list of brokers changes.'
 
 /**
  * The thread counts its own ticks instead of reading a clock, so that a process that was suspended does not count as
- * blocked. The inspector interrupts running JavaScript, but not a synchronous system call.
+ * blocked. The inspector interrupts running JavaScript, but not a synchronous system call. Between two promise
+ * callbacks the stack has only Node's own frames, so it is then read again.
  */
 const THREAD_SOURCE = `
 const { parentPort, workerData: { blockedMsMax, readsStack } } = require('node:worker_threads')
@@ -29,9 +32,14 @@ const ticking = setInterval(() => {
   if (!readsStack) return
   const session = new (require('node:inspector').Session)()
   session.connectToMainThread()
-  session.post('Runtime.evaluate', { expression: 'new Error().stack' }, (_, found) =>
-    report(found?.result.value),
-  )
+  const sample = () =>
+    session.post('Runtime.evaluate', { expression: 'new Error().stack' }, (_, found) => {
+      const stack = found?.result.value ?? ''
+      const isOfNode = stack.split('\\n').slice(2).every((frame) => /[( ]node:/.test(frame))
+      if (isOfNode) setTimeout(sample, 5)
+      else report(stack)
+    })
+  sample()
 }, ${BEAT_MS})
 function report(stack = '') {
   const frames = stack.split('\\n').slice(2).map((frame) => '  ' + frame.trim())
@@ -40,6 +48,7 @@ function report(stack = '') {
     '  The event loop has been blocked for ' + blockedMsMax + ' ms, by synchronous code or by promises that never wait',
     '  for I/O or a timer. Run the application as a command to give it a process of its own.',
     ...(frames.length === 0 ? [] : ['', 'The running code', ...frames]),
+    ...(/kafkajs.src.consumer/.test(stack) ? ['', 'Likely cause', '  ' + ${JSON.stringify(KAFKAJS_CAUSE)}] : []),
     '',
   ].join('\\n'))
   process.kill(process.pid, 'SIGKILL')
