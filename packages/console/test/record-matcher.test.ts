@@ -92,6 +92,19 @@ test('a search for words converts nothing', () => {
   expect(filters.filter((filter) => new RecordMatcher({ filter }).readsShown)).toEqual(['"12.50"'])
 })
 
+test.each([
+  ['value.payload.id = 7', false],
+  ['value.payload.due = 7', true],
+  ['value.payload.seen[0] > 2026', true],
+  ['"7"', true],
+])('once a schema is known, whether %s needs a conversion is %s', (filter, is) => {
+  const [matcher, value] = [new RecordMatcher({ filter }), Buffer.from(envelope)]
+  const record = { topic: '', partition: 0, offset: 0, timestamp: 0, key: null, value, headers: [] }
+  expect(matcher.mayConvert(value, 0, value.length)).toBe(true)
+  matcher.matches(record, undefined, undefined)
+  expect(matcher.mayConvert(value, 0, value.length)).toBe(is)
+})
+
 test('a download keeps the fields that need no conversion', () => {
   expect(new ShownJson().write(Buffer.from(envelope))).toBe(
     '{"payload":{"price":1234.56,"due":"2026-03-14","paid":"2026-04-21T23:30:00.120Z","seen":["1970-01-01T00:00:00Z"],"note":"late"}}',

@@ -2,6 +2,8 @@ export type TimeKind = 'date' | 'time' | 'instant' | 'local'
 
 const DAY_SECONDS = 86_400
 
+const pad = (value: number): string => (value < 10 ? `0${value}` : `${value}`)
+
 /** Writes a count of days, or of seconds with `places` decimal places, as text. Returns undefined if it is out of range. */
 export function readTime(
   count: bigint,
@@ -15,9 +17,11 @@ export function readTime(
   const year = date.getUTCFullYear()
   if (!(year >= 1 && year <= 9999)) return undefined
   if (kind === 'time' && (seconds < 0 || seconds >= DAY_SECONDS)) return undefined
-  const day = date.toISOString().slice(0, 10)
+  // A search calls this for every record, and `toISOString` takes several times as long.
+  const day = `${String(year).padStart(4, '0')}-${pad(date.getUTCMonth() + 1)}-${pad(date.getUTCDate())}`
+  if (kind === 'date') return { kind: 'literal', text: day }
   const decimals = fraction === 0n ? '' : `.${String(fraction).padStart(places, '0')}`
-  const time = date.toISOString().slice(11, 19) + decimals
+  const time = `${pad(date.getUTCHours())}:${pad(date.getUTCMinutes())}:${pad(date.getUTCSeconds())}${decimals}`
   if (kind === 'instant') return { kind, text: `${day}T${time}Z` }
-  return { kind: 'literal', text: { date: day, time, local: `${day} ${time}` }[kind] }
+  return { kind: 'literal', text: kind === 'time' ? time : `${day} ${time}` }
 }

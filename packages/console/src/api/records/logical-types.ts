@@ -19,7 +19,7 @@ import {
 import { formatUuid } from './part-formats.ts'
 import type { Field } from './types.ts'
 
-/** What a schema says about a JSON value. */
+/** What a schema says about a JSON value. A scalar without a logical type has none. */
 export interface ValueType {
   readonly name?: unknown
   readonly scale?: string | undefined
@@ -78,6 +78,7 @@ export function describeAvroType(root: AvroType | undefined): ValueType | undefi
     if (type === undefined) return undefined
     if (type.kind === 'union' && !namesBranches(type))
       return describe(type.branches.find(({ kind }) => kind !== 'null'))
+    if (isPlainScalar(type)) return undefined
     if (!described.has(type))
       described.set(type, {
         name: findAvroName(type),
@@ -87,6 +88,11 @@ export function describeAvroType(root: AvroType | undefined): ValueType | undefi
     return described.get(type)
   }
   return describe(root)
+}
+
+function isPlainScalar(type: AvroType): boolean {
+  const isContainer = type.kind === 'union' || type.kind === 'record' || 'element' in type
+  return !isContainer && findAvroName(type) === undefined
 }
 
 function findAvroChild(type: AvroType, name = ''): AvroType | undefined {
@@ -99,6 +105,7 @@ function findAvroChild(type: AvroType, name = ''): AvroType | undefined {
 export function describeConnectType(schema: Json | undefined): ValueType | undefined {
   if (!isJsonObject(schema)) return undefined
   const { fields, items, name, parameters, values } = schema
+  if (!isConverted(name) && (fields ?? items ?? values) === undefined) return undefined
   const scale = isJsonObject(parameters) ? parameters['scale'] : undefined
   let byName: Map<unknown, ValueType | undefined> | undefined
   return {
@@ -158,6 +165,17 @@ function readDecimal(
   const sign = unscaled < 0n ? '-' : ''
   const text = `${sign}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
   return { kind: 'literal', text, isNumber: true }
+}
+
+/** The steps to a field in a filter: names, array indexes, and null for any. */
+export type FieldPath = readonly (string | number | null)[]
+
+/** Returns false only if no logical type is at or below the path. As in a filter, an array stands for its items. */
+export function mayConvertAt(type: ValueType | undefined, path: FieldPath): boolean {
+  if (type === undefined) return false
+  const [step, ...rest] = path
+  if (typeof step !== 'string' || type.child() !== undefined) return true
+  return mayConvertAt(type.child(step), rest)
 }
 
 export interface Conversion {

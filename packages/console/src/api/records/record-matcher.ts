@@ -9,8 +9,9 @@ import {
   type RecordFilter,
 } from '@samsa/serde/filter'
 import { createInstantFormat } from '../../commands/value-text.ts'
+import type { FieldPath } from './logical-types.ts'
 import type { Decoded, Part } from './schema-decoder.ts'
-import { ShownJson } from './shown-json.ts'
+import { mayBeEnvelope, ShownJson } from './shown-json.ts'
 import type { Search } from './types.ts'
 
 export type MutableRecord = { -readonly [Key in keyof FilteredRecord]: FilteredRecord[Key] }
@@ -45,9 +46,11 @@ export class RecordMatcher {
 
   constructor(search: Search) {
     const texts: string[] = []
+    const paths: FieldPath[] = []
     const compiled = compileFilter(search.filter ?? '', (test, condition) => {
       if (!mayMatchShown(condition)) return test
       texts.push(condition.literal.text)
+      paths.push('path' in condition.field ? condition.field.path : [])
       return (record) => {
         if (test(record)) return true
         if (this.#shown === undefined) this.#shown = this.#show(record)
@@ -63,6 +66,7 @@ export class RecordMatcher {
     this.convertsAll = showsHex || (this.readsShown && (keyFormat ?? valueFormat) !== undefined)
     this.#search = search
     this.#json = new ShownJson({
+      paths,
       showsHex,
       omitsUnchanged: true,
       formatInstant: isLocal ? createInstantFormat(timeZone) : undefined,
@@ -79,6 +83,16 @@ export class RecordMatcher {
     if (key?.json !== undefined) record.key = Buffer.from(key.json)
     if (value?.json !== undefined) record.value = Buffer.from(value.json)
     return this.filter.matches(record)
+  }
+
+  /** Whether a key, a value or a header value without a schema may match by a text that its bytes lack. */
+  mayConvert(payload: Uint8Array, start: number, size: number): boolean {
+    if (mayBeEnvelope(payload, start))
+      return this.#json.mayConvertEnvelope(payload.subarray(start, start + size))
+    if (size !== 4 && size !== 8) return false
+    for (let at = start; at < start + size; at++)
+      if (payload[at]! < 0x20 || payload[at]! > 0x7f) return true
+    return false
   }
 
   #show(record: FilteredRecord): FilteredRecord | null {

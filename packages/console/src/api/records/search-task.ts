@@ -17,7 +17,6 @@ import type { FilteredRecord } from '@samsa/serde/filter'
 import type { TextSerde } from '@samsa/serde/text'
 import { type MutableRecord, RecordMatcher } from './record-matcher.ts'
 import { type Decoded, type SchemaChecks, SchemaDecoder } from './schema-decoder.ts'
-import { mayBeEnvelope } from './shown-json.ts'
 import type { Search } from './types.ts'
 
 /** A task returns what it has after this long, so that progress is shown and other searches get the thread. */
@@ -196,7 +195,7 @@ export class Searcher {
   #rulesOut(matcher: RecordMatcher, batch: BatchView, payload: Uint8Array): boolean {
     const { mayMatchWithin } = matcher.filter
     if (mayMatchWithin === undefined || matcher.convertsAll) return false
-    if (mayNeedDecoding(payload, batch.recordsCount, matcher.readsShown)) return false
+    if (mayNeedDecoding(payload, batch.recordsCount, matcher)) return false
     const text = toBuffer(payload).toString('latin1')
     return !mayMatchWithin(text) && !text.includes(SCHEMA_HEADER_SUFFIX)
   }
@@ -266,10 +265,11 @@ export class Searcher {
 
 /**
  * Whether a record may match by a text that its bytes lack, or the records are malformed. That holds if a key or a value
- * starts with a zero byte and, with `readsShown`, for an envelope of Kafka Connect or a binary number. `RecordCursor`
+ * starts with a zero byte and, if the filter reads shown values, for an envelope of Kafka Connect or a binary number. `RecordCursor`
  * would take several times as long as the prefilter.
  */
-function mayNeedDecoding(payload: Uint8Array, count: number, readsShown: boolean): boolean {
+function mayNeedDecoding(payload: Uint8Array, count: number, matcher: RecordMatcher): boolean {
+  const { readsShown } = matcher
   let at = 0
   const readVarint = (): number => {
     let raw = 0
@@ -284,7 +284,7 @@ function mayNeedDecoding(payload: Uint8Array, count: number, readsShown: boolean
     const start = at
     at += size
     if (!isHeader && payload[start] === 0) return true
-    return readsShown && (mayBeEnvelope(payload, start) || mayBeNumber(payload, start, size))
+    return readsShown && matcher.mayConvert(payload, start, size)
   }
   for (let index = 0; index < count; index++) {
     const length = readVarint()
@@ -303,13 +303,6 @@ function mayNeedDecoding(payload: Uint8Array, count: number, readsShown: boolean
     at = end
   }
   return at !== payload.length
-}
-
-function mayBeNumber(payload: Uint8Array, start: number, size: number): boolean {
-  if (size !== 4 && size !== 8) return false
-  for (let at = start; at < start + size; at++)
-    if (payload[at]! < 0x20 || payload[at]! > 0x7f) return true
-  return false
 }
 
 /** Stops at a batch that is invalid or in an old format, which the scan reports when it reaches it. */

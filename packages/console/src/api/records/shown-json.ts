@@ -2,7 +2,13 @@
 import { toBuffer } from '@samsa/base'
 import { findJsonEnd, type Json, stringifyJson } from '@samsa/serde'
 import { formatHex, guessInteger } from '../../commands/value-text.ts'
-import { type Conversion, convertLogical, type ValueType } from './logical-types.ts'
+import {
+  type Conversion,
+  convertLogical,
+  type FieldPath,
+  mayConvertAt,
+  type ValueType,
+} from './logical-types.ts'
 import { fixedFormats, isText } from './part-formats.ts'
 import { findPayload, PARSED_BYTES_MAX, parseExactly } from './record-fields.ts'
 import type { Decoded } from './schema-decoder.ts'
@@ -20,19 +26,23 @@ const ENVELOPE_MEMBERS = [Buffer.from('"schema"'), Buffer.from('"payload"')]
 interface KnownSchema {
   /** A record's bytes up to its payload. */
   readonly prefix: Buffer
-  /** Undefined if the schema has no logical type. */
+  /** Undefined if the schema has nothing to convert. */
   readonly type: ValueType | undefined
 }
 
 export interface ShownOptions extends Conversion {
   /** Whether binary data that is no number becomes hex digits. */
   readonly showsHex?: boolean
+  /** The fields that are needed. A schema without a logical type in any of them is skipped. */
+  readonly paths?: readonly FieldPath[]
 }
 
 export class ShownJson {
   readonly #options: ShownOptions
   /** The newest first. Parsing a record's schema would take many times as long as parsing its payload. */
   #known: readonly KnownSchema[] = []
+
+  readonly #isNeeded = new WeakMap<ValueType, boolean>()
 
   constructor(options: ShownOptions = {}) {
     this.#options = options
@@ -47,8 +57,29 @@ export class ShownJson {
         : this.#writeBinary(bytes, decoded === undefined)
     const { json, type } = decoded
     if (json.length > PARSED_BYTES_MAX) return undefined
-    if (type !== undefined) return this.#convert(parseExactly(json), type)
+    if (type !== undefined) {
+      if (!this.#isNeeded.has(type)) this.#isNeeded.set(type, this.#needs(type, false))
+      return this.#isNeeded.get(type) ? this.#convert(parseExactly(json), type) : undefined
+    }
     return /^\{"(?:schema|payload)"/.test(json) ? this.#writeEnvelope(Buffer.from(json)) : undefined
+  }
+
+  /** Returns false only if an envelope has a known schema with nothing to convert. */
+  mayConvertEnvelope(bytes: Uint8Array): boolean {
+    const known = this.#findKnown(bytes)
+    return known === undefined || known.type !== undefined
+  }
+
+  #needs(type: ValueType | undefined, isPayload: boolean): boolean {
+    return (this.#options.paths ?? [[]]).some((path) =>
+      mayConvertAt(type, isPayload ? path.slice(1) : path),
+    )
+  }
+
+  #findKnown(bytes: Uint8Array): KnownSchema | undefined {
+    return this.#known.find(
+      ({ prefix }) => prefix.length < bytes.length && prefix.compare(bytes, 0, prefix.length) === 0,
+    )
   }
 
   /** Bytes that failed to decode with their schema are no number, whatever their length is. */
@@ -67,9 +98,7 @@ export class ShownJson {
   }
 
   #readWithKnownSchema(bytes: Buffer): { json: Json; type: ValueType | undefined } | undefined {
-    const known = this.#known.find(
-      ({ prefix }) => prefix.length < bytes.length && prefix.compare(bytes, 0, prefix.length) === 0,
-    )
+    const known = this.#findKnown(bytes)
     if (known === undefined) return undefined
     const { prefix, type } = known
     const json = type ? parseExactly(bytes.toString('utf8', prefix.length, bytes.length - 1)) : null
@@ -84,7 +113,8 @@ export class ShownJson {
     const end = findJsonEnd(text, BEFORE_SCHEMA.length)
     if (text.startsWith(AFTER_SCHEMA, end) && end < KNOWN_SCHEMA_BYTES_MAX) {
       const prefix = Buffer.from(text.slice(0, end + AFTER_SCHEMA.length))
-      const type = LOGICAL_NAME.test(text.slice(0, end)) ? payload.type : undefined
+      const isNeeded = LOGICAL_NAME.test(text.slice(0, end)) && this.#needs(payload.type, true)
+      const type = isNeeded ? payload.type : undefined
       this.#known = [{ prefix, type }, ...this.#known].slice(0, KNOWN_SCHEMAS_MAX)
     }
     return payload
