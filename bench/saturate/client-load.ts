@@ -2,6 +2,7 @@
 import type { Admin, KnownTopic } from '@samsa/client'
 import { eventually } from '@samsa/test/eventually'
 import { whenInSync } from '../cluster/clients.ts'
+import { progress } from '../progress.ts'
 import { BenchTopics } from './bench-topics.ts'
 import { buildKeyedBatch, IdempotentFrames, IN_FLIGHT_MAX } from './idempotent-frames.ts'
 import type { LoadStats } from './load-stats.ts'
@@ -13,8 +14,10 @@ import type { LoadTarget } from './target.ts'
 
 /** More often than the Java consumer's 5 s, so that every round has commits. */
 const COMMIT_INTERVAL_MS = 1000
-/** A group that ends further behind than about one full Fetch response has not kept up. */
+/** A group that keeps up may be about one full Fetch response behind. */
 const LAG_BYTES_MAX = 64e6
+/** A round fails if a group has read less than this part of its bytes. */
+const READ_SHARE_MIN = 0.25
 const CATCH_UP_MS_MAX = 30_000
 
 interface ClientOptions extends LoadTiming {
@@ -39,7 +42,7 @@ interface ClientPlan {
 
 /**
  * Measures the load on an existing topic. Bytes count once, when they are acknowledged. Rejects if a request fails, if
- * a group falls behind, or unless the logs and every group got exactly the acknowledged records.
+ * a group falls far behind, or unless the logs and every group got exactly the acknowledged records.
  */
 export async function measureClientLoad(
   shape: ClientShape,
@@ -65,7 +68,24 @@ export async function measureClientLoad(
         `${topic}-${partition} ends at offset ${end}, expected ${expected[partition]}`,
       )
   }
-  return result
+  return load!.finalLagBytes > LAG_BYTES_MAX ? subtractLag(result, load!.finalLagBytes) : result
+}
+
+/** Counts only the bytes that every group has read, so that a broker gains nothing by serving producers first. */
+function subtractLag(result: ShapeResult, lagBytes: number): ShapeResult {
+  const share = 1 - lagBytes / result.payloadBytes
+  const problem = `a group is ${(lagBytes / 1e6).toFixed(0)} MB behind`
+  if (share < READ_SHARE_MIN) throw new Error(`the consumers did not keep up: ${problem}`)
+  progress(`${problem}, which are not counted`)
+  const perGigabyte = (seconds: number | null): number | null => seconds && seconds / share
+  return {
+    ...result,
+    megabytesPerSecond: result.megabytesPerSecond * share,
+    recordsPerSecond: result.recordsPerSecond * share,
+    serverCpuSecondsPerGigabyte: perGigabyte(result.serverCpuSecondsPerGigabyte),
+    mainThreadCpuSecondsPerGigabyte: perGigabyte(result.mainThreadCpuSecondsPerGigabyte),
+    mainThreadUserSecondsPerGigabyte: perGigabyte(result.mainThreadUserSecondsPerGigabyte),
+  }
 }
 
 async function planClients(
@@ -118,6 +138,8 @@ async function readEndOffsets(admin: Admin, { name, partitions }: KnownTopic): P
 
 /** All producers and consumers of the load. A group is one consumer that assigns itself every partition. */
 class ClientLoad implements Load {
+  /** The lag of the slowest group when the measured time was over. */
+  finalLagBytes = 0
   readonly #plan: ClientPlan
   readonly #producersByLeader: readonly (readonly ProduceLoad[])[]
   readonly #positionsByGroup: readonly number[][]
@@ -160,11 +182,7 @@ class ClientLoad implements Load {
 
   async stop(): Promise<void> {
     clearInterval(this.#commitTimer)
-    const lagBytes = this.#lagBytes()
-    if (lagBytes > LAG_BYTES_MAX)
-      throw new Error(
-        `the consumers did not keep up: a group is ${(lagBytes / 1e6).toFixed(0)} MB behind`,
-      )
+    this.finalLagBytes = this.#lagBytes()
     await Promise.all(this.#producersByLeader.flat().map((producer) => producer.stop()))
     await eventually(
       'every group has read every record',
