@@ -5,9 +5,10 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { loneNodeConfig } from '@samsa/broker'
 import { formatStorage } from '@samsa/broker/server'
+import { freePortPair } from '@samsa/test/free-ports'
 import { median } from '../median.ts'
 import { describeSetup, markdownTable, writeSection } from '../compare/markdown.ts'
-import { createTopic, fill, freePort } from '../starts/served-topic.ts'
+import { createTopic, fill } from '../starts/served-topic.ts'
 import { type BrokerName, type DataDirectory, StartedBroker } from '../starts/started-broker.ts'
 import { readAll } from './cold-reader.ts'
 
@@ -93,7 +94,7 @@ async function write(
   const path = join(folder, 'data')
   mkdirSync(path)
   await formatStorage({ config: loneNodeConfig({ logDir: path }) })
-  const directory = { path, port: await freePort() }
+  const directory = { path, port: await freePortPair() }
   const writer = await StartedBroker.start('samsa', directory, TOPIC, 0)
   await createTopic(directory.port, TOPIC, partitions)
   await fill(directory.port, TOPIC, partitions, batchesEach, RECORD_BYTES)

@@ -1,5 +1,3 @@
-import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
 import { createNodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/server'
 import { ClientConnection } from '@samsa/client'
@@ -132,13 +130,4 @@ export async function fill(
   }
   await Promise.all(Array.from({ length: REQUESTS_IN_FLIGHT }, write))
   connection.close()
-}
-
-/** Returns a port that was just free. The controller uses the next port, which is not checked. */
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
-  server.close()
-  return port
 }

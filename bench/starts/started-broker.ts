@@ -4,10 +4,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path'
 import { loneNodeConfig } from '@samsa/broker'
 import { formatStorage } from '@samsa/broker/server'
+import { freePortPair } from '@samsa/test/free-ports'
 import { apacheRelease } from '../compare/apache-release.ts'
 import { type SamsaProgram, samsaProgram } from '../compare/samsa-program.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
-import { freePort, waitUntilServing } from './served-topic.ts'
+import { waitUntilServing } from './served-topic.ts'
 
 export type BrokerName = 'samsa' | 'apache'
 
@@ -25,7 +26,7 @@ export interface DataDirectory {
 export async function formatDirectory(folder: string): Promise<DataDirectory> {
   const path = mkdtempSync(join(folder, 'data-'))
   await formatStorage({ config: loneNodeConfig({ logDir: path }) })
-  return { path, port: await freePort() }
+  return { path, port: await freePortPair() }
 }
 
 /** Returns the server.properties text, which is the same for Samsa and Apache Kafka. */
