@@ -1,27 +1,22 @@
-import { backoffMs, type BrokerError, partitionNameOf, sleep } from '@samsa/base'
+import { type BrokerError, sleep } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
-import { PartitionReader } from '../consumer/partition-reader.ts'
 import { ClientError } from '../errors.ts'
 import { UnconfirmedWriteError } from '../producer/delivery-error.ts'
 import type { ProducerOptions } from '../producer/options.ts'
 import type { Producer } from '../producer/producer.ts'
 import type { ShareRecord } from '../share/acquired-records.ts'
 import type { ShareConsumer } from '../share/share-consumer.ts'
-import type { DelayedJob } from './delay-level.ts'
-import { DelayMover } from './delay-mover.ts'
 import { toDelayedRecord } from './delay-topic.ts'
 import { describeQueueAcls, QueueError } from './errors.ts'
+import { JobMovers } from './job-movers.ts'
 import { type StoredJob, toFailedRecord } from './job-record.ts'
 import { createJobProducer } from './job-sender.ts'
-import { PROBE_HEADER } from './job.ts'
 import type { QueueGroup } from './queue-group.ts'
 import { type QueueTopicKind, queueTopicPrefix } from './queue-topics.ts'
 
 /** How long a worker does without a topic that the broker has refused, before it tries again. */
 const REFUSED_MS = 30_000
 const RETRY_MS = 250
-const PROBE_MS_MAX = 5000
-const MOVER_REQUEST_MS_MAX = 5000
 
 /** The errors after which a worker does without a topic. Any other error is retried, because a job may be at stake. */
 const refusals: readonly number[] = [
@@ -57,63 +52,32 @@ export interface JobStoreOptions {
 export class JobStore {
   readonly #options: JobStoreOptions
   readonly #producer: Producer
-  readonly #reader: PartitionReader
-  readonly #delayed: DelayMover
-  readonly #backoff: DelayMover
+  readonly #movers: JobMovers
   readonly #refusedUntilMs = { backoff: -Infinity, failed: -Infinity }
   readonly #retentionChecks: Partial<Record<QueueTopicKind, Promise<void> | undefined>> = {}
   #hasWarned = false
-  #isSubscribed = false
-  /** The ID of the retry topic, once the group is known to get every record that is written there. */
-  #readyTopicId: string | undefined = undefined
-  #probes = { count: 0, nextMs: -Infinity }
 
   constructor(options: JobStoreOptions) {
-    const { client, group, report } = options
-    const { main, names } = group.topics
     this.#options = options
-    this.#producer = createJobProducer(client, false)
-    const limits = { requestMsMax: MOVER_REQUEST_MS_MAX, operationMsMax: MOVER_REQUEST_MS_MAX }
-    const moverClient = { ...client, ...limits, allowsTopicCreation: false, onStall: () => {} }
-    this.#reader = new PartitionReader(moverClient)
-    const common = {
-      client: moverClient,
-      reader: this.#reader,
-      report,
+    this.#producer = createJobProducer(options.client, false)
+    this.#movers = new JobMovers({
+      ...options,
       producer: this.#producer,
-      setAside: (delayed: DelayedJob, reason: string) => this.#setAside(delayed, reason),
-      onDenied: (error: ClientError) => this.#warnOnce(error),
-    }
-    this.#delayed = new DelayMover({
-      ...common,
-      topic: names.delayed,
-      destination: main,
-      onOpen: () => this.#checkRetention('delayed'),
+      checkRetention: (kind) => this.#checkRetention(kind),
+      onDenied: (error) => this.#warnOnce(error),
     })
-    this.#backoff = new DelayMover({
-      ...common,
-      topic: names.backoff,
-      destination: names.retry,
-      onOpen: async () => {
-        await group.topics.ensure('retry')
-        this.#subscribe()
-        await this.#checkRetention('retry')
-      },
-      canMove: () => this.#prepareRetryTopic(),
-    })
-    if (group.hadRetryTopic) this.#subscribe()
   }
 
   /** Resolves when the current moves have stored their positions. */
   awaitMoves(): Promise<unknown> {
-    return Promise.all([this.#delayed.moving, this.#backoff.moving])
+    return this.#movers.awaitMoves()
   }
 
   /** Stores a job for another delivery to this group. */
   postpone(record: ShareRecord, job: StoredJob, delayMs: number): Promise<boolean> {
     const { client, group } = this.#options
     // A worker that may write retries, but not read them, would never run them.
-    if (this.#backoff.isDenied) return Promise.resolve(false)
+    if (this.#movers.areRetriesDenied) return Promise.resolve(false)
     const dueMs = client.clock.wallMs() + Math.ceil(delayMs)
     return this.#write('backoff', record, async () => {
       await group.topics.ensure('retry')
@@ -122,7 +86,7 @@ export class JobStore {
       const sent = await this.#producer.send(
         toDelayedRecord(name, job, dueMs, client.clock.wallMs()),
       )
-      this.#backoff.onWritten(sent.partition)
+      this.#movers.onRetryWritten(sent.partition)
     })
   }
 
@@ -165,9 +129,7 @@ export class JobStore {
   }
 
   stopMovers(): void {
-    this.#delayed.stop()
-    this.#backoff.stop()
-    this.#reader.close()
+    this.#movers.stop()
   }
 
   close(): void {
@@ -244,39 +206,5 @@ export class JobStore {
     this.#options.reportAlways(
       new QueueError('QUEUE_NOT_DURABLE', `${problem} ${detail}`, { cause }),
     )
-  }
-
-  async #setAside({ record, job }: DelayedJob, reason: string): Promise<void> {
-    const { name } = await this.#options.group.topics.ensure('failed')
-    const message = `the record at offset ${record.offset} of ${partitionNameOf(record)} cannot be delivered, and is kept as a failed job: ${reason}`
-    const state = { ...job.state, error: { name: 'QueueError', message } }
-    await this.#producer.send(toFailedRecord(name, { ...job, state }, record))
-    this.#options.reportAlways(new QueueError('QUEUE_JOB_REJECTED', message))
-  }
-
-  #subscribe(): void {
-    const { consumer, group } = this.#options
-    if (!this.#isSubscribed) consumer.subscribe([group.topics.main, group.topics.names.retry])
-    this.#isSubscribed = true
-  }
-
-  /**
-   * A group starts a new topic at its end, and start offsets cannot be set while it has members. So retries wait until
-   * the group has stored start offsets. Apache Kafka stores one only after an acknowledgement, which a probe causes.
-   */
-  async #prepareRetryTopic(): Promise<boolean> {
-    const { client, group } = this.#options
-    const topic = await group.topics.ensure('retry')
-    if (topic.topicId === this.#readyTopicId) return true
-    const missing = await group.listUnstarted(topic)
-    const nowMs = client.clock.monotonicMs()
-    if (missing.length === 0) this.#readyTopicId = topic.topicId
-    else if (this.#probes.nextMs <= nowMs) {
-      const count = this.#probes.count + 1
-      this.#probes = { count, nextMs: nowMs + backoffMs(count, RETRY_MS, PROBE_MS_MAX) }
-      const probe = { topic: topic.name, value: null, headers: [{ key: PROBE_HEADER, value: '' }] }
-      await this.#producer.sendAll(missing.map((partition) => ({ ...probe, partition })))
-    }
-    return missing.length === 0
   }
 }
