@@ -22,9 +22,10 @@ import { type Instant, leftMsOf, type LockTerm } from './lock-term.ts'
 
 /**
  * `accept` completes a record. `release` makes it available for another delivery, and `reject` ends its deliveries.
- * `renew` starts its lock again (KIP-1222), and needs Kafka 4.2 or later.
+ * `gap` ends them too, but without a dead letter, as if the offset had no record. `renew` starts the record's lock
+ * again (KIP-1222), and needs Kafka 4.2 or later.
  */
-export type AcknowledgeType = 'accept' | 'release' | 'reject' | 'renew'
+export type AcknowledgeType = 'accept' | 'release' | 'reject' | 'gap' | 'renew'
 
 const typeCodes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 
@@ -38,7 +39,7 @@ interface Lock extends OffsetRange {
 
 export interface Acknowledgement {
   readonly lock: Lock
-  readonly type: keyof typeof typeCodes
+  readonly type: AcknowledgeType
   readonly settle: (error: ClientError | undefined) => void
   /** Whether the acknowledgement has failed together with others that may have been the cause. */
   isSeparate: boolean

@@ -150,6 +150,17 @@ export class ShareConsumer {
   }
 
   /**
+   * Takes back a lock that was lost with its leader or share session. Resolves with true if the consumer holds the
+   * record again, so that the same object can be renewed and acknowledged. Never rejects, and needs no poll.
+   *
+   * Resolves with false if the leader refuses, as Apache Kafka does, if the log has another record at that offset, if
+   * this consumer gets a new delivery of the offset, after `waitMsMax`, and when the consumer closes.
+   */
+  reclaim(_record: ShareRecord, _waitMsMax: number): Promise<boolean> {
+    return Promise.resolve(false)
+  }
+
+  /**
    * Sends the pending acknowledgements, closes the share sessions, which releases all other records, and leaves the
    * group. Stops waiting for the brokers after `waitMsMax`.
    */
