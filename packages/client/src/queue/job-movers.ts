@@ -4,6 +4,7 @@ import type { ClientError } from '../errors.ts'
 import type { ProducerOptions } from '../producer/options.ts'
 import type { Producer } from '../producer/producer.ts'
 import type { ShareConsumer } from '../share/share-consumer.ts'
+import { CancelledJobs } from './cancellation.ts'
 import type { DelayedJob } from './delay-level.ts'
 import { DelayMover } from './delay-mover.ts'
 import { QueueError } from './errors.ts'
@@ -24,6 +25,8 @@ export interface JobMoversOptions {
   readonly checkRetention: (kind: QueueTopicKind) => Promise<void>
   /** Called if the worker may not even describe a delay topic. */
   readonly onDenied: (error: ClientError) => void
+  /** Called for each cancellation that is read, after `cancelled` has it. */
+  readonly onCancelled: (id: string) => void
   /** Reports a problem that may repeat. */
   readonly report: (error: BrokerError) => void
   readonly reportAlways: (error: BrokerError) => void
@@ -31,6 +34,9 @@ export interface JobMoversOptions {
 
 /** A worker's two movers: one brings delayed jobs to the main topic, and one the group's retries to its retry topic. */
 export class JobMovers {
+  readonly cancelled: CancelledJobs = new CancelledJobs()
+  /** Resolves once the topic of cancellations has been read to its end or cannot be read, or after `stop`. */
+  readonly loaded: Promise<void> = Promise.resolve()
   readonly #options: JobMoversOptions
   readonly #reader: PartitionReader
   readonly #delayed: DelayMover
