@@ -84,6 +84,7 @@ const contents: Readonly<Record<QueueTopic['kind'], string>> = {
   backoff: 'jobs that wait for a retry',
   retry: 'retries that are due',
   failed: 'jobs that were given up',
+  cancelled: 'IDs of cancelled jobs',
 }
 
 export const queueDescribeCommand: Command = command({

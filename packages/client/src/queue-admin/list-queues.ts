@@ -7,7 +7,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { defaultGroupOf, nameQueueTopics } from '../queue/queue-topics.ts'
 import type { QueueRef } from './types.ts'
 
-const QUEUE_TOPIC = /^(.+)\.queue\.(?:delayed|(?:([\w-]+)\.)?(?:backoff|retry|failed))$/
+const QUEUE_TOPIC = /^(.+)\.queue\.(?:delayed|cancelled|(?:([\w-]+)\.)?(?:backoff|retry|failed))$/
 
 /** A listed group may have been deleted since, and the right to list groups does not include describing them. */
 const skippedErrors: readonly number[] = [
@@ -16,7 +16,7 @@ const skippedErrors: readonly number[] = [
 ]
 
 /**
- * Returns the queue to which a topic for delayed, retried or failed jobs belongs. A group ID that was changed to fit the
+ * Returns the queue to which a topic for delayed, retried, failed or cancelled jobs belongs. A group ID that was changed to fit the
  * topic's name cannot be restored, but the changed ID leads to the same topics.
  */
 export function parseQueueTopic(name: string): QueueRef | undefined {
@@ -50,9 +50,9 @@ export async function listQueues(cluster: Cluster): Promise<readonly QueueRef[]>
     // A group keeps its retry topic when its main topic is deleted.
     .filter(({ topic }) => !QUEUE_TOPIC.test(topic))
   const known = new Set(queues.flatMap(listTopicNames))
-  // The topic for delayed jobs belongs to all groups, so it implies the default group only if there is no other.
+  // The topics for delayed and cancelled jobs belong to all groups, so they imply the default group only if there is no other.
   const { own = [], shared = [] } = Object.groupBy(topics, ({ name }) =>
-    name.endsWith('.delayed') ? 'shared' : 'own',
+    /\.(?:delayed|cancelled)$/.test(name) ? 'shared' : 'own',
   )
   for (const { name } of [...own, ...shared]) {
     const queue = parseQueueTopic(name)

@@ -8,6 +8,7 @@ import { newRecordOf, type ProducerRecord } from '../producer/producer-record.ts
 import { Producer } from '../producer/producer.ts'
 import { toDelayedRecord } from './delay-topic.ts'
 import { describeQueueAcls } from './errors.ts'
+import { createDelayedJobId } from './job-id.ts'
 import { formatJobId } from './job-record.ts'
 import { queueTopicPrefix, QueueTopics } from './queue-topics.ts'
 
@@ -67,7 +68,7 @@ export class JobSender {
     const { clock, random } = this.#options
     const { main, names } = this.#topics
     const { key, value, headers = [] } = newRecordOf(record, 0)
-    const job = { key, value, headers, state: { id: random.uuid() } }
+    const job = { key, value, headers, state: { id: createDelayedJobId(main, dueMs, random) } }
     const prepared = Promise.all([this.#topics.readMainConfigs(), this.#topics.ensure('delayed')])
     this.#preparing.add(prepared)
     try {

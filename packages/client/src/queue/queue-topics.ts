@@ -7,13 +7,17 @@ import { describeTopics, type TopicDescription } from '../admin/topics.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
 import { ClientError } from '../errors.ts'
-import { PROGRESS_PARTITION } from './delay-topic.ts'
+import { ENDS_PARTITION } from './cancellation.ts'
+import { DELAY_MS_MAX, PROGRESS_PARTITION } from './delay-topic.ts'
 
 /** Together they keep a name within Kafka's 249 characters. */
 const TOPIC_LENGTH_MAX = 170
 const GROUP_LENGTH_MAX = 60
 const RETRY_PARTITIONS_MAX = 8
 const DAY_MS = 24 * 3600 * 1000
+const RETRY_RETENTION_MS = 14 * DAY_MS
+/** Compaction merges segments up to this size, and a segment expires only with its newest record. */
+const CANCELLED_SEGMENT_BYTES = 16 << 20
 /** How soon a deleted topic is created again, and a changed config applies. */
 const CACHE_MS = 1000
 
@@ -26,6 +30,8 @@ export interface QueueTopicNames {
   /** The group's retries that are due. */
   readonly retry: string
   readonly failed: string
+  /** The IDs of cancelled jobs (`cancellation.ts`). All groups share it. */
+  readonly cancelled: string
 }
 
 export type QueueTopicKind = keyof QueueTopicNames
@@ -47,6 +53,7 @@ export function nameQueueTopics(topic: string, groupId: string): QueueTopicNames
     backoff: `${own}backoff`,
     retry: `${own}retry`,
     failed: `${own}failed`,
+    cancelled: `${prefix}cancelled`,
   }
 }
 
@@ -125,6 +132,7 @@ export class QueueTopics {
   async #ensure(kind: QueueTopicKind): Promise<TopicDescription> {
     const topic = (await this.find(this.names[kind])) ?? (await this.#create(kind))
     if (kind === 'delayed' || kind === 'backoff') checkDelayTopic(topic)
+    if (kind === 'cancelled') checkPartitions(topic, ENDS_PARTITION + 1, 'cancellations')
     return topic
   }
 
@@ -157,9 +165,17 @@ export class QueueTopics {
   }
 }
 
-export function checkDelayTopic({ name, partitions }: TopicDescription): void {
-  if (partitions.length > PROGRESS_PARTITION) return
-  const message = `topic ${name} needs ${PROGRESS_PARTITION + 1} partitions, but was created with ${partitions.length}, so it has no delayed jobs. Delete it, and the queue creates it correctly.`
+export function checkDelayTopic(topic: TopicDescription): void {
+  checkPartitions(topic, PROGRESS_PARTITION + 1, 'delayed jobs')
+}
+
+function checkPartitions(
+  { name, partitions }: TopicDescription,
+  count: number,
+  contents: string,
+): void {
+  if (partitions.length >= count) return
+  const message = `topic ${name} needs ${count} partitions, but was created with ${partitions.length}, so it has no ${contents}. Delete it, and the queue creates it correctly.`
   throw new ClientError('CLIENT_REFUSED', message, ErrorCode.INVALID_PARTITIONS)
 }
 
@@ -171,8 +187,11 @@ function isAtLeast(value: string | null, wanted: string | undefined): boolean {
 
 function chooseRetention(kind: QueueTopicKind): Readonly<Record<string, string>> {
   if (kind === 'failed') return { 'cleanup.policy': 'compact' }
+  // A cancellation outlasts the longest delay, and the time for which its job may then wait for a worker.
+  if (kind === 'cancelled')
+    return { 'retention.ms': String(DELAY_MS_MAX + RETRY_RETENTION_MS), 'retention.bytes': '-1' }
   // Workers trim a delay topic themselves, so that jobs outlast any time without workers.
-  const retentionMs = kind === 'retry' ? 14 * DAY_MS : -1
+  const retentionMs = kind === 'retry' ? RETRY_RETENTION_MS : -1
   return {
     'cleanup.policy': 'delete',
     'retention.ms': String(retentionMs),
@@ -192,14 +211,24 @@ function specifyTopic(
     Number(mainConfigs.get('max.message.bytes') ?? 0) + 65_536,
   )
   const inSyncMin = mainConfigs.get('min.insync.replicas')
-  const retryPartitions = Math.min(main.partitions.length, RETRY_PARTITIONS_MAX)
+  const partitionCounts: Readonly<Record<QueueTopicKind, number>> = {
+    delayed: PROGRESS_PARTITION + 1,
+    backoff: PROGRESS_PARTITION + 1,
+    retry: Math.min(main.partitions.length, RETRY_PARTITIONS_MAX),
+    failed: 1,
+    cancelled: ENDS_PARTITION + 1,
+  }
   return {
     name,
-    partitions: kind === 'failed' ? 1 : kind === 'retry' ? retryPartitions : PROGRESS_PARTITION + 1,
+    partitions: partitionCounts[kind],
     // A partition has further replicas during a reassignment.
     replicationFactor: Math.min(...main.partitions.map(({ replicas }) => replicas.length)),
     configs: {
       ...chooseRetention(kind),
+      ...(kind === 'cancelled' && {
+        'cleanup.policy': 'compact,delete',
+        'segment.bytes': String(CANCELLED_SEGMENT_BYTES),
+      }),
       'segment.ms': String(DAY_MS / 4),
       'message.timestamp.type': 'CreateTime',
       'max.message.bytes': String(Math.min(messageBytesMax, 2 ** 31 - 1)),
