@@ -1,10 +1,11 @@
-/** The counts of records that have left a share group without being accepted, and the tagged fields for them. */
+/** The counts of records that have left a share group, accepted or not, and the tagged fields for them. */
 import type { Uuid } from '@samsa/base'
 import type { UnknownTaggedField } from './codec/tagged-field.ts'
 import { samsaListTag, type SamsaTag, samsaTag } from './samsa-tags.ts'
 
 const UNFINISHED_TAG = 10_002
 const STATE_MISSING_TAG = 10_003
+const ACCEPTED_TAG = 10_004
 const COUNT_BYTES_MIN = 33
 const START_OFFSET_BYTES_MIN = 29
 
@@ -82,14 +83,44 @@ export const unfinishedRecordsTag: SamsaTag<UnfinishedRecords> = samsaTag<Unfini
   UNFINISHED_TAG,
 )
 
-export function appendUnfinishedTag(
-  fields: UnknownTaggedField[] | null,
-  unfinished: UnfinishedRecords | undefined,
-): UnknownTaggedField[] | null {
-  return unfinished ? [...(fields ?? []), ...unfinishedRecordsTag.encode(unfinished)] : fields
+/** Tagged field in the same messages as `unfinishedRecordsTag`: how many records the group has accepted. */
+const acceptedCountTag: SamsaTag<number> = samsaTag<number>(
+  (writer, count) => writer.int64(count),
+  (reader) => reader.int64(),
+  ACCEPTED_TAG,
+)
+
+/** The totals of a share partition. Apache Kafka neither sends nor stores them, and Samsa 0.3.0 only `unfinished`. */
+export interface ShareCounts {
+  readonly unfinished?: UnfinishedRecords | undefined
+  readonly acceptedCount?: number | undefined
 }
 
-/** Replaces `unfinishedRecordsTag` in a response if the share coordinator has no state for the partition. */
+export function appendShareCounts(
+  fields: UnknownTaggedField[] | null,
+  { unfinished, acceptedCount }: ShareCounts,
+): UnknownTaggedField[] | null {
+  if (unfinished === undefined && acceptedCount === undefined) return fields
+  return (fields ?? []).concat(
+    unfinished === undefined ? [] : unfinishedRecordsTag.encode(unfinished),
+    acceptedCount === undefined ? [] : acceptedCountTag.encode(acceptedCount),
+  )
+}
+
+export function decodeShareCounts(fields: UnknownTaggedField[] | null): Required<ShareCounts> {
+  return {
+    unfinished: unfinishedRecordsTag.decode(fields),
+    acceptedCount: acceptedCountTag.decode(fields),
+  }
+}
+
+/** Tagged field in each group of a DescribeShareGroupOffsets response: whether the group gets dead letters. */
+export const deadLetterTopicTag: SamsaTag<boolean> = samsaTag<boolean>(
+  (writer, hasTopic) => writer.bool(hasTopic),
+  (reader) => reader.bool(),
+)
+
+/** Replaces the counts in a response if the share coordinator has no state for the partition. */
 export const shareStateMissingTag: SamsaTag<true> = samsaTag<true>(
   () => {},
   () => true,

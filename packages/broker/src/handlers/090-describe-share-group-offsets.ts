@@ -1,6 +1,7 @@
 import { mapInSteps, respondWith } from '@samsa/base'
 import { collectCompletions, mapCompletion, type MaybeCompletion } from '@samsa/coordinator'
 import {
+  deadLetterTopicTag,
   describeShareGroupOffsetsApi,
   type DescribeShareGroupOffsetsRequest,
   type DescribeShareGroupOffsetsRequestGroup,
@@ -71,9 +72,12 @@ function describe(
       checkLogStart: hasDetails ? (start) => services.logStarts.check(start) : undefined,
     },
   )
+  const unknownTaggedFields = hasDetails
+    ? deadLetterTopicTag.encode(services.shares.hasDeadLetterQueue(groupId))
+    : null
   return mapCompletion(described, (result) =>
     result.errorCode === ErrorCode.NONE
-      ? { ...result, topics: [...result.topics, ...denied.map(deniedTopic)] }
+      ? { ...result, topics: [...result.topics, ...denied.map(deniedTopic)], unknownTaggedFields }
       : result,
   )
 }

@@ -12,6 +12,7 @@ import {
 } from '@samsa/coordinator'
 import {
   type Api,
+  decodeShareCounts,
   decodeShareLogEpochs,
   deleteShareGroupStateApi,
   type DeleteShareGroupStateRequestTopicPartition,
@@ -22,7 +23,6 @@ import {
   type ReadShareGroupStateRequestTopicPartition,
   readShareGroupStateSummaryApi,
   type ReadShareGroupStateSummaryRequestTopicPartition,
-  unfinishedRecordsTag,
   type UnknownTaggedField,
   writeShareGroupStateApi,
   type WriteShareGroupStateRequestTopicPartition,
@@ -80,7 +80,7 @@ export const writeState: StateApi<WriteShareGroupStateRequestTopicPartition, Sha
     coordinator.writeState(id, {
       ...write,
       ...decodeShareLogEpochs(write.unknownTaggedFields),
-      unfinished: unfinishedRecordsTag.decode(write.unknownTaggedFields),
+      ...decodeShareCounts(write.unknownTaggedFields),
     }),
   fromError: (error) => error,
 }

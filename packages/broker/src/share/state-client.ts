@@ -20,7 +20,8 @@ import {
 } from '@samsa/coordinator'
 import type { MetadataDelta, MetadataImage, MetadataPublisher, TopicImage } from '@samsa/metadata'
 import {
-  appendUnfinishedTag,
+  appendShareCounts,
+  decodeShareCounts,
   decodeShareLogEpochs,
   detailsRequestTag,
   encodeShareLogEpochs,
@@ -28,7 +29,6 @@ import {
   errorName,
   SHARE_GROUP_STATE,
   shareCoordinatorKey,
-  unfinishedRecordsTag,
 } from '@samsa/protocol'
 import type { ShareStateStore, ShareStateWrite, StoredShareState } from '@samsa/replica'
 import { BrokerChannel, type BrokerChannelOptions } from '../channel/broker-channel.ts'
@@ -136,7 +136,7 @@ export class ShareStateClient implements ShareStateStore, ShareStateAdmin, Metad
     return this.#call(this.#read, id, { ...entryOf(id), leaderEpoch }).map((stored) => ({
       ...stored,
       ...decodeShareLogEpochs(stored.unknownTaggedFields),
-      unfinished: unfinishedRecordsTag.decode(stored.unknownTaggedFields),
+      ...decodeShareCounts(stored.unknownTaggedFields),
     }))
   }
 
@@ -154,7 +154,7 @@ export class ShareStateClient implements ShareStateStore, ShareStateAdmin, Metad
         deliveryCount: batch.deliveryCount,
         unknownTaggedFields: null,
       })),
-      unknownTaggedFields: appendUnfinishedTag(encodeShareLogEpochs(write), write.unfinished),
+      unknownTaggedFields: appendShareCounts(encodeShareLogEpochs(write), write),
     })
   }
 

@@ -52,7 +52,7 @@ export type {
 export { RejectedError } from './rejected-error.ts'
 export type { OffsetChange, PartitionReset, ResetTarget } from './reset-offsets.ts'
 export type { ScramChange, ScramCredentialInfo } from './scram-users.ts'
-export type { ShareGroupOffset } from './share-group-offsets.ts'
+export type { ShareGroupOffset, ShareTotals } from './share-group-offsets.ts'
 export type { ShareGroupDescription, ShareGroupMember } from './share-groups.ts'
 export type { SharePartitionReports } from './share-partitions.ts'
 export {

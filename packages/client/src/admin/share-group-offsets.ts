@@ -4,6 +4,8 @@ import {
   alterShareGroupOffsetsRequest,
   alterShareGroupOffsetsRequestTopic,
   alterShareGroupOffsetsRequestTopicPartition,
+  deadLetterTopicTag,
+  decodeShareCounts,
   deleteShareGroupOffsetsApi,
   deleteShareGroupOffsetsRequest,
   deleteShareGroupOffsetsRequestTopic,
@@ -13,9 +15,10 @@ import {
   type DescribeShareGroupOffsetsResponseGroup,
   detailsRequestTag,
   ErrorCode,
+  type ShareCounts,
   shareStateMissingTag,
+  type UnfinishedReason,
   type UnfinishedRecords,
-  unfinishedRecordsTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
@@ -27,6 +30,32 @@ import { atCoordinators, sendToGroupCoordinators } from './routing.ts'
 import { sendToBrokers } from './send-to-brokers.ts'
 
 const DESCRIBE = 'DescribeShareGroupOffsets'
+
+/**
+ * How the records of a share partition have ended. Records that were acknowledged as gaps count in none. An offset reset
+ * keeps the totals, so a record that ends again counts again.
+ */
+export interface ShareTotals {
+  readonly accepted: number
+  /** Rejected or at the delivery limit without getting a dead letter, or skipped by an offset reset. */
+  readonly dropped: number
+  readonly deadLettered: number
+  /** Removed from the log before they finished. Offsets that were never read may have been transaction markers. */
+  readonly expired: number
+  /** Whether records that the group gives up from now on get dead letters. */
+  readonly hasDeadLetterTopic: boolean
+}
+
+const totalByReason: Readonly<Record<UnfinishedReason, 'dropped' | 'deadLettered' | 'expired'>> = {
+  rejected: 'dropped',
+  'delivery-limit': 'dropped',
+  'dead-letter': 'deadLettered',
+  'dead-letter-abandoned': 'dropped',
+  deleted: 'expired',
+  compacted: 'expired',
+  lost: 'expired',
+  reset: 'dropped',
+}
 
 /** A share group's progress in one partition. */
 export interface ShareGroupOffset extends TopicPartition {
@@ -47,11 +76,15 @@ export interface ShareGroupOffset extends TopicPartition {
   readonly unfinished?: UnfinishedRecords
   /** With `hasDetails`: set if `__share_group_state` has lost the partition's state, so that nothing is delivered. */
   readonly isStateLost?: true
+  /** With `withTotals`; absent if the state cannot be read, and with Apache Kafka or Samsa 0.3.0 and earlier. */
+  readonly totals?: ShareTotals
 }
 
 export interface ShareOffsetsOptions {
   /** Requests what only Samsa reports. The broker then first moves the start offsets past deleted records. */
   readonly hasDetails?: boolean
+  /** Requests `totals`. This also moves the start offsets past deleted records first. */
+  readonly withTotals?: boolean
 }
 
 /** Fetches each share group's start offsets, sorted by topic and partition. A group that does not exist has none. */
@@ -69,32 +102,38 @@ export function listShareGroupOffsets(
 export async function listShareGroupOffsetsAt(
   connection: ClientConnection,
   groupIds: readonly string[],
-  { hasDetails = false }: ShareOffsetsOptions = {},
+  options: ShareOffsetsOptions = {},
 ): Promise<readonly Outcome<readonly ShareGroupOffset[]>[]> {
   const request = describeShareGroupOffsetsRequest({
     groups: groupIds.map((groupId) =>
       describeShareGroupOffsetsRequestGroup({ groupId, topics: null }),
     ),
-    unknownTaggedFields: hasDetails ? detailsRequestTag.encode(true) : null,
+    unknownTaggedFields:
+      options.hasDetails || options.withTotals ? detailsRequestTag.encode(true) : null,
   })
   const { groups } = await connection.call(describeShareGroupOffsetsApi, request)
-  return matchByName(DESCRIBE, groupIds, groups, ({ groupId }) => groupId, offsetsIn)
+  return matchByName(DESCRIBE, groupIds, groups, ({ groupId }) => groupId, (group) => offsetsIn(group, options))
 }
 
-function offsetsIn({
-  topics,
-}: DescribeShareGroupOffsetsResponseGroup): readonly ShareGroupOffset[] {
+function offsetsIn(
+  { topics, unknownTaggedFields }: DescribeShareGroupOffsetsResponseGroup,
+  { hasDetails, withTotals }: ShareOffsetsOptions,
+): readonly ShareGroupOffset[] {
+  const hasDeadLetterTopic = deadLetterTopicTag.decode(unknownTaggedFields)
   const orNull = (value: number): number | null => (value < 0 ? null : value)
   const offsets = topics.flatMap(({ topicName: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, errorCode, errorMessage, ...found }) => {
-      const unfinished = unfinishedRecordsTag.decode(found.unknownTaggedFields)
+      const counts = decodeShareCounts(found.unknownTaggedFields)
+      const { unfinished } = counts
+      const totals = withTotals && computeTotals(counts, hasDeadLetterTopic)
       // The coordinator lists only the partitions whose state it has initialized.
       const isStateLost = shareStateMissingTag.decode(found.unknownTaggedFields)
       const common = {
         topic,
         partition,
-        ...(unfinished && { unfinished }),
-        ...(isStateLost && { isStateLost }),
+        ...(hasDetails && unfinished && { unfinished }),
+        ...(hasDetails && isStateLost && { isStateLost }),
+        ...(totals && { totals }),
       }
       if (errorCode !== ErrorCode.NONE) {
         const what = `${DESCRIBE} for ${partitionName(topic, partition)}`
@@ -108,6 +147,18 @@ function offsetsIn({
     }),
   )
   return offsets.sort(comparePartitions)
+}
+
+function computeTotals(
+  { acceptedCount, unfinished }: ShareCounts,
+  hasDeadLetterTopic: boolean | undefined,
+): ShareTotals | undefined {
+  if (acceptedCount === undefined || hasDeadLetterTopic === undefined) return undefined
+  const totals = { accepted: acceptedCount, dropped: 0, deadLettered: 0, expired: 0 }
+  // A later broker may have further reasons.
+  for (const { reason, count } of unfinished?.counts ?? [])
+    totals[totalByReason[reason] ?? 'dropped'] += count
+  return { ...totals, hasDeadLetterTopic }
 }
 
 /**

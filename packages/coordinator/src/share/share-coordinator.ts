@@ -16,7 +16,7 @@ import {
   type MetadataPublisher,
 } from '@samsa/metadata'
 import {
-  appendUnfinishedTag,
+  appendShareCounts,
   type BatchTools,
   encodeShareLogEpochs,
   ErrorCode,
@@ -25,7 +25,6 @@ import {
   type ShareStartOffset,
   shareStateMissingTag,
   type UnfinishedRange,
-  unfinishedRecordsTag,
   Writer,
 } from '@samsa/protocol'
 import type {
@@ -239,10 +238,11 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
         return withoutRecords(failedRead(invalid ?? uninitialized('Read')))
       const error = this.#checkLeaderEpoch(state, leaderEpoch) ?? this.#checkPartition(id)
       if (error !== undefined) return withoutRecords(failedRead(error))
-      const { startOffset, stateBatches } = state
+      const { startOffset, stateBatches, acceptedCount } = state
       const { stateEpoch } = state.base
       const unfinished = state.unfinished?.counts.length === 0 ? undefined : state.unfinished
-      const unknownTaggedFields = appendUnfinishedTag(encodeShareLogEpochs(state), unfinished)
+      const counts = { unfinished, acceptedCount }
+      const unknownTaggedFields = appendShareCounts(encodeShareLogEpochs(state), counts)
       const response = { ...SUCCEEDED, stateEpoch, startOffset, stateBatches, unknownTaggedFields }
       if (state.leaderEpoch === leaderEpoch) return withoutRecords(response)
       const unchangedState = buildUpdate(state, { ...state, stateEpoch, stateBatches: [] })
@@ -298,7 +298,10 @@ export class ShareCoordinator implements MetadataPublisher, CoordinatorLeadershi
       if (error !== undefined) return withoutRecords(failedSummary(error))
       const details = hasDetails && {
         unknownTaggedFields: state
-          ? unfinishedRecordsTag.encode(unfinishedOf(state, nowMs))
+          ? appendShareCounts(null, {
+              unfinished: unfinishedOf(state, nowMs),
+              acceptedCount: state.acceptedCount ?? 0,
+            })
           : shareStateMissingTag.encode(true),
       }
       if (state === undefined)

@@ -11,15 +11,16 @@
  */
 import {
   addUnfinished,
-  appendUnfinishedTag,
+  appendShareCounts,
+  decodeShareCounts,
   decodeShareLogEpochs,
   encodeShareLogEpochs,
+  type ShareCounts,
   type ShareLogEpochs,
   type ShareSnapshotValue,
   type ShareUpdateValue,
   type UnfinishedRange,
   type UnfinishedRecords,
-  unfinishedRecordsTag,
 } from '@samsa/protocol'
 import type { SharePartitionId } from '../group/share/share-state-admin.ts'
 import { mergeStateBatches, type StateBatch, type StoredBatch } from './state-batches.ts'
@@ -30,13 +31,12 @@ export const UNKNOWN = -1
 const COMPLETE_STATES: readonly number[] = [2, 4]
 
 /** A partition leader's change to the state of a share partition. */
-export interface StateWrite extends ShareLogEpochs {
+export interface StateWrite extends ShareLogEpochs, ShareCounts {
   readonly stateEpoch: number
   readonly leaderEpoch: number
   readonly startOffset: number
   readonly deliveryCompleteCount: number
   readonly stateBatches: readonly StateBatch[]
-  readonly unfinished?: UnfinishedRecords | undefined
 }
 
 /** The part of a share partition's state that only a snapshot changes. */
@@ -66,6 +66,8 @@ export interface ShareState extends Required<ShareLogEpochs> {
   readonly stateBatches: StoredBatch[]
   /** Undefined in a state that Apache Kafka or an earlier version has written. */
   readonly unfinished: UnfinishedRecords | undefined
+  /** Undefined until a record is accepted. */
+  readonly acceptedCount: number | undefined
 }
 
 /** The share partition that a record belongs to, and the record's offset. */
@@ -93,7 +95,7 @@ export function applySnapshot(
     deliveryCompleteCount: snapshot.deliveryCompleteCount,
     stateBatches: mergeStateBatches([], snapshot.stateBatches, snapshot.startOffset),
     ...decodeShareLogEpochs(snapshot.unknownTaggedFields),
-    unfinished: unfinishedRecordsTag.decode(snapshot.unknownTaggedFields),
+    ...decodeShareCounts(snapshot.unknownTaggedFields),
   }
 }
 
@@ -120,6 +122,7 @@ export function stateWithoutSnapshot(origin: RecordOrigin, snapshotEpoch: number
     logEpoch: undefined,
     earlierEpochs: undefined,
     unfinished: undefined,
+    acceptedCount: undefined,
   }
 }
 
@@ -127,6 +130,7 @@ export function applyUpdate(before: ShareState, update: ShareUpdateValue): Share
   const startOffset = update.startOffset === UNKNOWN ? before.startOffset : update.startOffset
   const leaderEpoch = update.leaderEpoch === UNKNOWN ? before.leaderEpoch : update.leaderEpoch
   const { logEpoch } = decodeShareLogEpochs(update.unknownTaggedFields)
+  const { unfinished, acceptedCount } = decodeShareCounts(update.unknownTaggedFields)
   return {
     base: before.base,
     updatesCount: before.updatesCount + 1,
@@ -137,7 +141,8 @@ export function applyUpdate(before: ShareState, update: ShareUpdateValue): Share
     stateBatches: mergeStateBatches(before.stateBatches, update.stateBatches, startOffset),
     logEpoch,
     earlierEpochs: logEpoch === before.logEpoch ? before.earlierEpochs : undefined,
-    unfinished: unfinishedRecordsTag.decode(update.unknownTaggedFields) ?? before.unfinished,
+    unfinished: unfinished ?? before.unfinished,
+    acceptedCount: acceptedCount ?? before.acceptedCount,
   }
 }
 
@@ -149,16 +154,17 @@ export function buildUpdate(state: ShareState, write: StateWrite): ShareUpdateVa
     counted.startOffset === startOffset ? counted.deliveryCompleteCount : UNKNOWN
   // The write that sets the first start offset has no log epoch, and a late duplicate of it must not clear the stored one.
   const logEpoch = state.logEpoch === write.leaderEpoch ? state.logEpoch : write.logEpoch
+  const hasAccepted = (write.acceptedCount ?? 0) > (state.acceptedCount ?? 0)
   return {
     snapshotEpoch: state.base.snapshotEpoch,
     leaderEpoch: state.leaderEpoch,
     startOffset,
     deliveryCompleteCount: Math.max(countOf(write), countOf(state)),
     stateBatches: mergeStateBatches([], write.stateBatches, startOffset),
-    unknownTaggedFields: appendUnfinishedTag(
-      encodeShareLogEpochs({ logEpoch }),
-      mergeUnfinished(state, write),
-    ),
+    unknownTaggedFields: appendShareCounts(encodeShareLogEpochs({ logEpoch }), {
+      unfinished: mergeUnfinished(state, write),
+      acceptedCount: hasAccepted ? write.acceptedCount : undefined,
+    }),
   }
 }
 
@@ -223,10 +229,10 @@ export function buildSnapshot(
     createTimestamp,
     writeTimestamp: nowMs,
     stateBatches: state.stateBatches,
-    unknownTaggedFields: appendUnfinishedTag(
-      encodeShareLogEpochs(state),
-      unfinishedOf(state, nowMs),
-    ),
+    unknownTaggedFields: appendShareCounts(encodeShareLogEpochs(state), {
+      unfinished: unfinishedOf(state, nowMs),
+      acceptedCount: state.acceptedCount,
+    }),
   }
 }
 
@@ -248,9 +254,10 @@ export function buildInitialSnapshot(
     createTimestamp: nowMs,
     writeTimestamp: nowMs,
     stateBatches: [],
-    unknownTaggedFields: unfinishedRecordsTag.encode(
-      skipped ? addUnfinished(unfinished, skipped, nowMs) : unfinished,
-    ),
+    unknownTaggedFields: appendShareCounts(null, {
+      unfinished: skipped ? addUnfinished(unfinished, skipped, nowMs) : unfinished,
+      acceptedCount: before?.acceptedCount,
+    }),
   }
 }
 

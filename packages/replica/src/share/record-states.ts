@@ -55,7 +55,7 @@ export function acknowledge(
   const expiresMs = nowMs + rules.recordLockDurationMs
   for (const { firstOffset, lastOffset, type } of acknowledgements) {
     for (const range of ranges.isolate(firstOffset, lastOffset)) {
-      if (type === ACCEPT) unlock(range, ACKNOWLEDGED)
+      if (type === ACCEPT) accept(ranges, range)
       else if (type === GAP) archiveRange(ranges, range, 'compacted')
       else if (type === RELEASE) release(ranges, range, rules)
       else if (type === REJECT) giveUp(ranges, range, rules, true)
@@ -175,6 +175,11 @@ export function restoreChanges(ranges: StateRanges, changes: readonly StateBatch
     for (const range of ranges.isolate(firstOffset, lastOffset)) range.isChanged = true
   }
   ranges.normalize()
+}
+
+function accept(ranges: StateRanges, range: StateRange): void {
+  unlock(range, ACKNOWLEDGED)
+  ranges.onAccepted?.(sizeOf(range))
 }
 
 function release(ranges: StateRanges, range: StateRange, rules: DeliveryRules): void {

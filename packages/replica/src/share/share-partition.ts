@@ -188,6 +188,7 @@ export class SharePartition extends Watcher {
       const isLost = range.reason === 'compacted' && !this.replica.log.config.isCompacted
       writer.countUnfinished(isLost ? { ...range, reason: 'lost' } : range)
     }
+    ranges.onAccepted = (count) => writer.countAccepted(count)
     this.#active = { ranges, writer }
     writer.start(attemptMs)
     this.onChange()

@@ -195,6 +195,10 @@ export class SharePartitions implements MetadataPublisher {
     await this.#openGroup(groupId).skipDeleted(replica)
   }
 
+  hasDeadLetterQueue(groupId: string): boolean {
+    return this.#environment.deadLetters.isEnabled(groupId)
+  }
+
   /** Describes the share partitions that are loaded. */
   describe(): SharePartitionStatus[] {
     const partitions = this.#groups.values().flatMap((group) => group.partitions.values())

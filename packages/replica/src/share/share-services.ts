@@ -1,6 +1,6 @@
 /** What share partitions need from the rest of the node: the share coordinator and the dead-letter queues. */
 import type { Completion, LeaderEpoch, Uuid } from '@samsa/base'
-import type { ShareLogEpochs, UnfinishedRecords } from '@samsa/protocol'
+import type { ShareCounts, ShareLogEpochs } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 
 export interface SharePartitionKey {
@@ -22,12 +22,11 @@ export interface ShareResult {
   readonly errorMessage: string | null
 }
 
-export interface StoredShareState extends ShareResult, ShareLogEpochs {
+export interface StoredShareState extends ShareResult, ShareLogEpochs, ShareCounts {
   readonly stateEpoch: number
   /** The first offset whose delivery is not complete; −1 until a partition leader has applied the reset policy. */
   readonly startOffset: number
   readonly stateBatches: readonly StateBatch[]
-  readonly unfinished?: UnfinishedRecords | undefined
 }
 
 export interface ShareSummary extends ShareResult {
@@ -38,15 +37,14 @@ export interface ShareSummary extends ShareResult {
   readonly deliveryCompleteCount: number
 }
 
-export interface ShareStateWrite extends ShareLogEpochs {
+/** The counts are totals, and absent if they have not changed. A write may be repeated, so it cannot hold increments. */
+export interface ShareStateWrite extends ShareLogEpochs, ShareCounts {
   readonly stateEpoch: number
   readonly leaderEpoch: LeaderEpoch
   readonly startOffset: number
   readonly deliveryCompleteCount: number
   /** The ranges that have changed, in offset order and without overlaps. */
   readonly stateBatches: readonly StateBatch[]
-  /** The totals, if they have changed. A write may be repeated, so it cannot hold increments. */
-  readonly unfinished?: UnfinishedRecords | undefined
 }
 
 /**

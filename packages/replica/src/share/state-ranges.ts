@@ -58,6 +58,7 @@ export class StateRanges {
   readonly all: StateRange[] = []
   /** Called for the records that are archived, except for transaction markers and aborted records. */
   onUnfinished: ((range: UnfinishedRange) => void) | undefined
+  onAccepted: ((count: number) => void) | undefined
 
   /** Offsets between the stored ranges were acquired under an earlier leader or never, so they are available. */
   constructor(startOffset: number, stored: readonly StateBatch[]) {

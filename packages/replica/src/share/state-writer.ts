@@ -71,6 +71,8 @@ export class StateWriter {
   #confirmed: Progress
   #unfinished: UnfinishedRecords | undefined
   #storedUnfinished: UnfinishedRecords | undefined
+  #acceptedCount: number
+  #storedAcceptedCount: number
   #isDue = false
   #writeFailures = 0
   #writeRetry: Timer | undefined
@@ -86,7 +88,7 @@ export class StateWriter {
   constructor(
     owner: WriterOwner,
     ranges: StateRanges,
-    { stateEpoch, startOffset, unfinished }: StoredShareState,
+    { stateEpoch, startOffset, unfinished, acceptedCount = 0 }: StoredShareState,
     environment: ShareEnvironment,
   ) {
     this.#owner = owner
@@ -95,6 +97,8 @@ export class StateWriter {
     this.#confirmed = { startOffset, deliveryCompleteCount: 0 }
     this.#unfinished = unfinished
     this.#storedUnfinished = unfinished
+    this.#acceptedCount = acceptedCount
+    this.#storedAcceptedCount = acceptedCount
     this.#environment = environment
     this.#deadLetters = new DeadLetterWriter(owner, ranges, this, environment)
   }
@@ -124,6 +128,11 @@ export class StateWriter {
   countUnfinished(range: UnfinishedRange): void {
     this.#unfinished = addUnfinished(this.#unfinished, range, this.#environment.clock.wallMs())
     this.#environment.reportUnfinished(this.#owner.key, range)
+  }
+
+  /** Counts accepted records, which also get into the same write as their state. */
+  countAccepted(count: number): void {
+    this.#acceptedCount += count
   }
 
   /** Stores the current state, together with all other changes of this event loop turn. */
@@ -248,6 +257,8 @@ export class StateWriter {
       stateBatches,
       logEpoch: leaderEpoch,
       unfinished: this.#unfinished === this.#storedUnfinished ? undefined : this.#unfinished,
+      acceptedCount:
+        this.#acceptedCount === this.#storedAcceptedCount ? undefined : this.#acceptedCount,
     }
     this.#environment.state.writeState(key, write).whenSettled(
       (result) => this.#written(result, write),
@@ -266,6 +277,7 @@ export class StateWriter {
       this.#renewLease()
       this.#confirmed = write
       this.#storedUnfinished = write.unfinished ?? this.#storedUnfinished
+      this.#storedAcceptedCount = write.acceptedCount ?? this.#storedAcceptedCount
       this.#writeFailures = 0
       this.#deadLetters.write()
       if (this.#isDue) this.#write()

@@ -17,7 +17,7 @@ export interface ShareStateSummary extends ShareStateResult {
   readonly leaderEpoch: number
   readonly startOffset: number
   readonly deliveryCompleteCount: number
-  /** Samsa's details, if they were requested: the unfinished records, or that there is no state. */
+  /** Samsa's details, if they were requested: the counts of accepted and unfinished records, or that there is no state. */
   readonly unknownTaggedFields?: UnknownTaggedField[] | null
 }
 
