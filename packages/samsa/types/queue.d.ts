@@ -91,7 +91,8 @@ export interface Job<Data = unknown> extends Position {
   readonly deliveryCount: number
   /**
    * Aborted when the job times out, its lock is lost, or the timeout for stopping the worker is over. The job may then
-   * run elsewhere, and the handler's result is ignored. The reason is a `QueueError`.
+   * run elsewhere, and the handler's result is ignored. Also aborted when the job is cancelled. The reason is a
+   * `QueueError`, whose code is then `QUEUE_JOB_CANCELLED`.
    */
   readonly signal: AbortSignal
 }
@@ -144,6 +145,38 @@ export interface JobCounts {
   readonly failed: number
 }
 
+/**
+ * How a group's jobs have ended. While no job changes its state, the jobs that were sent are these five plus `waiting` and
+ * `delayed`. A crash can copy a job, which then runs and counts twice.
+ *
+ * Only Samsa's brokers count `done`, `expired` and `dropped`, so on Apache Kafka they are null once the group has
+ * offsets. Deleting the group resets them.
+ */
+export interface JobTotals {
+  /** Jobs whose handler returned. A worker of version 0.3.0 also adds each retry and each failed job here. */
+  readonly done: number | null
+  /** As in `JobCounts`, plus the jobs that are only in the group's dead-letter topic. */
+  readonly failed: number
+  /** Jobs that a cancellation has ended, in the last 380 days or more. */
+  readonly cancelled: number
+  /** Jobs that retention, compaction or DeleteRecords removed before they ended. */
+  readonly expired: number | null
+  /** Jobs that were given up and are not kept: failed jobs that were discarded, or that a worker could not store. */
+  readonly dropped: number | null
+}
+
+export interface CountOptions {
+  /** Defaults to `TOPIC-workers`. */
+  readonly group?: string | undefined
+}
+
+/**
+ * - `cancelled`: the job was sent with a delay and is not due yet, so it will not start.
+ * - `requested`: the job is cancelled unless it has already ended. Kafka cannot look up whether it has.
+ * - `unknown`: this queue cannot have issued the ID. Nothing was changed.
+ */
+export type CancelResult = 'cancelled' | 'requested' | 'unknown'
+
 export interface Queue<Data = unknown> {
   /**
    * Resolves once all in-sync replicas have the job. Concurrent calls share requests. An outage is retried for about
@@ -162,13 +195,32 @@ export interface Queue<Data = unknown> {
   work(handler: (job: Job<Data>) => unknown, options?: WorkOptions<Data>): Promise<Worker>
 
   /**
+   * Cancels a job in every group. Within a second after this resolves, workers that reach the brokers start no attempt of
+   * the job. Concurrent calls share requests, and a repeated call changes nothing.
+   *
+   * - A running job's signal is aborted. It is not retried, and counts as cancelled whatever its handler does.
+   * - A job that is done stays done.
+   * - A failed job stays failed. If it is retried later, it counts as cancelled, and does not run.
+   * - After the result `cancelled`, the job counts as cancelled at once. Any other job counts as waiting or delayed until
+   *   it reaches a worker.
+   *
+   * Workers of version 0.3.0, and workers without Read on `TOPIC.queue.cancelled`, ignore cancellations. With ACLs, this
+   * needs Create and Write on the topics with the prefix `TOPIC.queue.`, and Read on the topic if the job had no delay.
+   * Create is not needed after `samsa queue create`.
+   */
+  cancel(id: string): Promise<CancelResult>
+
+  /**
    * Counts the jobs of a group, `TOPIC-workers` by default. It is cheap enough to call every second, and rejects after
    * about 10 seconds of an outage. With ACLs, it needs Describe on the topic and the group, and Read on the topics with
    * the prefix `TOPIC.queue.`.
    */
-  counts(options?: { readonly group?: string | undefined }): Promise<JobCounts>
+  counts(options?: CountOptions): Promise<JobCounts>
 
-  /** Stops the queue's workers, waits up to 5 seconds for pending sends, and closes the connections. */
+  /** Counts how a group's jobs have ended. It has the timeout and needs the ACLs of `counts`. */
+  totals(options?: CountOptions): Promise<JobTotals>
+
+  /** Stops the queue's workers, waits up to 5 seconds each for pending sends and cancellations, and closes the connections. */
   close(options?: StopOptions): Promise<void>
   [Symbol.asyncDispose](): Promise<void>
 }

@@ -7,11 +7,16 @@ import { partitionName, partitionNameOf } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { describeConfigs } from '../admin/configs.ts'
 import { valueOf } from '../admin/outcome.ts'
-import { listShareGroupOffsets, type ShareGroupOffset } from '../admin/share-group-offsets.ts'
+import {
+  listShareGroupOffsets,
+  type ShareGroupOffset,
+  type ShareOffsetsOptions,
+} from '../admin/share-group-offsets.ts'
 import { withRetries } from '../cluster/retry.ts'
 import { PROGRESS_PARTITION } from '../queue/delay-topic.ts'
 import { nameQueueTopics } from '../queue/queue-topics.ts'
-import type { OffsetRange, QueueReader } from './queue-reader.ts'
+import type { Cancellations } from './cancelled-index.ts'
+import type { Moves, OffsetRange, QueueReader } from './queue-reader.ts'
 import type { QueueRef } from './types.ts'
 
 export interface JobRange extends OffsetRange {
@@ -20,12 +25,32 @@ export interface JobRange extends OffsetRange {
 }
 
 /** A topic that does not exist has no ranges. */
-export type Backlog = Readonly<
+export interface Backlog extends Readonly<
   Record<'main' | 'retry' | 'delayed' | 'backoff', readonly JobRange[]>
->
+> {
+  /** The jobs that were sent with a later due time are all in `delayed`. */
+  readonly movedUntilMs: number
+}
+
+export interface PendingJobs {
+  readonly backlog: Backlog
+  /** Read before the backlog, so that the backlog has the job of each cancellation that is not due. */
+  readonly cancellations: Cancellations
+}
 
 export function countJobs(...topics: readonly (readonly JobRange[])[]): number {
   return topics.flat().reduce((sum, { count }) => sum + count, 0)
+}
+
+/**
+ * Counts the cancelled jobs whose IDs show that they are in `delayed`. Any other cancelled job may have ended before, so
+ * it keeps its state until a worker ends it.
+ */
+export function countCancelled(
+  { backlog: { delayed, movedUntilMs }, cancellations }: PendingJobs,
+  exceptIds?: ReadonlySet<string>,
+): number {
+  return Math.min(countJobs(delayed), cancellations.countDueAfter(movedUntilMs, exceptIds))
 }
 
 export async function readBacklog(
@@ -47,8 +72,8 @@ export async function readBacklogs(
   const names = [...consumed, ...delayTopics]
   const before = await reader.listRanges(names)
   const offsets = await readGroupOffsets(reader, groupId, new Set(consumed))
-  const positions = new Map<string, readonly number[]>()
-  for (const name of delayTopics) positions.set(name, await readPositions(reader, before.get(name)))
+  const moves = new Map<string, Moves>()
+  for (const name of delayTopics) moves.set(name, await readMoves(reader, before.get(name)))
   const after = await reader.listRanges(names)
 
   const offsetOf = (range: OffsetRange) =>
@@ -62,7 +87,7 @@ export async function readBacklogs(
     })
   const listUnmoved = (name: string): readonly JobRange[] =>
     listLevels(after.get(name)).map((level) =>
-      skipTo(level, positions.get(name)![level.partition] ?? 0),
+      skipTo(level, moves.get(name)!.offsets[level.partition] ?? 0),
     )
 
   let isLatest: boolean | undefined
@@ -76,6 +101,7 @@ export async function readBacklogs(
       retry: listUnfinished(queue.retry),
       delayed: listUnmoved(queue.delayed),
       backoff: listUnmoved(queue.backoff),
+      movedUntilMs: moves.get(queue.delayed)!.untilMs,
     })
   }
   return backlogs
@@ -91,22 +117,23 @@ function listLevels(ranges: readonly OffsetRange[] = []): readonly OffsetRange[]
   return ranges.length > PROGRESS_PARTITION ? ranges.slice(0, PROGRESS_PARTITION) : []
 }
 
-async function readPositions(
+async function readMoves(
   reader: QueueReader,
   ranges: readonly OffsetRange[] | undefined,
-): Promise<readonly number[]> {
+): Promise<Moves> {
   const used = listLevels(ranges).find(({ start, end }) => start < end)
-  return used === undefined ? [] : reader.readPositions(used.topic)
+  return used === undefined ? { offsets: [], untilMs: Infinity } : reader.readMoves(used.topic)
 }
 
 /** Returns the partitions in which the group has a start offset, by name. */
-function readGroupOffsets(
+export function readGroupOffsets(
   { cluster }: QueueReader,
   groupId: string,
   topics: ReadonlySet<string>,
+  options?: ShareOffsetsOptions,
 ): Promise<ReadonlyMap<string, ShareGroupOffset>> {
   return withRetries(`the offsets of group ${groupId}`, cluster.settings, async () => {
-    const outcome = (await listShareGroupOffsets(cluster, [groupId])).get(groupId)!
+    const outcome = (await listShareGroupOffsets(cluster, [groupId], options)).get(groupId)!
     const isMissing = !outcome.ok && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
     const offsets = isMissing ? [] : valueOf(outcome).filter(({ topic }) => topics.has(topic))
     for (const { failure } of offsets) if (failure !== undefined) throw failure

@@ -68,14 +68,9 @@ export class FailedIndex {
 
   /** Yields the jobs at these ascending offsets that are still failed, one Fetch response at a time. */
   async *read(offsets: readonly number[]): AsyncGenerator<readonly ConsumedRecord[], void> {
-    const range = this.#range
-    if (range === undefined) return
-    for (let next = 0; next < offsets.length && offsets[next]! < range.end;) {
-      const page = await this.#reader.readPage({ ...range, start: offsets[next]! })
-      const wanted = new Set<number>()
-      while (next < offsets.length && offsets[next]! < page.nextOffset) wanted.add(offsets[next++]!)
-      yield page.records.filter((record) => wanted.has(record.offset) && this.has(record))
-    }
+    if (this.#range === undefined) return
+    for await (const records of this.#reader.readOffsets(this.#range, offsets))
+      yield records.filter((record) => this.has(record))
   }
 
   async #refresh(): Promise<void> {

@@ -3,15 +3,19 @@ import { ErrorCode } from '@samsa/protocol'
 import { valueOf } from '../admin/outcome.ts'
 import { describeShareGroups } from '../admin/share-groups.ts'
 import { describeTopics } from '../admin/topics.ts'
+import { ClientError } from '../errors.ts'
 import type { ProducerOptions } from '../producer/options.ts'
 import { readJob } from '../queue/job-record.ts'
 import { nameQueueTopics, QueueTopics } from '../queue/queue-topics.ts'
-import { countJobs, readBacklog, readBacklogs } from './backlog.ts'
+import { countCancelled, countJobs, readBacklogs } from './backlog.ts'
+import { ignoreDenial, NO_CANCELLATIONS } from './cancelled-index.ts'
+import { JobCanceller } from './job-canceller.ts'
 import { findFailed, findPending, listFailed, listPending } from './list-jobs.ts'
 import { listQueues } from './list-queues.ts'
 import { QueueCounter, toCounts } from './queue-counter.ts'
 import { FailedResolver } from './resolve-failed.ts'
 import type {
+  CancelResult,
   FailedFilter,
   FailedSelection,
   JobListing,
@@ -32,7 +36,7 @@ const LATE_MS_MAX = 15_000
 /** A level is not sorted by due time, so more than its first job is checked for being overdue. */
 const OVERDUE_SAMPLE_JOBS = 20
 
-/** Shows the jobs of queues, and retries or discards failed ones. Only `createTopics` and `retry` create topics. */
+/** Shows and cancels the jobs of queues, and retries or discards failed ones. Reading creates no topic. */
 export class QueueAdmin extends QueueCounter {
   readonly #options: ProducerOptions
 
@@ -57,16 +61,19 @@ export class QueueAdmin extends QueueCounter {
     const { topic, groupId } = queue
     const workers = await this.countWorkers(queue)
     const overdueMs = this.#options.clock.wallMs() - (workers ? LATE_MS_MAX : 0)
-    const backlog = await readBacklog(this.reader, queue)
-    const { jobs } = await listPending(this.reader, backlog, 'delayed', OVERDUE_SAMPLE_JOBS)
+    const pending = await this.readPending(queue)
+    const { backlog, cancellations } = pending
+    const { jobs } = await listPending(this.reader, pending, 'delayed', OVERDUE_SAMPLE_JOBS)
+    const overdue = jobs.find((it) => !it.isCancelled && (it.dueMs ?? Infinity) <= overdueMs)
     const failed = await this.readFailed(queue)
     const names = { main: topic, ...nameQueueTopics(topic, groupId) }
     return {
       topic,
       groupId,
       workers,
-      ...toCounts(backlog, failed),
-      overdueSinceMs: jobs.find(({ dueMs }) => dueMs !== null && dueMs <= overdueMs)?.dueMs ?? null,
+      ...toCounts(pending, failed),
+      totals: (await this.readTotals(queue, pending, failed).catch(ignoreDenial)) ?? null,
+      overdueSinceMs: overdue?.dueMs ?? null,
       hasMoreFailed: failed.isPartial,
       failedEndOffset: failed.endOffset,
       topics: [
@@ -74,13 +81,19 @@ export class QueueAdmin extends QueueCounter {
           kind,
           name: names[kind],
           exists: backlog[kind].length > 0,
-          jobs: countJobs(backlog[kind]),
+          jobs: countJobs(backlog[kind]) - (kind === 'delayed' ? countCancelled(pending) : 0),
         })),
         {
           kind: 'failed',
           name: names.failed,
           exists: failed.topicId !== undefined,
           jobs: failed.count,
+        },
+        {
+          kind: 'cancelled',
+          name: names.cancelled,
+          exists: cancellations.exists,
+          jobs: cancellations.size,
         },
       ],
     }
@@ -94,7 +107,13 @@ export class QueueAdmin extends QueueCounter {
       const batch = topics.slice(first, first + QUEUES_PER_REQUEST_MAX)
       const backlogs = await readBacklogs(this.reader, groupId, batch)
       for (const [index, topic] of batch.entries()) {
-        const counts = toCounts(backlogs[index]!, await this.readFailed({ topic, groupId }))
+        const [queue, backlog] = [{ topic, groupId }, backlogs[index]!]
+        // Most queues have no delayed jobs, so reading the cancellations last saves their requests.
+        const cancellations =
+          countJobs(backlog.delayed) > 0
+            ? await this.cancelledOf(queue).readCancellations()
+            : NO_CANCELLATIONS
+        const counts = toCounts({ backlog, cancellations }, await this.readFailed(queue))
         summaries.push({ topic, groupId, workers: workersOf(topic), ...counts })
       }
     }
@@ -121,20 +140,39 @@ export class QueueAdmin extends QueueCounter {
     beforeOffset?: number,
   ): Promise<JobListing> {
     const count = Math.max(1, Math.min(limit, LISTED_JOBS_MAX))
-    if (status === 'failed') return listFailed(await this.readFailed(queue), count, beforeOffset)
-    return listPending(this.reader, await readBacklog(this.reader, queue), status, count)
+    if (status !== 'failed')
+      return listPending(this.reader, await this.readPending(queue), status, count)
+    const cancellations = await this.cancelledOf(queue).readCancellations()
+    return listFailed(await this.readFailed(queue), cancellations, count, beforeOffset)
   }
 
   /** Returns a job with all of its data. There is no index by ID, so this may read all unfinished and failed jobs. */
   async findJob(queue: QueueRef, id: string, status?: JobStatus): Promise<ListedJob | undefined> {
-    if (status === 'failed') return findFailed(await this.readFailed(queue), id)
+    if (status === 'failed') {
+      const cancellations = await this.cancelledOf(queue).readCancellations()
+      return findFailed(await this.readFailed(queue), cancellations, id)
+    }
     if (status !== undefined)
-      return findPending(this.reader, await readBacklog(this.reader, queue), status, id)
+      return findPending(this.reader, await this.readPending(queue), status, id)
     return (
       (await this.findJob(queue, id, 'failed')) ??
       (await this.findJob(queue, id, 'delayed')) ??
       this.findJob(queue, id, 'waiting')
     )
+  }
+
+  /** Cancels jobs for all groups of a topic. The results are in the order of the IDs. */
+  async cancel(
+    topic: string,
+    ids: readonly string[],
+    isDryRun: boolean = false,
+  ): Promise<readonly CancelResult[]> {
+    const canceller = new JobCanceller(this.#options, topic)
+    try {
+      return await Promise.all(ids.map((id) => canceller.cancel(id, isDryRun)))
+    } finally {
+      await canceller.close(0)
+    }
   }
 
   /** An ID selects every failure of its job: a job that ran twice may have failed twice. */
@@ -157,33 +195,43 @@ export class QueueAdmin extends QueueCounter {
     return { ...common, offsets, missingIds: [...missing] }
   }
 
-  /** Gives failed jobs all their attempts again. No other group gets them. */
+  /** Gives failed jobs all their attempts again. No other group gets them, and a cancelled job stays cancelled. */
   async retry(selection: FailedSelection, options: ResolveOptions = {}): Promise<ResolveResult> {
     if (selection.offsets.length === 0) return { count: 0, failure: undefined }
     const topics = new QueueTopics(this.reader.cluster, selection.topic, selection.groupId)
     await topics.ensure('retry')
     const { name } = await topics.ensure('backoff')
-    return new FailedResolver(this.#options, await this.readFailed(selection), name).run(
+    const cancellations = await this.cancelledOf(selection).readCancellations()
+    const resolution = { type: 'retry', backoffTopic: name, cancellations } as const
+    return new FailedResolver(this.#options, await this.readFailed(selection), resolution).run(
       selection,
       options,
     )
   }
 
+  /** The jobs count as dropped, unless the broker refuses this client the topic of cancellations. */
   async discard(selection: FailedSelection, options: ResolveOptions = {}): Promise<ResolveResult> {
-    return new FailedResolver(this.#options, await this.readFailed(selection), undefined).run(
+    if (selection.offsets.length === 0) return { count: 0, failure: undefined }
+    const topics = new QueueTopics(this.reader.cluster, selection.topic, selection.groupId)
+    const cancelled = await topics.ensure('cancelled').catch((error: unknown) => {
+      if (error instanceof ClientError && error.code === 'CLIENT_REFUSED') return undefined
+      throw error
+    })
+    const resolution = { type: 'discard', cancelledTopic: cancelled?.name } as const
+    return new FailedResolver(this.#options, await this.readFailed(selection), resolution).run(
       selection,
       options,
     )
   }
 
-  /** Creates the topics for delayed and failed jobs, and returns the names of those that were missing. */
+  /** Creates the topics for delayed, failed and cancelled jobs, and returns the names of those that were missing. */
   async createTopics({ topic, groupId }: QueueRef, isDryRun: boolean): Promise<readonly string[]> {
     const topics = new QueueTopics(this.reader.cluster, topic, groupId)
     // Another broker may not know a main topic that has just been created.
     if (!isDryRun) await this.reader.cluster.topic(topic)
     const missing: string[] = []
     // A worker that finds the backoff topic needs the retry topic.
-    for (const kind of ['delayed', 'retry', 'backoff', 'failed'] as const) {
+    for (const kind of ['delayed', 'retry', 'backoff', 'failed', 'cancelled'] as const) {
       if ((await topics.find(topics.names[kind])) === undefined) missing.push(topics.names[kind])
       if (!isDryRun) await topics.ensure(kind)
     }

@@ -1,8 +1,10 @@
 import { nameQueueTopics } from '../queue/queue-topics.ts'
-import { type Backlog, countJobs, readBacklog } from './backlog.ts'
+import { countCancelled, countJobs, type PendingJobs, readBacklog } from './backlog.ts'
+import { CancelledIndex } from './cancelled-index.ts'
 import { FailedIndex } from './failed-index.ts'
 import { QueueReader } from './queue-reader.ts'
-import type { QueueAdminOptions, QueueCounts, QueueRef } from './types.ts'
+import { readBrokerTotals, toTotals } from './totals.ts'
+import type { QueueAdminOptions, QueueCounts, QueueRef, QueueTotals } from './types.ts'
 
 /**
  * The part of `QueueAdmin` that `samsa/queue` and `samsa/testing` need. It has no timers between calls. Topics that do not
@@ -11,6 +13,8 @@ import type { QueueAdminOptions, QueueCounts, QueueRef } from './types.ts'
 export class QueueCounter {
   protected readonly reader: QueueReader
   readonly #indexes = new Map<string, FailedIndex>()
+  /** By main topic. */
+  readonly #cancelled = new Map<string, CancelledIndex>()
   readonly #failedJobsMax: number | undefined
 
   constructor(options: QueueAdminOptions) {
@@ -20,7 +24,11 @@ export class QueueCounter {
 
   async count(queue: QueueRef): Promise<QueueCounts> {
     // The failed jobs are read last, so that a job that fails during the call is not missed.
-    return toCounts(await readBacklog(this.reader, queue), await this.readFailed(queue))
+    return toCounts(await this.readPending(queue), await this.readFailed(queue))
+  }
+
+  async totals(queue: QueueRef): Promise<QueueTotals> {
+    return this.readTotals(queue, await this.readPending(queue), await this.readFailed(queue))
   }
 
   /** Counts the jobs that have reached the main topic, and are neither done nor given up. */
@@ -32,6 +40,27 @@ export class QueueCounter {
   close(): void {
     this.reader.close()
     this.#indexes.clear()
+    this.#cancelled.clear()
+  }
+
+  protected async readPending(queue: QueueRef): Promise<PendingJobs> {
+    const cancellations = await this.cancelledOf(queue).readCancellations()
+    return { cancellations, backlog: await readBacklog(this.reader, queue) }
+  }
+
+  protected async readTotals(
+    queue: QueueRef,
+    pending: PendingJobs,
+    failed: FailedIndex,
+  ): Promise<QueueTotals> {
+    const ends = await this.cancelledOf(queue).readEnds(queue.groupId)
+    return toTotals(pending, failed, ends, await readBrokerTotals(this.reader, queue))
+  }
+
+  protected cancelledOf({ topic }: QueueRef): CancelledIndex {
+    const index = this.#cancelled.get(topic) ?? new CancelledIndex(this.reader, topic)
+    this.#cancelled.set(topic, index)
+    return index
   }
 
   protected async readFailed({ topic, groupId }: QueueRef): Promise<FailedIndex> {
@@ -49,12 +78,13 @@ export class QueueCounter {
 }
 
 export function toCounts(
-  { main, retry, delayed, backoff }: Backlog,
+  pending: PendingJobs,
   failed: FailedIndex,
 ): QueueCounts {
+  const { main, retry, delayed, backoff } = pending.backlog
   return {
     waiting: countJobs(main, retry),
-    delayed: countJobs(delayed, backoff),
+    delayed: countJobs(delayed, backoff) - countCancelled(pending),
     failed: failed.count,
   }
 }

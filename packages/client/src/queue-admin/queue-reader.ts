@@ -19,6 +19,14 @@ export interface OffsetRange {
   readonly end: number
 }
 
+/** How far workers have moved the jobs of a delay topic. */
+export interface Moves {
+  /** The first offset that has not been moved, for each level. */
+  readonly offsets: readonly number[]
+  /** The jobs that are due after this time are still in the topic. */
+  readonly untilMs: number
+}
+
 interface Page {
   readonly records: readonly ConsumedRecord[]
   readonly nextOffset: number
@@ -51,12 +59,12 @@ export class QueueReader {
     return Map.groupBy(ranges, ({ topic }) => topic.name)
   }
 
-  /** Returns the first offset that has not been moved, for each level of a delay topic. */
-  readPositions(topic: TopicDescription): Promise<readonly number[]> {
+  readMoves(topic: TopicDescription): Promise<Moves> {
     return this.#retry(topic, async () => {
       try {
         const progress = await DelayProgress.load(this.#reader, this.cluster.settings.clock, topic)
-        return progress.positions.map(([offset]) => offset)
+        const offsets = progress.positions.map(([offset]) => offset)
+        return { offsets, untilMs: progress.writtenMs }
       } catch (error) {
         throw isOutOfRange(error) ? new ClientError('CLIENT_TIMED_OUT', error.message) : error
       }
@@ -69,6 +77,19 @@ export class QueueReader {
       const page = await this.readPage({ ...range, start })
       start = page.nextOffset
       yield page
+    }
+  }
+
+  /** Yields the records at these ascending offsets, one Fetch response at a time. */
+  async *readOffsets(
+    range: OffsetRange,
+    offsets: readonly number[],
+  ): AsyncGenerator<readonly ConsumedRecord[], void> {
+    for (let next = 0; next < offsets.length && offsets[next]! < range.end;) {
+      const page = await this.readPage({ ...range, start: offsets[next]! })
+      const wanted = new Set<number>()
+      while (next < offsets.length && offsets[next]! < page.nextOffset) wanted.add(offsets[next++]!)
+      yield page.records.filter((record) => wanted.has(record.offset))
     }
   }
 

@@ -1,6 +1,7 @@
 /**
  * Retries or discards failed jobs. A job's tombstone is written only after its retry is acknowledged, so a crash in
- * between leaves one batch of jobs both retried and listed as failed, and loses none.
+ * between leaves one batch of jobs both retried and listed as failed, and loses none. Likewise, the end of a discarded
+ * job is written before its tombstone, because compaction leaves no trace of a tombstone.
  */
 import { formatCount } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
@@ -9,28 +10,34 @@ import { ClientError } from '../errors.ts'
 import type { ProducerOptions } from '../producer/options.ts'
 import type { ProducerRecord } from '../producer/producer-record.ts'
 import type { Producer } from '../producer/producer.ts'
+import { toEndRecord } from '../queue/cancellation.ts'
 import { toDelayedRecord } from '../queue/delay-topic.ts'
-import { readFailedJob } from '../queue/job-record.ts'
+import { readFailedJob, textOf } from '../queue/job-record.ts'
 import { createJobProducer } from '../queue/job-sender.ts'
+import type { Cancellations } from './cancelled-index.ts'
 import type { FailedIndex } from './failed-index.ts'
 import type { FailedSelection, ResolveOptions, ResolveResult } from './types.ts'
 
 const BATCH_JOBS_MAX = 500
 const BATCH_PAGES_MAX = 8
 
+export type Resolution =
+  | { readonly type: 'retry'; readonly backoffTopic: string; readonly cancellations: Cancellations }
+  /** Without the topic of cancellations, the jobs are discarded but not counted. */
+  | { readonly type: 'discard'; readonly cancelledTopic: string | undefined }
+
 export class FailedResolver {
   readonly #client: ProducerOptions
   readonly #producer: Producer
   readonly #index: FailedIndex
-  /** Undefined if the jobs are discarded. */
-  readonly #backoffTopic: string | undefined
+  readonly #resolution: Resolution
   #count = 0
   #failure: ClientError | undefined = undefined
 
-  constructor(client: ProducerOptions, index: FailedIndex, backoffTopic: string | undefined) {
+  constructor(client: ProducerOptions, index: FailedIndex, resolution: Resolution) {
     this.#client = client
     this.#index = index
-    this.#backoffTopic = backoffTopic
+    this.#resolution = resolution
     this.#producer = createJobProducer(
       { ...client, deliveryMsMax: client.operationMsMax ?? 60_000 },
       false,
@@ -38,16 +45,18 @@ export class FailedResolver {
   }
 
   async run(
-    { offsets, topicId }: FailedSelection,
+    { offsets, topicId, groupId }: FailedSelection,
     options: ResolveOptions,
   ): Promise<ResolveResult> {
-    const index = this.#index
+    const [index, resolution] = [this.#index, this.#resolution]
     try {
       for await (const batch of this.#readBatches(offsets)) {
         // Another client may have retried or discarded some of the jobs, or deleted their topic.
         await index.refresh()
         if (index.topicId !== topicId || options.isStopped?.() === true) break
-        await this.#resolve(batch.filter((record) => index.has(record)))
+        const records = batch.filter((record) => index.has(record))
+        if (resolution.type === 'retry') await this.#retry(records, resolution, options)
+        else await this.#discard(records, resolution.cancelledTopic, groupId)
         options.onProgress?.(this.#count, offsets.length)
       }
     } catch (error) {
@@ -68,12 +77,34 @@ export class FailedResolver {
     }
   }
 
-  async #resolve(records: readonly ConsumedRecord[]): Promise<void> {
-    const topic = this.#backoffTopic
-    if (topic === undefined) return this.#remove(records, 'could not be discarded')
+  async #discard(
+    records: readonly ConsumedRecord[],
+    topic: string | undefined,
+    groupId: string,
+  ): Promise<void> {
+    if (topic !== undefined) {
+      const nowMs = this.#client.clock.wallMs()
+      const ends = records.map(({ key }) =>
+        toEndRecord(topic, { type: 'discarded', groupId, job: textOf(key!) }, nowMs),
+      )
+      const error = (await this.#send(ends)).find(
+        (it) => it !== undefined && it.errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      )
+      if (error !== undefined) throw explain('cannot count the jobs as discarded', error)
+    }
+    await this.#remove(records, 'could not be discarded')
+  }
+
+  async #retry(
+    records: readonly ConsumedRecord[],
+    { backoffTopic: topic, cancellations }: Resolution & { readonly type: 'retry' },
+    { onCancelled }: ResolveOptions,
+  ): Promise<void> {
     const nowMs = this.#client.clock.wallMs()
     const errors = await this.#send(records.map((record) => toRetryRecord(topic, record, nowMs)))
     const sent = records.filter((_, index) => errors[index] === undefined)
+    for (const { state } of cancellations.size > 0 ? sent.map(readFailedJob) : [])
+      if (cancellations.has(state)) onCancelled?.(state.id)
     await this.#remove(sent, 'will run again, but could not be removed from the failed jobs')
     for (const [index, error] of errors.entries()) {
       if (error === undefined) continue

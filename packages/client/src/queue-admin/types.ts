@@ -26,6 +26,22 @@ export interface QueueCounts {
   readonly failed: number
 }
 
+/** `packages/samsa/types/queue.d.ts` documents the fields, and when they are null. */
+export interface QueueTotals {
+  readonly done: number | null
+  readonly failed: number
+  readonly cancelled: number
+  readonly expired: number | null
+  readonly dropped: number | null
+}
+
+/**
+ * - `cancelled`: the job is not due yet, and will not start.
+ * - `requested`: the job is cancelled unless it has ended, which is not known.
+ * - `unknown`: the queue cannot have issued the ID, and nothing was written.
+ */
+export type CancelResult = 'cancelled' | 'requested' | 'unknown'
+
 export interface QueueTopic {
   readonly kind: 'main' | QueueTopicKind
   readonly name: string
@@ -46,6 +62,8 @@ export interface QueueDescription extends QueueSummary {
   /** The jobs that were counted as failed are below this offset. */
   readonly failedEndOffset: number
   readonly topics: readonly QueueTopic[]
+  /** Null if an ACL denies reading the topic of cancellations. */
+  readonly totals: QueueTotals | null
 }
 
 /** The ID, key, data, headers and error are users' text. */
@@ -72,6 +90,8 @@ export interface ListedJob {
   readonly error: JobError | null
   /** Set for a waiting job if its partition has finished records above the start offset: Kafka does not say which. */
   readonly mayBeFinished: boolean
+  /** The worker that gets this job next will end it. A failed job stays failed until it is retried. */
+  readonly isCancelled: boolean
 }
 
 export interface JobListing {
@@ -104,6 +124,8 @@ export interface ResolveOptions {
   /** Checked between batches, where stopping repeats no job. */
   readonly isStopped?: () => boolean
   readonly onProgress?: (doneCount: number, totalCount: number) => void
+  /** Called for a retried job that was cancelled earlier, and will therefore end without running. */
+  readonly onCancelled?: (id: string) => void
 }
 
 export interface ResolveResult {

@@ -43,6 +43,8 @@ export class DelayProgress {
   workerId: string | undefined = undefined
   /** The records since the last lock that are no entries. */
   malformed: ConsumedRecord[] = []
+  /** The latest timestamp of an entry. A job that is due later has not left the topic. */
+  writtenMs: number = -Infinity
   nextOffset: number
   readonly #reader: PartitionReader
   readonly #clock: Clock
@@ -117,6 +119,7 @@ export class DelayProgress {
   #replay(record: ConsumedRecord): void {
     const entry = parseEntry(record)
     if (entry === undefined) return void this.malformed.push(record)
+    this.writtenMs = Math.max(this.writtenMs, record.timestamp)
     const isGranted = entry.type === 'lock' && entry.offset === record.offset
     this.positions = entry.positions.map((position, level) =>
       isGranted || position[0] > this.positions[level]![0] ? position : this.positions[level]!,

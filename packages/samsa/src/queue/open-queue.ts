@@ -13,7 +13,7 @@ import {
   TIMEOUT_MS_MAX,
   type Worker,
 } from '@samsa/client/queue'
-import { defaultGroupOf, QueueCounter } from '@samsa/client/queue-admin'
+import { defaultGroupOf, JobCanceller, QueueCounter, type QueueRef } from '@samsa/client/queue-admin'
 import type * as api from '../../types/queue.d.ts'
 import { checkFunction, checkInteger, checkText, rejectUnknownOptions } from '../options.ts'
 import { readSecurity } from './security.ts'
@@ -27,6 +27,8 @@ const NAME_LENGTH_MAX = 10_000
 const CONCURRENCY_MAX = 1_000_000
 /** Counts serve probes, whose calls would pile up during a long outage. */
 const COUNT_MS_MAX = 10_000
+/** How long `close` waits for pending cancellations. */
+const CANCEL_CLOSE_MS_MAX = 5000
 
 export const openQueue: typeof api.openQueue = async <Data>(options: api.QueueOptions<Data>) => {
   rejectUnknownOptions('openQueue', options, queueOptions)
@@ -65,18 +67,29 @@ export const openQueue: typeof api.openQueue = async <Data>(options: api.QueueOp
     operationMsMax: COUNT_MS_MAX,
     requestMsMax: COUNT_MS_MAX,
   })
-  return publishQueue(queue, topic, counter, new QueueTracer(topic, clientId), clock)
+  const canceller = new JobCanceller(client, topic)
+  return publishQueue(queue, topic, counter, canceller, new QueueTracer(topic, clientId), clock)
 }
 
 function publishQueue<Data>(
   queue: Queue<Data>,
   topic: string,
   counter: QueueCounter,
+  canceller: JobCanceller,
   tracer: QueueTracer,
   clock: Clock,
 ): api.Queue<Data> {
-  const close = (timeoutMs?: number): Promise<void> =>
-    queue.close(timeoutMs).then(() => counter.close())
+  const close = async (timeoutMs?: number): Promise<void> => {
+    await queue.close(timeoutMs)
+    counter.close()
+    await canceller.close(CANCEL_CLOSE_MS_MAX)
+  }
+  const parseGroup = (called: string, options: api.CountOptions = {}): QueueRef => {
+    rejectUnknownOptions(called, options, ['group'])
+    const { group = defaultGroupOf(topic) } = options
+    checkName(called, 'group', group)
+    return { topic, groupId: group }
+  }
   return {
     async send(data, options = {}) {
       // The signature helps those who pass a job name first, as in BullMQ.
@@ -98,12 +111,12 @@ function publishQueue<Data>(
       const starting = tracer.work(group, handler, (traced) => queue.work(traced, { ...options }))
       return publishWorker(await starting)
     },
-    async counts(options = {}) {
-      rejectUnknownOptions('counts', options, ['group'])
-      const { group = defaultGroupOf(topic) } = options
-      checkName('counts', 'group', group)
-      return counter.count({ topic, groupId: group })
+    async cancel(id) {
+      checkText('cancel', 'the ID', id)
+      return canceller.cancel(id)
     },
+    counts: async (options) => counter.count(parseGroup('counts', options)),
+    totals: async (options) => counter.totals(parseGroup('totals', options)),
     close: async (options) => close(parseTimeout('close', options)),
     [Symbol.asyncDispose]: () => close(),
   }
