@@ -42,6 +42,7 @@ export class BrokerConnections {
     if (this.#isClosed) return Promise.reject(closed())
     const name = `${purpose} ${addressText(address)}`
     const known = this.#pool.get(name)
+    if (known?.dialled !== undefined) this.#settings.idleConnections?.onUsed(known.dialled)
     if (known !== undefined) return known.connection
     const pooled: PooledConnection = {
       connection: Promise.resolve().then(() => this.#connect(address, purpose, pooled)),
@@ -51,10 +52,13 @@ export class BrokerConnections {
     pooled.connection.then(
       (connection) => {
         if (!connection.isOpen) return this.#forget(name, pooled)
-        const { observer } = this.#settings
+        const { observer, idleConnections } = this.#settings
         observer?.onConnection(1)
+        // A share session and its locks end with their connection.
+        if (purpose !== 'fetch') idleConnections?.add(connection)
         connection.onClosed = () => {
           observer?.onConnection(-1)
+          idleConnections?.delete(connection)
           this.#forget(name, pooled)
         }
       },
@@ -83,8 +87,7 @@ export class BrokerConnections {
     purpose: ConnectionPurpose,
     pooled: PooledConnection,
   ): Promise<ClientConnection> {
-    const { net, clock, clientId, requestMsMax, groupRequestMsMax, responseBytesMax } =
-      this.#settings
+    const { net, clock, clientId, responseBytesMax } = this.#settings
     await this.#backOff(address)
     if (this.#isClosed) throw closed()
     const connection = ClientConnection.dial(address, {
@@ -92,7 +95,7 @@ export class BrokerConnections {
       clock,
       clientId,
       security: this.#settings.security,
-      requestMsMax: purpose === 'group' ? groupRequestMsMax : requestMsMax,
+      requestMsMax: chooseRequestMsMax(this.#settings, purpose),
       responseBytesMax,
       takeBuffer: purpose === 'fetch' ? this.#settings.takeFetchBuffer : undefined,
       onThrottle: (throttleMs) => this.#settings.throttle.pause(throttleMs),
@@ -153,6 +156,11 @@ export class BrokerConnections {
       timer?.cancel()
     }
   }
+}
+
+function chooseRequestMsMax(settings: ClusterSettings, purpose: ConnectionPurpose): number {
+  if (purpose === 'group') return settings.groupRequestMsMax
+  return purpose === 'fetch' ? settings.fetchRequestMsMax : settings.requestMsMax
 }
 
 function tokenTimedOut(limitMs: number): ClientError {

@@ -5,6 +5,7 @@ import { ThrottleTime } from '../connection/throttle-time.ts'
 import type { Traffic } from '../connection/traffic.ts'
 import { ClientError } from '../errors.ts'
 import { ClientTimers } from './client-timers.ts'
+import type { IdleConnections } from './idle-connections.ts'
 import { type Stall, StallMonitor } from './stall-monitor.ts'
 
 export const OPERATION_MS_DEFAULT = 60_000
@@ -36,6 +37,8 @@ export interface ClusterOptions {
   readonly requestMsMax?: number
   /** The request timeout for JoinGroup and SyncGroup, which wait for the other members. */
   readonly groupRequestMsMax?: number
+  /** The request timeout for a Fetch that waits for records. By default, it is `requestMsMax`. */
+  readonly fetchRequestMsMax?: number
   readonly responseBytesMax?: number
   /** The delay before a retry, doubled after each consecutive failure. */
   readonly retryBackoffMs?: number
@@ -62,6 +65,8 @@ export interface ClusterOptions {
   /** Supplies the buffers of Fetch responses. */
   readonly takeFetchBuffer?: TakeBuffer | undefined
   readonly observer?: ClientObserver | undefined
+  /** Closes this client's idle connections, except those for fetches. Not for `acks` 0, whose requests it cannot see. */
+  readonly idleConnections?: IdleConnections | undefined
 }
 
 /** `ClusterOptions` with all defaults applied. */
@@ -77,6 +82,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     throw new ClientError('CLIENT_UNSUPPORTED', 'bootstrap must list at least one broker.')
   }
   const throttle = new ThrottleTime(options.clock)
+  const requestMsMax = options.requestMsMax ?? 30_000
   return {
     net: options.net,
     clock: options.clock,
@@ -86,8 +92,9 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     clientId: options.clientId,
     security: options.security,
     connectMsMax: options.connectMsMax ?? 10_000,
-    requestMsMax: options.requestMsMax ?? 30_000,
+    requestMsMax,
     groupRequestMsMax: options.groupRequestMsMax ?? 305_000,
+    fetchRequestMsMax: options.fetchRequestMsMax ?? requestMsMax,
     responseBytesMax: options.responseBytesMax ?? 128 * 1024 * 1024,
     retryBackoffMs: options.retryBackoffMs ?? 100,
     retryBackoffMsMax: options.retryBackoffMsMax ?? 1000,
@@ -99,6 +106,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     followsRestores: options.followsRestores ?? false,
     takeFetchBuffer: options.takeFetchBuffer,
     observer: options.observer,
+    idleConnections: options.idleConnections,
     throttle,
     stallMonitor: new StallMonitor(options.clock, throttle, options.onStall),
     timers: new ClientTimers(options.clock),

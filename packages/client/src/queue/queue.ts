@@ -2,6 +2,7 @@ import { type BrokerError, messageOf, waitAtMost } from '@samsa/base'
 import { type BatchTools, ErrorCode } from '@samsa/protocol'
 import { requiredMechanisms } from '../admin/required-login.ts'
 import { Cluster } from '../cluster/cluster.ts'
+import { IdleConnections } from '../cluster/idle-connections.ts'
 import type { ClusterOptions } from '../cluster/options.ts'
 import type { Stall } from '../cluster/stall-monitor.ts'
 import { ClientError } from '../errors.ts'
@@ -41,6 +42,7 @@ export class Queue<Data> {
   /** The options of all clients of the queue. */
   readonly #client: ProducerOptions
   readonly #report: (error: BrokerError) => void
+  readonly #idleConnections: IdleConnections
   readonly #sender: JobSender
   /** The groups of the workers that are still starting. */
   readonly #starting = new Set<QueueGroup>()
@@ -52,10 +54,12 @@ export class Queue<Data> {
     const { clock, onError } = options
     this.#report = limitRepeats(clock, (error) => onError(error, undefined))
     this.#options = options
+    this.#idleConnections = new IdleConnections(clock)
     this.#client = {
       ...options,
       codec: 'none',
       followsRestores: true,
+      idleConnections: this.#idleConnections,
       onStall: (stall) => this.#onStall(stall),
     }
     this.#sender = new JobSender(this.#client, options.topic)
@@ -118,7 +122,12 @@ export class Queue<Data> {
       report: this.#report,
       reportAlways: (error) => onError(error, undefined),
     })
-    const onStopped = (): void => void this.#workers.delete(worker)
+    const stopped = new AbortController()
+    void this.#idleConnections.closeUntil(stopped.signal)
+    const onStopped = (): void => {
+      stopped.abort()
+      this.#workers.delete(worker)
+    }
     const environment = {
       consumer,
       group,
