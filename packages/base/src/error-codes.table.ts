@@ -423,6 +423,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning: 'The URL of a proxy is invalid.',
     remedy: 'Correct the variable that the message names.',
   },
+  QUEUE_CANCELLATIONS_UNREADABLE: {
+    meaning: "A worker cannot read its queue's cancellations, so it may run cancelled jobs.",
+    remedy: "Check the worker's ACLs, and run `samsa status`.",
+  },
   QUEUE_COMPACTED: {
     meaning: "A queue's topic is compacted, which deletes jobs that have not run.",
     remedy: 'Use a topic with `cleanup.policy=delete`.',

@@ -23,7 +23,7 @@ import type { Outcomes } from '../admin/outcome.ts'
 import { describeTopics, type TopicDescription } from '../admin/topics.ts'
 import { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, errorFromCode } from '../cluster/retry.ts'
-import type { ClientError } from '../errors.ts'
+import { ClientError } from '../errors.ts'
 import { AbortedBatches } from './aborted-batches.ts'
 import type { ConsumedRecord } from './fetched-records.ts'
 import { offsetsFor } from './list-offsets.ts'
@@ -45,6 +45,8 @@ export interface ReadOptions {
   readonly responseBytesMax?: number
   /** Overrides the reader's isolation level. */
   readonly isolationLevel?: IsolationLevel
+  /** Ends the Fetch with an error. That closes its connection, because the protocol cannot end a wait. */
+  readonly signal?: AbortSignal
 }
 
 export interface ReadBatch {
@@ -151,7 +153,13 @@ export class PartitionReader {
     const limits = { maxWaitMs: waitMsMax, minBytes: 1, maxBytes: responseBytesMax }
     const isolationLevel = isolationCode(level)
     const request = fetchRequest({ replicaId: -1, ...limits, isolationLevel, topics })
-    const response = await connection.send(fetchApi, version, request)
+    const { signal } = options
+    if (signal?.aborted) throw new ClientError('CLIENT_CLOSED', 'the Fetch was aborted.')
+    const close = (): void => connection.close()
+    signal?.addEventListener('abort', close)
+    const response = await connection
+      .send(fetchApi, version, request)
+      .finally(() => signal?.removeEventListener('abort', close))
     ensureNoError('Fetch', response.errorCode)
     const keyOf = (at: { topic: string; topicId: Uuid }, partition: number): string =>
       `${version >= 13 ? at.topicId : at.topic} ${partition}`

@@ -3,8 +3,7 @@ import type { ConsumedRecord } from '../consumer/fetched-records.ts'
 import type { PartitionReader } from '../consumer/partition-reader.ts'
 import { type DelayTopic, fetchPage, LEVEL_WAITS_MS } from './delay-topic.ts'
 import { readJob, type StoredJob } from './job-record.ts'
-
-const POLL_MS_MAX = 5000
+import { type ReadPosition, WATCH_MS } from './topic-watcher.ts'
 
 export interface DelayedJob {
   readonly record: ConsumedRecord
@@ -20,7 +19,8 @@ export class DelayLevel {
   #nextOffset = 0
   /** The leader epoch of the record before `#nextOffset`, with which the leader detects a truncation. */
   #lastEpoch = -1
-  #fetchAtMs = -Infinity
+  /** Whether records may follow the fetched ones. */
+  #mayHaveMore = true
   /** The records below `endOffset` were stored by the monotonic time `atMs`, whatever their timestamps say. */
   #seen = { endOffset: 0, atMs: 0 }
 
@@ -36,8 +36,17 @@ export class DelayLevel {
     return record === undefined ? Infinity : this.#readyInMs(record, readJob(record))
   }
 
-  get fetchInMs(): number {
-    return this.#records.length > 0 ? Infinity : this.#fetchAtMs - this.#clock.monotonicMs()
+  get needsFetch(): boolean {
+    return this.#records.length === 0 && this.#mayHaveMore
+  }
+
+  /**
+   * Where new records must be noticed. A long level with records is not watched: when it becomes empty, the next
+   * waiting Fetch starts long before a new record is ready.
+   */
+  get watchedPosition(): ReadPosition | undefined {
+    if (this.#records.length > 0 && this.#waitMs > 2 * WATCH_MS) return undefined
+    return { partition: this.#partition, offset: this.#nextOffset, lastEpoch: this.#lastEpoch }
   }
 
   /** Whether all fetched records have been moved, and more are known to follow. */
@@ -54,19 +63,17 @@ export class DelayLevel {
     this.#lastEpoch = -1
   }
 
-  fetchSoon(): void {
-    this.#fetchAtMs = -Infinity
+  onRecords(): void {
+    this.#mayHaveMore = true
   }
 
   async fetch(reader: PartitionReader, topic: DelayTopic): Promise<void> {
-    // A record that arrives in an empty level has its wait ahead of it, so long levels are polled rarely.
-    const pollMs = Math.max(LEVEL_WAITS_MS[0]!, Math.min(this.#waitMs / 2, POLL_MS_MAX))
-    this.#fetchAtMs = this.#clock.monotonicMs() + pollMs
+    this.#mayHaveMore = false
     const page = await fetchPage(reader, topic, this.#partition, this.#nextOffset, {
       lastEpoch: this.#lastEpoch,
     })
     if (page.nextOffset === this.#nextOffset) return
-    this.fetchSoon()
+    this.#mayHaveMore = true
     this.#lastEpoch = page.lastEpoch
     if (page.nextOffset > this.#seen.endOffset)
       this.#seen = { endOffset: page.endOffset, atMs: this.#clock.monotonicMs() }

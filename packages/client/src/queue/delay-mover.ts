@@ -15,17 +15,22 @@ import type { ProducerRecord } from '../producer/producer-record.ts'
 import type { Producer } from '../producer/producer.ts'
 import { type DelayedJob, DelayLevel } from './delay-level.ts'
 import { DelayProgress, MOVE_LOCK_MS } from './delay-progress.ts'
-import { LEVEL_WAITS_MS, toDelayedRecord, truncatedError } from './delay-topic.ts'
+import { LEVEL_WAITS_MS, PROGRESS_PARTITION, toDelayedRecord, truncatedError } from './delay-topic.ts'
 import { QueueError } from './errors.ts'
 import { readJob, STATE_HEADER, toJobRecord } from './job-record.ts'
 import { checkDelayTopic, ifExists } from './queue-topics.ts'
+import type { ReadPosition, TopicWatcher } from './topic-watcher.ts'
 
 /** How late a move may be before another worker makes it. Also the pause while waiting for anything else. */
 const TAKEOVER_MS = 250
 /** Collects the jobs of this time into one move. */
 const MOVE_INTERVAL_MS = 50
-const MISSING_TOPIC_MS = 500
+/** The longest wait for a job. Timers do not follow the wall clock, which may jump. */
+const CLOCK_CHECK_MS = 500
+/** How soon a mover without ready jobs reads the entries of other workers. */
 const REFRESH_MS = 5000
+/** The watcher ends this wait when the topic is created or allowed. */
+const NO_TOPIC_MS = 3_600_000
 const TRIM_INTERVAL_MS = 30_000
 /** The pause after an error that needs an administrator, and the time after which any other error is reported. */
 const BLOCKED_MS = 30_000
@@ -41,6 +46,7 @@ export interface MoverOptions {
   /** Has short timeouts, so that a trim cannot take effect long after its offsets were verified. */
   readonly client: ProducerOptions
   readonly reader: PartitionReader
+  readonly watcher: TopicWatcher
   readonly producer: Producer
   readonly topic: string
   readonly destination: string
@@ -67,6 +73,9 @@ export class DelayMover {
   readonly #workerId: string
   #progress: DelayProgress | undefined = undefined
   #levels: readonly DelayLevel[] = []
+  /** Set if the watch of the topic has ended. */
+  #watchError: ClientError | undefined = undefined
+  #hasNewEntries = false
   #refreshAtMs = 0
   #trimAtMs = 0
   #hasTopic = false
@@ -84,10 +93,10 @@ export class DelayMover {
     void this.#runUntilStopped()
   }
 
-  /** Saves the wait for the next poll, after this worker has written a job to a level. */
+  /** Saves the wait for the watcher, after this worker has written a job to a level. */
   onWritten(level: number): void {
     if (level > 0 && this.#progress !== undefined) return
-    this.#levels[level]?.fetchSoon()
+    this.#levels[level]?.onRecords()
     this.#wakeup.wake()
   }
 
@@ -111,14 +120,16 @@ export class DelayMover {
     while (!this.#isStopped) {
       try {
         const progress = (this.#progress ??= await this.#open())
-        await (progress ? this.#step(progress) : this.#wakeup.wait(MISSING_TOPIC_MS))
-        failingSinceMs = undefined
+        const waitMs = progress ? await this.#step(progress) : NO_TOPIC_MS
         this.isDenied = false
+        if (waitMs > 0) await this.#wakeup.wait(waitMs)
+        if (progress !== undefined && this.#watchError !== undefined) throw this.#watchError
+        failingSinceMs = undefined
       } catch (error) {
         if (!(error instanceof ClientError)) throw error
         if (this.#isStopped) return
         // The cluster may have been restored, so nothing that was read before an error is used after it.
-        this.#progress = undefined
+        this.#close()
         this.isDenied = error.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
         // Another worker's trim causes OFFSET_OUT_OF_RANGE.
         const isPassing = error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE || isRetriable(error)
@@ -129,22 +140,25 @@ export class DelayMover {
             `cannot move due jobs from topic ${this.#options.topic}, so they wait`,
             error,
           )
-        await this.#pause(isPassing ? (isFirst ? 0 : TAKEOVER_MS) : BLOCKED_MS)
+        if (isPassing) await this.#pause(isFirst ? 0 : TAKEOVER_MS)
+        // An attempt takes several requests, and an ACL may stay missing for ever.
+        else await this.#pause(this.isDenied && !isFirst ? 2 * BLOCKED_MS : BLOCKED_MS)
       }
     }
   }
 
   async #open(): Promise<DelayProgress | undefined> {
-    const { client, topic: name, onOpen, onDenied } = this.#options
+    const { client, watcher, topic: name, onOpen, onDenied } = this.#options
     const outcome = (await this.#reader.describeTopics([name])).get(name)!
-    if (!outcome.ok && outcome.failure.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
-      onDenied(outcome.failure)
-      await this.#pause(BLOCKED_MS)
+    const isDenied =
+      !outcome.ok && outcome.failure.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+    if (isDenied) onDenied(outcome.failure)
+    const topic = isDenied ? undefined : ifExists(outcome)
+    this.#hasTopic = topic !== undefined
+    if (topic === undefined) {
+      watcher.watch(name, outcome, { onEnded: () => this.#wakeup.wake() })
       return undefined
     }
-    const topic = ifExists(outcome)
-    this.#hasTopic = topic !== undefined
-    if (topic === undefined) return undefined
     checkDelayTopic(topic)
     await onOpen?.()
     const progress = await DelayProgress.load(this.#reader, client.clock, topic)
@@ -155,11 +169,36 @@ export class DelayMover {
     this.#trusted = progress.positions.join()
     this.#levels = LEVEL_WAITS_MS.map((_, level) => new DelayLevel(client.clock, level))
     await this.#refresh(progress)
+    this.#watchError = undefined
+    watcher.watch(name, outcome, {
+      listPositions: () => this.#listPositions(progress),
+      onRecords: (partition) => {
+        if (partition === PROGRESS_PARTITION) this.#hasNewEntries = true
+        else this.#levels[partition]!.onRecords()
+        this.#wakeup.wake()
+      },
+      onEnded: (error) => {
+        this.#watchError = error
+        this.#wakeup.wake()
+      },
+    })
     return progress
+  }
+
+  /** Makes the next step open the topic again. */
+  #close(): void {
+    this.#progress = undefined
+    this.#options.watcher.unwatch(this.#options.topic)
+  }
+
+  #listPositions({ nextOffset }: DelayProgress): readonly ReadPosition[] {
+    const ofLevels = this.#levels.flatMap((level) => level.watchedPosition ?? [])
+    return [...ofLevels, { partition: PROGRESS_PARTITION, offset: nextOffset, lastEpoch: -1 }]
   }
 
   async #refresh(progress: DelayProgress): Promise<void> {
     const before = progress.positions
+    this.#hasNewEntries = false
     await progress.refresh()
     if (progress.positions.some(([offset], level) => offset < before[level]![0]))
       throw truncatedError(progress.topic.name)
@@ -167,19 +206,27 @@ export class DelayMover {
     this.#levels.forEach((level, index) => level.skipTo(progress.positions[index]![0]))
   }
 
-  async #step(progress: DelayProgress): Promise<void> {
+  /** Resolves with the time until the next step. */
+  async #step(progress: DelayProgress): Promise<number> {
     const levels = this.#levels
-    const empty = levels.filter((level) => level.fetchInMs <= 0)
+    const empty = levels.filter((level) => level.needsFetch)
     await Promise.all(empty.map((level) => level.fetch(this.#reader, progress.topic)))
-    if (this.#moveInMs(progress) <= 0 || this.#refreshAtMs <= this.#nowMs) {
+    if (this.#moveInMs(progress) <= 0 || this.#refreshInMs <= 0) {
       const { nextOffset } = progress
       await this.#refresh(progress)
       const isActive = progress.isLocked || progress.nextOffset > nextOffset
-      if (isActive && progress.workerId !== this.#workerId) return this.#pause(TAKEOVER_MS)
-      if (this.#moveInMs(progress) <= 0) return this.#moveReady(progress)
+      if (isActive && progress.workerId !== this.#workerId) await this.#pause(TAKEOVER_MS)
+      else if (this.#moveInMs(progress) <= 0) await this.#moveReady(progress)
+      return 0
     }
-    const fetchInMs = Math.min(...levels.map((level) => level.fetchInMs))
-    await this.#wakeup.wait(Math.min(this.#moveInMs(progress), fetchInMs))
+    if (levels.some((level) => level.needsFetch)) return 0
+    const moveInMs = this.#moveInMs(progress)
+    const waitMsMax = moveInMs === Infinity ? REFRESH_MS : CLOCK_CHECK_MS
+    return Math.min(moveInMs, this.#refreshInMs, waitMsMax)
+  }
+
+  get #refreshInMs(): number {
+    return this.#hasNewEntries ? this.#refreshAtMs - this.#nowMs : Infinity
   }
 
   #moveInMs({ workerId = this.#workerId, malformed }: DelayProgress): number {
@@ -205,7 +252,7 @@ export class DelayMover {
 
   async #verify(progress: DelayProgress): Promise<boolean> {
     if (await progress.verify()) return !this.#isStopped
-    this.#progress = undefined
+    this.#close()
     return false
   }
 

@@ -2,6 +2,7 @@ import { BrokerError, type Clock, messageOf } from '@samsa/base'
 
 /** `docs/errors.md` explains the codes. */
 export type QueueFailure =
+  | 'QUEUE_CANCELLATIONS_UNREADABLE'
   | 'QUEUE_COMPACTED'
   | 'QUEUE_DELAY_FAILED'
   | 'QUEUE_JOB_FAILED'

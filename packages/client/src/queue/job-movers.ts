@@ -4,7 +4,8 @@ import type { ClientError } from '../errors.ts'
 import type { ProducerOptions } from '../producer/options.ts'
 import type { Producer } from '../producer/producer.ts'
 import type { ShareConsumer } from '../share/share-consumer.ts'
-import { CancelledJobs } from './cancellation.ts'
+import { CancellationReader } from './cancellation-reader.ts'
+import type { CancelledJobs } from './cancellation.ts'
 import type { DelayedJob } from './delay-level.ts'
 import { DelayMover } from './delay-mover.ts'
 import { QueueError } from './errors.ts'
@@ -12,6 +13,7 @@ import { toFailedRecord } from './job-record.ts'
 import { PROBE_HEADER } from './job.ts'
 import type { QueueGroup } from './queue-group.ts'
 import type { QueueTopicKind } from './queue-topics.ts'
+import { TopicWatcher, WATCH_MS } from './topic-watcher.ts'
 
 const PROBE_MS_FIRST = 250
 const PROBE_MS_MAX = 5000
@@ -32,12 +34,16 @@ export interface JobMoversOptions {
   readonly reportAlways: (error: BrokerError) => void
 }
 
-/** A worker's two movers: one brings delayed jobs to the main topic, and one the group's retries to its retry topic. */
+/**
+ * Runs the readers of a worker's own topics on shared connections. One mover brings delayed jobs to the main topic,
+ * another brings the group's retries to its retry topic, and a third reader follows the cancellations.
+ */
 export class JobMovers {
-  readonly cancelled: CancelledJobs = new CancelledJobs()
+  readonly cancelled: CancelledJobs
   /** Resolves once the topic of cancellations has been read to its end or cannot be read, or after `stop`. */
-  readonly loaded: Promise<void> = Promise.resolve()
+  readonly loaded: Promise<void>
   readonly #options: JobMoversOptions
+  readonly #stopping = new AbortController()
   readonly #reader: PartitionReader
   readonly #delayed: DelayMover
   readonly #backoff: DelayMover
@@ -47,15 +53,30 @@ export class JobMovers {
   #probes = { count: 0, nextMs: -Infinity }
 
   constructor(options: JobMoversOptions) {
-    const { client, group, producer, checkRetention, onDenied, report } = options
+    const { client, group, producer, checkRetention, onDenied, onCancelled, report } = options
     const { main, names } = group.topics
     this.#options = options
     const limits = { requestMsMax: MOVER_REQUEST_MS_MAX, operationMsMax: MOVER_REQUEST_MS_MAX }
     const moverClient = { ...client, ...limits, allowsTopicCreation: false, onStall: () => {} }
-    this.#reader = new PartitionReader(moverClient)
+    const fetchRequestMsMax = WATCH_MS + MOVER_REQUEST_MS_MAX
+    const reader = (this.#reader = new PartitionReader({ ...moverClient, fetchRequestMsMax }))
+    const [{ clock }, stopping] = [client, this.#stopping.signal]
+    const watcher = new TopicWatcher(reader, clock, stopping)
+    const cancellations = new CancellationReader({
+      clock,
+      reader,
+      watcher,
+      topics: group.topics,
+      stopping,
+      onCancelled,
+      report,
+    })
+    this.cancelled = cancellations.cancelled
+    this.loaded = cancellations.loaded
     const common = {
       client: moverClient,
-      reader: this.#reader,
+      reader,
+      watcher,
       report,
       producer,
       setAside: (delayed: DelayedJob, reason: string) => this.#setAside(delayed, reason),
@@ -97,6 +118,7 @@ export class JobMovers {
   }
 
   stop(): void {
+    this.#stopping.abort()
     this.#delayed.stop()
     this.#backoff.stop()
     this.#reader.close()
