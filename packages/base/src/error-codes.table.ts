@@ -436,6 +436,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
       'A worker cannot move due jobs out of a delay topic, cannot trim that topic, or has found it truncated.',
     remedy: "Check the worker's ACLs, and run `samsa status`.",
   },
+  QUEUE_JOB_CANCELLED: {
+    meaning: "The reason of a job's signal, if the job is cancelled while it runs.",
+    remedy: 'Let the handler end.',
+  },
   QUEUE_JOB_FAILED: {
     meaning:
       "The handler of a `samsa/queue` worker threw an exception, which is the error's `cause`, or a job has crashed its workers.",
@@ -454,7 +458,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning:
       "A worker lost the lock of a job, or the job's acknowledgement was not confirmed. The job may run again.",
     remedy:
-      'This is normal when a leader changes. Otherwise check that no handler blocks the event loop.',
+      'Check that the brokers were reachable, and that no handler blocks the event loop.',
   },
   QUEUE_NO_START_OFFSET: {
     meaning:

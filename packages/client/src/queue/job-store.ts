@@ -6,6 +6,8 @@ import type { ProducerOptions } from '../producer/options.ts'
 import type { Producer } from '../producer/producer.ts'
 import type { ShareRecord } from '../share/acquired-records.ts'
 import type { ShareConsumer } from '../share/share-consumer.ts'
+import { toCancelledEndRecord } from './cancellation.ts'
+import type { FailureKind, Write } from './decide.ts'
 import { toDelayedRecord } from './delay-topic.ts'
 import { describeQueueAcls, QueueError } from './errors.ts'
 import { JobMovers } from './job-movers.ts'
@@ -28,13 +30,20 @@ const refusals: readonly number[] = [
   ErrorCode.INVALID_TOPIC_EXCEPTION,
 ]
 
+const topicKinds = { postpone: 'backoff', fail: 'failed', cancel: 'cancelled' } as const
+type WrittenKind = (typeof topicKinds)[Write['action']]
+
 /** Apache Kafka's values of the header `__dlq.errors.message`. */
 const deadLetterMessages = {
   rejected: 'Offset rejected by client.',
   'delivery-limit': 'Offset delivery count exceeded the threshold.',
 } as const
 
-export type FailureKind = keyof typeof deadLetterMessages
+/**
+ * `gap` and `reject` are the acknowledgement that a stored job's record needs; with `reject`, the broker writes a dead
+ * letter. `abandoned` means that the job is no longer wanted, or that the store is closed.
+ */
+export type WriteResult = 'gap' | 'reject' | 'refused' | 'abandoned'
 
 export interface JobStoreOptions {
   readonly client: ProducerOptions
@@ -45,22 +54,20 @@ export interface JobStoreOptions {
   readonly reportAlways: (error: BrokerError) => void
 }
 
-/**
- * Stores a worker's unfinished jobs in the queue's topics, and runs the movers that bring them back. A write resolves
- * with false if the broker refuses it, or the record's lock is lost first.
- */
+/** Writes a worker's postponed, failed and cancelled jobs to the queue's topics, and owns the movers that read them. */
 export class JobStore {
+  readonly movers: JobMovers
+  onCancelled: (id: string) => void = () => {}
   readonly #options: JobStoreOptions
   readonly #producer: Producer
-  readonly #movers: JobMovers
-  readonly #refusedUntilMs = { backoff: -Infinity, failed: -Infinity }
+  readonly #refusedUntilMs = { backoff: -Infinity, failed: -Infinity, cancelled: -Infinity }
   readonly #retentionChecks: Partial<Record<QueueTopicKind, Promise<void> | undefined>> = {}
   #hasWarned = false
 
   constructor(options: JobStoreOptions) {
     this.#options = options
     this.#producer = createJobProducer(options.client, false)
-    this.#movers = new JobMovers({
+    this.movers = new JobMovers({
       ...options,
       producer: this.#producer,
       checkRetention: (kind) => this.#checkRetention(kind),
@@ -68,47 +75,65 @@ export class JobStore {
     })
   }
 
-  /** Resolves when the current moves have stored their positions. */
-  awaitMoves(): Promise<unknown> {
-    return this.#movers.awaitMoves()
-  }
-
-  /** Stores a job for another delivery to this group. */
-  postpone(record: ShareRecord, job: StoredJob, delayMs: number): Promise<boolean> {
-    const { client, group } = this.#options
+  /** Retries for as long as the job is wanted, unless the broker refuses the write. */
+  async write(record: ShareRecord, write: Write, isWanted: () => boolean): Promise<WriteResult> {
+    const { client, group, report } = this.#options
+    const kind = topicKinds[write.action]
+    if (client.clock.monotonicMs() < this.#refusedUntilMs[kind]) return 'refused'
     // A worker that may write retries, but not read them, would never run them.
-    if (this.#movers.areRetriesDenied) return Promise.resolve(false)
-    const dueMs = client.clock.wallMs() + Math.ceil(delayMs)
-    return this.#write('backoff', record, async () => {
-      await group.topics.ensure('retry')
-      const { name } = await group.topics.ensure('backoff')
-      await this.#checkRetention('backoff')
-      const sent = await this.#producer.send(
-        toDelayedRecord(name, job, dueMs, client.clock.wallMs()),
-      )
-      this.#movers.onRetryWritten(sent.partition)
-    })
+    if (kind === 'backoff' && this.movers.areRetriesDenied) return 'refused'
+    const startMs = client.clock.wallMs()
+    while (isWanted()) {
+      try {
+        return await this.#writeOnce(record, write, startMs)
+      } catch (cause) {
+        if (!(cause instanceof ClientError)) throw cause
+        if (cause.code === 'CLIENT_CLOSED') break
+        if (this.#reportIfRefused(kind, cause)) return 'refused'
+        const message = `the worker cannot store a job in topic ${group.topics.names[kind]}, and keeps trying; ${cause.message}`
+        report(new ClientError(cause.code, message, cause.errorCode))
+        await sleep(client.clock, RETRY_MS)
+      }
+    }
+    return 'abandoned'
   }
 
-  keepFailed(record: ShareRecord, job: StoredJob): Promise<boolean> {
-    return this.#write('failed', record, async () => {
-      const { name } = await this.#options.group.topics.ensure('failed')
-      await this.#checkRetention('failed')
-      await this.#producer.send(toFailedRecord(name, job, record))
-    })
+  close(): void {
+    this.#producer.abort()
+  }
+
+  async #writeOnce(record: ShareRecord, write: Write, startMs: number): Promise<WriteResult> {
+    const { client, group } = this.#options
+    const kind = topicKinds[write.action]
+    if (write.action === 'cancel') {
+      const [topic, nowMs] = [group.topics.names.cancelled, client.clock.wallMs()]
+      await this.#producer.send(toCancelledEndRecord(topic, group.groupId, write.job.state, nowMs))
+      return 'gap'
+    }
+    if (write.action === 'postpone') await group.topics.ensure('retry')
+    const { name } = await group.topics.ensure(kind)
+    await this.#checkRetention(kind)
+    if (write.action === 'fail') {
+      await this.#producer.send(toFailedRecord(name, write.job, record))
+      return (await this.#sendDeadLetter(record, write.job, write.kind)) ? 'gap' : 'reject'
+    }
+    const dueMs = startMs + Math.ceil(write.delayMs)
+    const delayed = toDelayedRecord(name, write.job, dueMs, client.clock.wallMs())
+    this.movers.onRetryWritten((await this.#producer.send(delayed)).partition)
+    return 'gap'
   }
 
   /**
    * Gives a group with a dead-letter topic (KIP-1191) the letter for the job's record in the main topic, which the broker
-   * cannot write once that record is accepted. Resolves with false if a letter may be needed and is left to the broker.
+   * cannot write once that record is archived. Resolves with false if a letter may be needed and is left to the broker.
    */
-  async sendDeadLetter(record: ShareRecord, job: StoredJob, kind: FailureKind): Promise<boolean> {
+  async #sendDeadLetter(record: ShareRecord, job: StoredJob, kind: FailureKind): Promise<boolean> {
     const { group } = this.#options
     const { origin, attempts = 0 } = job.state
     try {
       const configs = await group.readConfigs()
       const topic = configs?.deadLetterTopic
-      if (topic === undefined) return configs !== undefined
+      if (topic === undefined) return configs !== undefined || (await group.hasDeadLetterTopic()) === false
       if (kind === 'rejected' && record.topic === group.topics.main) return false
       if (origin === undefined || (await group.topics.find(topic)) === undefined) return false
       const headers = Object.entries({
@@ -128,55 +153,24 @@ export class JobStore {
     }
   }
 
-  stopMovers(): void {
-    this.#movers.stop()
-  }
-
-  close(): void {
-    this.#producer.abort()
-  }
-
-  async #write(
-    kind: 'backoff' | 'failed',
-    record: ShareRecord,
-    write: () => Promise<void>,
-  ): Promise<boolean> {
-    const { client, consumer, group, report, reportAlways } = this.#options
-    if (client.clock.monotonicMs() < this.#refusedUntilMs[kind]) return false
-    while (consumer.lockLeftMs(record) > 0) {
-      try {
-        await write()
-        return true
-      } catch (cause) {
-        if (!(cause instanceof ClientError)) throw cause
-        const { code, errorCode, message: reason } = cause
-        const topic = group.topics.names[kind]
-        if (code === 'CLIENT_CLOSED') break
-        if (refusals.includes(errorCode)) {
-          this.#refusedUntilMs[kind] = client.clock.monotonicMs() + REFUSED_MS
-          this.#warnOnce(cause)
-          break
-        }
-        // Lost connections can look like a request that is too large.
-        if (
-          errorCode === ErrorCode.MESSAGE_TOO_LARGE &&
-          !(cause instanceof UnconfirmedWriteError)
-        ) {
-          const message = `a job is too large for topic ${topic}. Raise max.message.bytes of the topics with the prefix "${queueTopicPrefix(group.topics.main)}".`
-          reportAlways(new QueueError('QUEUE_NOT_DURABLE', message, { cause }))
-          break
-        }
-        report(
-          new ClientError(
-            code,
-            `the worker cannot store a job in topic ${topic}, and keeps trying; ${reason}`,
-            errorCode,
-          ),
-        )
-        await sleep(client.clock, RETRY_MS)
-      }
+  #reportIfRefused(kind: WrittenKind, cause: ClientError): boolean {
+    const { client, group, reportAlways } = this.#options
+    const [topic, prefix] = [group.topics.names[kind], queueTopicPrefix(group.topics.main)]
+    const warn = (message: string): true => {
+      reportAlways(new QueueError('QUEUE_NOT_DURABLE', message, { cause }))
+      return true
     }
-    return false
+    // Lost connections can look like a request that is too large.
+    if (cause.errorCode === ErrorCode.MESSAGE_TOO_LARGE && !(cause instanceof UnconfirmedWriteError))
+      return warn(`a job is too large for topic ${topic}. Raise max.message.bytes of the topics with the prefix "${prefix}".`)
+    const isDeleted = kind === 'cancelled' && cause.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    if (!refusals.includes(cause.errorCode) && !isDeleted) return false
+    const isFirst = this.#refusedUntilMs[kind] === -Infinity
+    this.#refusedUntilMs[kind] = client.clock.monotonicMs() + REFUSED_MS
+    if (kind !== 'cancelled') this.#warnOnce(cause)
+    else if (isFirst)
+      warn(`cancelled jobs are not counted, because the worker cannot write to topic ${topic}. It needs the ACL Write there; ${cause.message}`)
+    return true
   }
 
   /** Checks each topic once, however many jobs fail together. A check that fails is repeated. */

@@ -24,11 +24,17 @@ const ISOLATION_LEVEL = 'share.isolation.level'
 const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name'
 const COPIES_RECORDS = 'errors.deadletterqueue.copy.record.enable'
 const LOCKS_MAX = 'share.partition.max.record.locks'
+const SKIPS_FINISHED = 'samsa.share.skip.finished.records'
+const LEADER_GRACE = 'samsa.share.leader.grace.ms'
+/** Only Samsa has these configs. The grace period outlasts the time that a busy worker needs to find a new leader. */
+const samsaDefaults = { [SKIPS_FINISHED]: 'true', [LEADER_GRACE]: '5000' }
 const DELIVERY_LIMIT_DEFAULT = 5
 const LOCKS_MAX_DEFAULT = 2000
 /** The first version of ShareFetch with `record_limit` and renewals. */
 const SHARE_FETCH_VERSION_MIN = 2
 const REFRESH_MS = 30_000
+/** A job that has been running for this long may be reported as the cause of a stall. */
+const STALL_CHECK_MS = 10_000
 const START_ATTEMPTS_MAX = 10
 const START_RETRY_MS = 300
 const CONFIG_RETRY_MS = 20
@@ -45,6 +51,10 @@ export interface GroupConfigs {
   /** Whether the group or the broker has a limit other than by default. */
   readonly isLimitSet: boolean
   readonly locksMax: number | undefined
+  /** Whether a long job holds up no others. Undefined on Apache Kafka. */
+  readonly skipsFinished: boolean | undefined
+  /** Those of `samsaDefaults` that the broker has, and the group has not set. */
+  readonly unsetDefaults: readonly [key: string, value: string][]
   /** The group's own values. */
   readonly offsetReset: string | undefined
   readonly isolationLevel: string | undefined
@@ -66,6 +76,7 @@ export class QueueGroup {
   findOldestJob: () => DeliveredJob | undefined = () => undefined
   readonly #cluster: Cluster
   readonly #topic: string
+  readonly #listTotals: () => Promise<readonly ShareGroupOffset[]>
   #mayDescribeConfigs = true
   #isClosed = false
 
@@ -75,6 +86,7 @@ export class QueueGroup {
     this.#topic = topic
     this.groupId = groupId
     this.topics = new QueueTopics(this.#cluster, topic, groupId)
+    this.#listTotals = cacheBriefly(this.#cluster, () => this.#listOffsets(true))
     this.readConfigs = cacheBriefly(
       this.#cluster,
       async () => (this.configs = await this.#describeConfigs()),
@@ -107,8 +119,11 @@ export class QueueGroup {
     if (isNew && retryTopic.ok)
       await this.#setStartOffsets(retry, retryTopic.value.partitions, 'earliest')
     // This follows the start offsets, because other workers rely on the configs before all leaders may have them.
-    await this.#setDefaults(isNew)
+    await this.#setDefaults((configs) => listKafkaDefaults(configs, isNew))
+    // During an upgrade, the controller may refuse configs that a broker has listed.
+    await this.#setDefaults((configs) => configs.unsetDefaults)
     void this.#watch(topic, report)
+    void this.#watchForStalls(report)
   }
 
   /** Lists the partitions of a topic in which the group could still skip records. */
@@ -120,6 +135,11 @@ export class QueueGroup {
     )
     const numbers = new Set(started.map(({ partition }) => partition))
     return partitions.map(({ partition }) => partition).filter((it) => !numbers.has(it))
+  }
+
+  /** For a worker that may not read the group's configs. Resolves with undefined on Apache Kafka. */
+  async hasDeadLetterTopic(): Promise<boolean | undefined> {
+    return (await this.#listTotals()).find((it) => it.totals)?.totals?.hasDeadLetterTopic
   }
 
   #pause(pauseMs: number): Promise<void> {
@@ -185,27 +205,18 @@ export class QueueGroup {
     return outcomes.find((outcome) => !outcome.ok)?.failure
   }
 
-  async #listOffsets(): Promise<readonly ShareGroupOffset[]> {
-    const outcome = (await listShareGroupOffsets(this.#cluster, [this.groupId])).get(this.groupId)!
+  async #listOffsets(withTotals: boolean = false): Promise<readonly ShareGroupOffset[]> {
+    const outcomes = await listShareGroupOffsets(this.#cluster, [this.groupId], { withTotals })
+    const outcome = outcomes.get(this.groupId)!
     if (!outcome.ok && outcome.failure.errorCode === ErrorCode.UNSUPPORTED_VERSION) {
       throw unsupportedError()
     }
     return valueOf(outcome)
   }
 
-  /**
-   * Makes the group start at the first job if its topic is recreated or its state is lost, and makes a new group skip the
-   * jobs of aborted transactions. A worker may lack the right.
-   */
-  async #setDefaults(isNew: boolean): Promise<void> {
-    const listMissing = (): [string, string][] => {
-      const missing: [string, string][] = []
-      if (this.configs === undefined) return missing
-      if (this.configs.offsetReset === undefined) missing.push([OFFSET_RESET, 'earliest'])
-      if (isNew && this.configs.isolationLevel === undefined)
-        missing.push([ISOLATION_LEVEL, 'read_committed'])
-      return missing
-    }
+  /** A worker may lack the right to set configs, and then does without them. */
+  async #setDefaults(list: (configs: GroupConfigs) => readonly [string, string][]): Promise<void> {
+    const listMissing = () => (this.configs === undefined ? [] : list(this.configs))
     if (listMissing().length === 0) return
     const set = Object.fromEntries(listMissing())
     const [outcome] = await alterConfigs(this.#cluster, [
@@ -229,6 +240,7 @@ export class QueueGroup {
       ISOLATION_LEVEL,
       DEAD_LETTER_TOPIC,
       COPIES_RECORDS,
+      ...Object.keys(samsaDefaults),
     ]
     const outcome = (
       await describeConfigs(this.#cluster, [{ type: 'group', name: this.groupId, keys }])
@@ -248,6 +260,12 @@ export class QueueGroup {
         own(DELIVERY_LIMIT) !== undefined ||
         (deliveryLimit ?? DELIVERY_LIMIT_DEFAULT) !== DELIVERY_LIMIT_DEFAULT,
       locksMax: Number(entries.get(LOCKS_MAX)?.value) || undefined,
+      skipsFinished: entries.has(SKIPS_FINISHED)
+        ? entries.get(SKIPS_FINISHED)!.value?.toLowerCase() === 'true'
+        : undefined,
+      unsetDefaults: Object.entries(samsaDefaults).filter(
+        ([key]) => entries.has(key) && own(key) === undefined,
+      ),
       offsetReset: own(OFFSET_RESET),
       isolationLevel: own(ISOLATION_LEVEL),
       deadLetterTopic: own(DEAD_LETTER_TOPIC),
@@ -258,7 +276,6 @@ export class QueueGroup {
   /** A member whose topic is deleted gets no error, only an empty assignment. */
   async #watch({ name, topicId }: KnownTopic, report: (error: BrokerError) => void): Promise<void> {
     for (;;) {
-      const oldest = this.findOldestJob()
       await this.#pause(REFRESH_MS)
       if (this.#isClosed) return
       try {
@@ -272,8 +289,6 @@ export class QueueGroup {
           if (!wasEarliest || this.configs?.offsetReset !== 'earliest')
             report(this.#recreatedError())
         }
-        if (oldest !== undefined && oldest === this.findOldestJob())
-          await this.#reportIfStalled(oldest, report)
       } catch (error) {
         if (!(error instanceof ClientError)) throw error
         if (!this.#isClosed) report(error)
@@ -281,18 +296,38 @@ export class QueueGroup {
     }
   }
 
-  async #reportIfStalled(job: DeliveredJob, report: (error: BrokerError) => void): Promise<void> {
-    const { topic, partition, offset } = job.record
+  async #watchForStalls(report: (error: BrokerError) => void): Promise<void> {
+    for (;;) {
+      const oldest = this.findOldestJob()
+      await this.#pause(STALL_CHECK_MS)
+      if (this.#isClosed) return
+      if (oldest === undefined || oldest !== this.findOldestJob()) continue
+      try {
+        if (await this.#isStalledBy(oldest)) report(this.#stalledError(oldest))
+      } catch (error) {
+        if (!(error instanceof ClientError)) throw error
+      }
+    }
+  }
+
+  async #isStalledBy({ record: { topic, partition, offset } }: DeliveredJob): Promise<boolean> {
+    if (this.configs?.skipsFinished === true) return false
     const [end] = await listOffsets(this.#cluster, [{ topic, partition, at: 'latest' }])
     const locksMax = this.configs?.locksMax ?? LOCKS_MAX_DEFAULT
-    if (valueOf(end!).offset - offset <= locksMax) return
-    // A long queue of long jobs is no stall.
-    const { lag } =
-      (await this.#listOffsets()).find((it) => it.topic === topic && it.partition === partition) ??
-      {}
-    if (valueOf(end!).offset - offset - (lag ?? Infinity) < locksMax * 0.9) return
-    const message = `${describeJob(job)} is still running, and holds up its partition, which delivers only the next ${locksMax} jobs. Set the worker's timeoutMs, or give long jobs their own topic.`
-    report(new QueueError('QUEUE_STALLED', message))
+    const behind = valueOf(end!).offset - offset
+    if (behind <= locksMax) return false
+    const own = (await this.#listOffsets()).find((it) => it.topic === topic && it.partition === partition)
+    const finished = behind - (own?.lag ?? Infinity)
+    // A long queue of long jobs is no stall. More finished jobs than locks show that the assumed limit does not apply.
+    return finished >= locksMax * 0.9 && (this.configs !== undefined || finished <= locksMax)
+  }
+
+  #stalledError(job: DeliveredJob): QueueError {
+    const problem = `${describeJob(job)} is still running, and holds up its partition, which delivers only the next ${this.configs?.locksMax ?? LOCKS_MAX_DEFAULT} jobs.`
+    const command = `"samsa config alter --group ${this.groupId} ${SKIPS_FINISHED}=true"`
+    const isApacheKafka = this.configs !== undefined && this.configs.skipsFinished === undefined
+    const remedy = `Set the worker's timeoutMs, or give long jobs their own topic.${isApacheKafka ? '' : ` On Samsa, ${command} removes the limit.`}`
+    return new QueueError('QUEUE_STALLED', `${problem} ${remedy}`)
   }
 
   #compactedError(): QueueError {
@@ -313,6 +348,17 @@ export class QueueGroup {
     const remedy = `Use one group per topic, or stop the other members; one that has crashed leaves after 45 seconds. Or set the group's ${OFFSET_RESET}, and allow this client DescribeConfigs on the group.`
     return new QueueError('QUEUE_NO_START_OFFSET', `${problem} ${remedy}`, { cause })
   }
+}
+
+/**
+ * Makes the group start at the first job if its topic is recreated or its state is lost, and makes a new group skip the
+ * jobs of aborted transactions.
+ */
+function listKafkaDefaults(configs: GroupConfigs, isNew: boolean): [string, string][] {
+  const missing: [string, string][] = []
+  if (configs.offsetReset === undefined) missing.push([OFFSET_RESET, 'earliest'])
+  if (isNew && configs.isolationLevel === undefined) missing.push([ISOLATION_LEVEL, 'read_committed'])
+  return missing
 }
 
 function unsupportedError(): QueueError {

@@ -1,46 +1,44 @@
 /**
- * Runs a handler for the records of a share group. An acquired record is in one of these states, and its lock is
- * renewed in all of them:
- *
- * | state | ends with |
- * | --- | --- |
- * | waiting | its start. That is soon, because the worker acquires records only for free slots |
- * | running | the handler's result or the job's timeout |
- * | storing | the write of an unfinished job (`job-results.ts`). It keeps its slot, so an outage stops new jobs |
- *
- * The broker drops a record that is still unfinished after its last delivery. So a job that has been delivered a few
- * times is stored as a new record, before any handler starts that could crash the process again.
+ * Runs a handler for the records of a share group. The loop acquires records and starts jobs while slots are free. All
+ * else that happens to a job is an event for `decide`, and `#settle` is the only way out of the table.
  */
-import { type BrokerError, sleep, type Timer, waitAtMost, Wakeup } from '@samsa/base'
+import { type BrokerError, type Clock, sleep, type Timer, waitAtMost, Wakeup } from '@samsa/base'
 import { ClientError } from '../errors.ts'
 import type { ShareRecord } from '../share/acquired-records.ts'
-import { QueueError } from './errors.ts'
-import { JobResults, type ResultsEnvironment, type RetryOptions } from './job-results.ts'
+import type { ShareConsumer } from '../share/share-consumer.ts'
 import {
-  type Codec,
-  createJob,
-  type DeliveredJob,
-  describeJob,
-  isJobFor,
-  type Job,
-  readDelivery,
-} from './job.ts'
+  blocksStarts,
+  decide,
+  type Decision,
+  isSuspect,
+  type JobEvent,
+  type Limits,
+  type Write,
+} from './decide.ts'
+import { QueueError } from './errors.ts'
+import type { JobStore } from './job-store.ts'
+import { type Entry, type JobTable, keyOf } from './job-table.ts'
+import { type Codec, createJob, describeJob, isJobFor, type Job, readDelivery } from './job.ts'
 import { LockKeeper } from './lock-keeper.ts'
+import type { QueueGroup } from './queue-group.ts'
 import { type RateLimit, RateLimiter } from './rate-limiter.ts'
+import { chooseRetryDelayMs, findLimits, type RetryOptions } from './retry-options.ts'
+import { decideWithoutTopics } from './without-topics.ts'
 
 /** Below the 30 seconds that Kubernetes gives a pod to stop, even with `CLOSE_MS_MAX` added. */
 const STOP_MS_DEFAULT = 20_000
 /** How long a client that closes waits for the brokers. */
 export const CLOSE_MS_MAX = 5000
-/** How long a worker waits for its writes before it starts other jobs, or closes. */
+/** The part of `CLOSE_MS_MAX` that is for storing jobs. */
 const STORE_MS_MAX = 4000
 /** The wait of one poll, and so the time that an idle worker needs to stop. Also the pause after a failed poll. */
-const POLL_MS = 500
-/** A job is stored as a new record from this delivery on. A second delivery is normal after a failover. */
-const STORED_FROM_DELIVERY = 3
+const POLL_MS = 1000
 /** Once handlers have blocked the event loop for this long, acknowledgements and renewals get a turn. */
 const BLOCKED_MS_MAX = 200
-const SUSPECT_DELAY_MS = 250
+/** The longest wait before the next job starts, for those acknowledgements or for a move. */
+const YIELD_MS_MAX = 500
+/** The longest delay that a timer supports. */
+export const TIMEOUT_MS_MAX: number = 2 ** 31 - 1
 
 export interface WorkerOptions<Data> extends RetryOptions<Data> {
   readonly group?: string | undefined
@@ -49,67 +47,71 @@ export interface WorkerOptions<Data> extends RetryOptions<Data> {
   readonly rateLimit?: RateLimit | undefined
 }
 
-export interface WorkerEnvironment<Data> extends ResultsEnvironment<Data> {
+export interface WorkerEnvironment<Data> {
+  readonly consumer: ShareConsumer
+  readonly group: QueueGroup
+  readonly store: JobStore
+  readonly clock: Clock
   readonly codec: Codec<Data>
   /** Reports a problem that may repeat. Must not throw. */
   readonly report: (error: BrokerError) => void
+  /** Reports what has happened to one job. Must not throw. */
+  readonly reportJob: (error: BrokerError, job: Job<Data> | undefined) => void
   readonly onStopped: () => void
 }
 
-interface Running<Data> {
-  readonly delivered: DeliveredJob
+interface Attempt<Data> {
+  readonly entry: Entry
   readonly job: Job<Data>
   readonly controller: AbortController
-  readonly timeout: Timer | undefined
+  timeout?: Timer
 }
+
+/** A `stopping` worker finishes its jobs, and a `closing` one hands them back. */
+type State = 'working' | 'paused' | 'stopping' | 'closing' | 'closed'
 
 export class Worker<Data> {
   readonly #environment: WorkerEnvironment<Data>
   readonly #handler: (job: Job<Data>) => unknown
   readonly #options: WorkerOptions<Data>
+  readonly #table: JobTable = new Map()
+  /** The handlers that have neither returned nor timed out, by job ID. An aborted one outlives its entry. */
+  readonly #attempts = new Map<string, Attempt<Data>>()
   readonly #locks: LockKeeper
-  readonly #results: JobResults<Data>
   readonly #limiter: RateLimiter | undefined
   readonly #wakeup: Wakeup
-  readonly #waiting = new Map<ShareRecord, DeliveredJob>()
-  /** A job whose lock is lost keeps its slot until its handler returns or times out. */
-  readonly #running = new Map<ShareRecord, Running<Data>>()
-  readonly #storing = new Set<Promise<unknown>>()
-  /** The waiting jobs that could not be stored, and have to run here. */
-  readonly #unstored = new WeakSet<DeliveredJob>()
   readonly #worked: Promise<void>
   readonly #stopped = Promise.withResolvers<void>()
-  #state: 'working' | 'paused' | 'stopping' | 'closed' = 'working'
+  #state: State = 'working'
+  /** Each write takes a slot, so that an outage stops new jobs. */
+  #writesCount = 0
   /** Resolves when a paused worker has no ShareFetch in flight. */
   #pausing: PromiseWithResolvers<void> | undefined = undefined
-  /** The record of a job that one more crash would give up. It is one at a time, so that only the guilty job fails. */
-  #suspect: ShareRecord | undefined = undefined
-  /** A running record that could not be stored before its last delivery. No job starts that could crash it. */
-  #lastDelivery: ShareRecord | undefined = undefined
 
   constructor(
     environment: WorkerEnvironment<Data>,
     handler: (job: Job<Data>) => unknown,
     options: WorkerOptions<Data>,
   ) {
-    const { consumer, clock, report } = environment
+    const { consumer, group, store, clock, report } = environment
     this.#environment = environment
     this.#handler = handler
     this.#options = options
     this.#limiter = options.rateLimit && new RateLimiter(clock, options.rateLimit)
     this.#wakeup = new Wakeup(clock)
-    this.#locks = new LockKeeper(consumer, clock, {
-      onLost: (record, cause) => this.#onLockLost(record, cause),
-      onRenewed: () => this.#wakeup.wake(),
-      onNotRenewed: (cause) => {
-        const message = `cannot renew locks, so no job can outlast share.record.lock.duration.ms; ${cause.message}`
-        report(new QueueError('QUEUE_RENEWAL_FAILED', message, { cause }))
-      },
+    this.#locks = new LockKeeper(this.#table, consumer, clock, {
+      onLost: (entry, isExpired) => this.#on(entry, { type: isExpired ? 'lockExpired' : 'lockLost' }),
+      onChange: () => this.#wakeup.wake(),
+      report,
     })
-    this.#results = new JobResults(environment, this.#locks, options)
-    environment.group.findOldestJob = () =>
-      this.#running.values().find(({ job }) => !job.signal.aborted)?.delivered
-    this.#worked = this.#workUntilStopped()
+    store.onCancelled = (id) => {
+      const { entry, job } = this.#attempts.get(id) ?? {}
+      if (job?.signal.aborted === false) this.#cancelIfWanted(entry!)
+    }
+    group.findOldestJob = () =>
+      this.#table.values().find(({ phase }) => phase === 'running')?.delivered
+    this.#worked = this.#work()
+    void this.#worked.then(() => this.#close())
   }
 
   /** Starts no further job. Resolves when the worker no longer acquires any. */
@@ -125,13 +127,21 @@ export class Worker<Data> {
 
   /** Acquires no more records, waits up to `timeoutMs` for the handlers, and leaves the group. Never rejects. */
   async stop(timeoutMs: number = STOP_MS_DEFAULT): Promise<void> {
-    if (!this.#isClosed) this.#setState('stopping')
+    if (!this.#isClosing) this.#setState('stopping')
     const timer = this.#environment.clock.setTimer(timeoutMs, () => void this.#close())
     await this.#stopped.promise
     timer.cancel()
   }
 
-  #setState(state: 'working' | 'paused' | 'stopping' | 'closed'): void {
+  get #isClosing(): boolean {
+    return this.#state === 'closing' || this.#state === 'closed'
+  }
+
+  get #limits(): Limits {
+    return findLimits(this.#options, this.#environment.group)
+  }
+
+  #setState(state: State): void {
     this.#state = state
     this.#wakeup.wake()
     if (state === 'paused') return
@@ -139,243 +149,247 @@ export class Worker<Data> {
     this.#pausing = undefined
   }
 
-  get #isClosed(): boolean {
-    return this.#state === 'closed'
-  }
-
-  #countFreeSlots(): number {
-    if (this.#state === 'paused' || this.#isClosed || this.#lastDelivery !== undefined) return 0
-    const slots = Math.min(this.#options.concurrency ?? 1, this.#locks.recordsMax)
-    const free = slots - this.#running.size - this.#storing.size
-    return Math.min(free, this.#limiter?.countAvailable() ?? Infinity)
-  }
-
-  #countWanted(): number {
-    return this.#state === 'working' && this.#waiting.size === 0 ? this.#countFreeSlots() : 0
-  }
-
-  async #workUntilStopped(): Promise<void> {
-    const { consumer, clock, report } = this.#environment
-    while (!this.#isClosed) {
+  async #work(): Promise<void> {
+    const { consumer, store, report } = this.#environment
+    await store.movers.loaded
+    while (this.#state !== 'closed') {
       const wanted = this.#countWanted()
       let records: readonly ShareRecord[] = []
       try {
         records = await (wanted > 0 ? consumer.poll(POLL_MS, wanted) : consumer.pollPending())
       } catch (error) {
         if (!(error instanceof ClientError)) throw error
-        if (this.#isClosed) return
+        if (error.code === 'CLIENT_CLOSED') return
         report(error)
         await this.#wakeup.wait(POLL_MS)
       }
-      await this.#admit(records)
-      // The suspect's crash would also give up other suspects in a ShareFetch or an accept that is still in flight.
-      if (this.#suspect !== undefined && this.#waiting.has(this.#suspect)) {
-        if (records.length > 0) continue
-        await waitAtMost(clock, STORE_MS_MAX, this.#results.acknowledged, () => {})
-      }
-      await this.#startWaiting()
-      if (this.#state === 'paused') this.#putWaitingBack()
-      if (wanted > 0 || records.length > 0 || this.#countWanted() > 0) continue
+      this.#admit(records)
+      const mayFetch = wanted > 0 || records.length > 0
+      await this.#startWaiting(mayFetch)
+      if (this.#state === 'paused') this.#onAll('noSlot')
+      if (this.#isClosing) this.#onAll('stopped')
+      if (mayFetch || this.#countWanted() > 0) continue
       this.#pausing?.resolve()
-      const jobsCount = this.#waiting.size + this.#running.size + this.#storing.size
-      if (this.#state === 'stopping' && jobsCount === 0) return void this.#close()
+      if (this.#hasFinished()) return
       await this.#wakeup.wait(Math.min(POLL_MS, this.#limiter?.findWaitMs() ?? Infinity))
     }
   }
 
-  /** Sorts out new records, and waits for the writes that a crash in one of their handlers must not interrupt. */
-  async #admit(records: readonly ShareRecord[]): Promise<void> {
-    const { group, store, clock } = this.#environment
-    const limit = group.deliveryLimit
-    const writes: Promise<unknown>[] = []
-    let hasMovedJob = false
+  #countFreeSlots(): number {
+    if (this.#state === 'paused' || this.#isClosing) return 0
+    const slots = Math.min(this.#options.concurrency ?? 1, this.#locks.recordsMax)
+    const free = slots - this.#attempts.size - this.#writesCount
+    return Math.max(0, Math.min(free, this.#limiter?.countAvailable() ?? Infinity))
+  }
+
+  /** A running job whose lock is lost needs its redelivery, which takes no slot. */
+  #countWanted(): number {
+    if (this.#state !== 'working') return 0
+    const limits = this.#limits
+    let [waiting, lost] = [0, 0]
+    for (const entry of this.#table.values()) {
+      if (blocksStarts(entry, limits)) return 0
+      if (entry.phase === 'waiting') waiting++
+      else if (entry.phase === 'running' && entry.lock.state === 'lost') lost++
+    }
+    return waiting > 0 ? lost - waiting : lost + this.#countFreeSlots()
+  }
+
+  #hasFinished(): boolean {
+    if (this.#state === 'stopping' ? this.#attempts.size > 0 : !this.#isClosing) return false
+    return this.#table.values().every((it) => it.phase === 'delayed' || it.lock.state === 'lost')
+  }
+
+  #admit(records: readonly ShareRecord[]): void {
+    const { group, clock } = this.#environment
+    const [nowMs, limits] = [clock.monotonicMs(), this.#limits]
     for (const record of records) {
-      const delivered = readDelivery(record, group.topics.main)
-      const { crashes, dueMs } = delivered.stored.state
-      hasMovedJob ||= dueMs !== undefined
-      this.#locks.add(record)
-      if (!isJobFor(group.groupId, record) || this.#results.takeFinished(record))
-        this.#results.accept(delivered)
-      // A record with more deliveries than the limit shows that the group's real limit is higher.
-      else if (crashes >= limit && record.deliveryCount <= limit)
-        writes.push(this.#track(this.#results.onCrashed(delivered)))
-      else if (record.deliveryCount >= Math.min(STORED_FROM_DELIVERY, limit))
-        writes.push(this.#putBack(delivered, 0))
-      else if (crashes === limit - 1 && !this.#trySuspect(record))
-        writes.push(this.#putBack(delivered, SUSPECT_DELAY_MS))
-      else this.#waiting.set(record, delivered)
-    }
-    if (writes.length === 0 && !hasMovedJob) return
-    // A job that crashed its worker before its own move had ended would be moved, and so copied, again and again.
-    const written = Promise.all([...writes, store.awaitMoves()])
-    const accepted = writes.length === 0 ? written : written.then(() => this.#results.acknowledged)
-    await waitAtMost<unknown>(
-      clock,
-      writes.length === 0 ? POLL_MS : STORE_MS_MAX,
-      accepted,
-      () => {},
-    )
-  }
-
-  #trySuspect(record: ShareRecord): boolean {
-    const other = this.#suspect
-    if (other !== undefined && (this.#waiting.has(other) || this.#running.has(other))) return false
-    this.#suspect = record
-    return true
-  }
-
-  #putWaitingBack(): void {
-    for (const delivered of this.#waiting.values())
-      if (!this.#unstored.has(delivered)) void this.#putBack(delivered, 0)
-  }
-
-  /** Hands a job back to the group at no cost of an attempt. If it cannot be stored, it waits here. */
-  #putBack(delivered: DeliveredJob, delayMs: number): Promise<void> {
-    const { record } = delivered
-    this.#waiting.delete(record)
-    const write = async (): Promise<void> => {
-      if (await this.#results.postpone(delivered, delayMs)) return
-      this.#unstored.add(delivered)
-      if (this.#environment.consumer.lockLeftMs(record) > 0) this.#waiting.set(record, delivered)
-    }
-    return this.#track(write())
-  }
-
-  async #track(write: Promise<void>): Promise<void> {
-    this.#storing.add(write)
-    await write
-    this.#storing.delete(write)
-    this.#wakeup.wake()
-  }
-
-  async #startWaiting(): Promise<void> {
-    const { clock } = this.#environment
-    let sinceMs = clock.monotonicMs()
-    const byDeliveries = [...this.#waiting.values()].sort(
-      (one, other) => other.record.deliveryCount - one.record.deliveryCount,
-    )
-    for (const delivered of byDeliveries) {
-      if (this.#countFreeSlots() <= 0) return
-      if (!this.#locks.allowsStart(delivered.record) || !this.#waiting.delete(delivered.record))
+      const [key, lock] = [keyOf(record), this.#locks.hold(record, nowMs)]
+      const known = this.#table.get(key)
+      if (known?.phase === 'running' || known?.phase === 'settling') {
+        this.#locks.replace(known, lock)
+        this.#on(known, { type: 'redelivered' })
         continue
-      void this.#run(delivered)
+      }
+      if (known !== undefined) this.#on(known, { type: 'lockLost' })
+      const delivered = readDelivery(record, group.topics.main)
+      const entry: Entry = { key, delivered, phase: 'waiting', lock, canStore: true, timer: undefined }
+      const isStillHere = (it: Entry): boolean => it.phase !== 'settling' && isSuspect(it, limits)
+      const hasOtherSuspect = isSuspect(entry, limits) && this.#table.values().some(isStillHere)
+      this.#table.set(key, entry)
+      if (!isJobFor(group.groupId, record)) this.#on(entry, { type: 'notAJob' })
+      else if (!this.#cancelIfWanted(entry)) this.#on(entry, { type: 'delivered', hasOtherSuspect })
+    }
+  }
+
+  /** `mayFetch` is whether a ShareFetch may be in flight, which could bring other suspects. */
+  async #startWaiting(mayFetch: boolean): Promise<void> {
+    const { store, clock } = this.#environment
+    const [entries, limits] = [[...this.#table.values()], this.#limits]
+    if (entries.some((it) => blocksStarts(it, limits))) return
+    let waiting = entries.filter(({ phase }) => phase === 'waiting')
+    const suspect = waiting.find((it) => isSuspect(it, limits))
+    if (suspect !== undefined) waiting = mayFetch ? [] : [suspect]
+    // A job that crashed its worker before its own move had ended would be moved, and so copied, again and again.
+    if (waiting.some(({ delivered }) => delivered.stored.state.dueMs !== undefined))
+      await waitAtMost(clock, YIELD_MS_MAX, store.movers.awaitMoves(), () => {})
+    let sinceMs = clock.monotonicMs()
+    for (const entry of waiting) {
+      if (this.#countFreeSlots() === 0) return
+      if (entry.phase !== 'waiting' || !this.#locks.allowsStart(entry)) continue
+      if (this.#cancelIfWanted(entry)) continue
+      const isRunning = this.#attempts.has(entry.delivered.stored.state.id)
+      this.#on(entry, { type: 'slotFree', isRunning })
+      if (entry === suspect) this.#onAll('noSlot')
       // This also measures a handler that blocks just after its first `await`.
       await Promise.resolve()
       if (clock.monotonicMs() - sinceMs < BLOCKED_MS_MAX) continue
-      await sleep(clock, 1)
-      await waitAtMost(clock, POLL_MS, this.#results.acknowledged, () => {})
+      await this.#waitForAcknowledgements()
       sinceMs = clock.monotonicMs()
     }
   }
 
-  async #run(delivered: DeliveredJob): Promise<void> {
-    const { clock, codec, group } = this.#environment
-    const [handler, { timeoutMs }, { record }] = [this.#handler, this.#options, delivered]
-    const controller = new AbortController()
+  async #waitForAcknowledgements(): Promise<void> {
+    const { clock } = this.#environment
+    const endMs = clock.monotonicMs() + YIELD_MS_MAX
+    const isPending = ({ lock }: Entry): boolean => lock.state === 'acknowledging'
+    do await sleep(clock, 1)
+    while (clock.monotonicMs() < endMs && this.#table.values().some(isPending))
+  }
+
+  #cancelIfWanted(entry: Entry): boolean {
+    const isCancelled = this.#environment.store.movers.cancelled.has(entry.delivered.stored.state)
+    if (isCancelled) this.#on(entry, { type: 'cancelled' })
+    return isCancelled
+  }
+
+  #onAll(type: 'noSlot' | 'stopped'): void {
+    for (const entry of this.#table.values()) this.#on(entry, { type })
+  }
+
+  #on(entry: Entry, event: JobEvent): void {
+    const decision = decide(entry, event, this.#limits)
+    if (decision.action === 'none') return
+    if (decision.action === 'run') return void this.#run(entry)
+    const { id } = entry.delivered.stored.state
+    const attempt = entry.phase === 'running' ? this.#attempts.get(id) : undefined
+    if (decision.abort !== undefined) attempt!.controller.abort(decision.abort)
+    void this.#settle(entry, decision, attempt?.job)
+    // Jobs that were acquired in the hope of this job's redelivery would wait for a handler that may ignore its signal.
+    if (event.type === 'lockExpired' && attempt !== undefined) this.#onAll('noSlot')
+  }
+
+  async #run(entry: Entry): Promise<void> {
+    const { clock, codec, reportJob } = this.#environment
+    const [handler, options, controller] = [this.#handler, this.#options, new AbortController()]
     let job: Job<Data>
     try {
-      job = createJob(delivered, codec, controller.signal)
+      job = createJob(entry.delivered, codec, controller.signal)
     } catch (cause) {
-      return this.#track(
-        this.#results.reject(delivered, 'cannot be decoded, and is given up', cause),
-      )
+      return this.#on(entry, { type: 'undecodable', cause })
     }
-    const timeout =
-      timeoutMs === undefined
-        ? undefined
-        : clock.setTimer(timeoutMs, () => this.#onTimeout(running))
-    const running: Running<Data> = { delivered, job, controller, timeout }
-    if (record.deliveryCount >= group.deliveryLimit) this.#lastDelivery = record
-    this.#running.set(record, running)
+    const { id, signal } = job
+    const attempt: Attempt<Data> = { entry, job, controller }
+    const end = (event: JobEvent): void => {
+      if (this.#attempts.get(id) !== attempt) return
+      attempt.timeout?.cancel()
+      if (!signal.aborted) this.#on(entry, event)
+      this.#attempts.delete(id)
+      this.#wakeup.wake()
+    }
+    const fail = (cause: unknown): void => {
+      const chooseDelayMs = (): number => chooseRetryDelayMs(options, job, cause, reportJob)
+      end({ type: 'threw', cause, chooseDelayMs })
+    }
+    // A timeout frees the slot even if the handler ignores its signal, because it may never return.
+    if (options.timeoutMs !== undefined) {
+      attempt.timeout = clock.setTimer(options.timeoutMs, () => {
+        const cause = new QueueError('QUEUE_JOB_TIMED_OUT', `timed out after ${options.timeoutMs} ms`)
+        fail(cause)
+        controller.abort(cause)
+      })
+    }
+    entry.phase = 'running'
+    this.#attempts.set(id, attempt)
     this.#limiter?.recordStart()
     try {
       await handler(job)
     } catch (cause) {
-      return this.#end(running, { cause })
+      return fail(cause)
     }
-    return this.#end(running, undefined)
+    end({ type: 'returned' })
   }
 
-  #end(
-    { delivered, job, timeout }: Running<Data>,
-    failure: { readonly cause: unknown } | undefined,
-  ): void {
-    if (!this.#running.delete(delivered.record)) return
-    timeout?.cancel()
-    this.#wakeup.wake()
-    // An aborted job has been reported, and its record is no longer held.
-    if (!job.signal.aborted) {
-      if (failure === undefined) this.#results.accept(delivered, job)
-      else void this.#track(this.#results.onThrown(delivered, job, failure.cause))
+  /** Writes the job if the decision needs that, acknowledges its record, and removes the entry. */
+  async #settle(entry: Entry, first: Decision, job: Job<Data> | undefined): Promise<void> {
+    const { clock, reportJob } = this.#environment
+    entry.phase = 'settling'
+    entry.timer?.cancel()
+    const decision = 'job' in first ? await this.#write(entry, first) : first
+    const { action, report } = decision
+    if (report !== undefined) reportJob(report, job)
+    if (action === 'wait') entry.phase = 'waiting'
+    else if (action === 'delay') {
+      entry.phase = 'delayed'
+      const delayMs = Math.min(decision.delayMs, TIMEOUT_MS_MAX)
+      entry.timer = clock.setTimer(delayMs, () => this.#on(entry, { type: 'due' }))
+      forgetContent(entry)
+    } else {
+      // A released record can be delivered again before the release is confirmed, and is then a new entry.
+      if (action === 'release') this.#locks.release(entry)
+      else if (action === 'accept' || action === 'gap' || action === 'reject')
+        await this.#locks.acknowledge(entry, action, (cause) => reportJob(mayRunAgain(entry, cause), job))
+      this.#table.delete(entry.key)
     }
-    if (this.#lastDelivery !== delivered.record) return
-    void this.#track(this.#results.acknowledged.then(() => (this.#lastDelivery = undefined)))
-  }
-
-  /** Frees the slot even if the handler ignores its signal, because it may never return. */
-  #onTimeout(running: Running<Data>): void {
-    const cause = new QueueError(
-      'QUEUE_JOB_TIMED_OUT',
-      `timed out after ${this.#options.timeoutMs} ms`,
-    )
-    this.#end(running, { cause })
-    running.controller.abort(cause)
-  }
-
-  #onLockLost(record: ShareRecord, cause: ClientError | undefined): void {
-    this.#results.forget(record)
-    this.#waiting.delete(record)
     this.#wakeup.wake()
-    const running = this.#running.get(record)
-    if (running === undefined || running.job.signal.aborted) return
-    const reason =
-      cause?.message ??
-      'The connection to its leader was lost, or the lock expired while the event loop was blocked.'
-    const message = `${describeJob(running.delivered)} has lost its lock, and may run again elsewhere. ${reason}`
-    this.#abort(running, new QueueError('QUEUE_LOCK_LOST', message, cause && { cause }))
   }
 
-  #abort({ controller, job }: Running<Data>, reason: QueueError): void {
-    controller.abort(reason)
-    this.#environment.reportJob(reason, job)
+  /** Returns what is left to do. A job whose lock is lost is not written, because its record is delivered again. */
+  async #write(entry: Entry, write: Decision<Write>): Promise<Decision> {
+    this.#writesCount++
+    await this.#locks.awaitReclaim(entry)
+    const isWanted = (): boolean => entry.lock.state !== 'lost'
+    const result = await this.#environment.store.write(entry.lock.record, write, isWanted)
+    this.#writesCount--
+    this.#wakeup.wake()
+    if (result === 'gap' || result === 'reject') return { action: result, report: write.report }
+    if (result === 'refused' && isWanted()) {
+      entry.canStore = false
+      return decideWithoutTopics(entry, write, this.#limits)
+    }
+    const { report } = write
+    return { action: 'forget', report: report?.isGivenUp ? mayRunAgain(entry, report) : report }
   }
 
   /** Closing the consumer sends the pending acknowledgements, and releases the records that could not be stored. */
   async #close(): Promise<void> {
-    if (this.#isClosed) return
+    if (this.#isClosing) return
     const { consumer, group, store, clock, onStopped } = this.#environment
     const endMs = clock.monotonicMs() + CLOSE_MS_MAX
+    this.#setState('closing')
+    store.movers.stop()
+    this.#onAll('stopped')
+    for (const { timeout } of this.#attempts.values()) timeout?.cancel()
+    const stored = Promise.all([this.#worked, store.movers.awaitMoves()])
+    await waitAtMost<unknown>(clock, STORE_MS_MAX, stored, () => {})
     this.#setState('closed')
-    store.stopMovers()
-    for (const running of this.#running.values()) {
-      running.timeout?.cancel()
-      if (running.job.signal.aborted) continue
-      const message = `${describeJob(running.delivered)} was aborted, because it outlasted the timeout for stopping its worker.`
-      this.#abort(running, new QueueError('QUEUE_STOPPED', message))
-      void this.#putBack(running.delivered, 0)
-    }
-    await waitAtMost(clock, STORE_MS_MAX, this.#storeRemaining(), () => {})
-    this.#results.close()
     this.#locks.close()
     store.close()
     group.close()
-    await consumer.close(Math.max(POLL_MS, Math.floor(endMs - clock.monotonicMs())))
+    await consumer.close(Math.max(YIELD_MS_MAX, Math.floor(endMs - clock.monotonicMs())))
     onStopped()
     this.#stopped.resolve()
   }
+}
 
-  /** Also stores the records of a ShareFetch that is still in flight. */
-  async #storeRemaining(): Promise<void> {
-    const { consumer, store } = this.#environment
-    this.#putWaitingBack()
-    await this.#worked
-    try {
-      for (let records; (records = await consumer.pollPending()).length > 0;)
-        await this.#admit(records)
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error
-    }
-    this.#putWaitingBack()
-    await Promise.all([...this.#storing, store.awaitMoves()])
-  }
+function mayRunAgain({ delivered }: Entry, cause: Error | undefined): QueueError {
+  const reason = cause?.message ?? 'its lock was lost.'
+  const message = `${describeJob(delivered)} has ended, but may run again; ${reason}`
+  return new QueueError('QUEUE_LOCK_LOST', message, cause && { cause })
+}
+
+/** A delayed entry needs only its record's position. The content would keep a whole ShareFetch response in memory. */
+function forgetContent({ delivered, lock }: Entry): void {
+  for (const it of [delivered.record, delivered.stored, lock.record])
+    Object.assign(it, { key: null, value: null, headers: [] })
 }
