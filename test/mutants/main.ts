@@ -152,6 +152,7 @@ const shareSuites: readonly Suite[] = [
   { name: 'loading share state', args: vitest('packages/replica/test/share/load-state.test.ts') },
   { name: 'share scenarios', args: vitest('test/sim/share/scenarios.test.ts') },
   { name: 'replaced share state', args: vitest('test/sim/share/replaced-state.test.ts') },
+  { name: 'leader grace', args: vitest('test/sim/share/leader-grace.test.ts') },
   {
     name: 'share coordinator',
     args: vitest('packages/coordinator/test/share-coordinator.test.ts'),

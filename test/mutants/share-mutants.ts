@@ -48,6 +48,19 @@ export const shareMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'joined-range-keeps-the-lower-delivery-count',
+    file: `${leader}/state-ranges.ts`,
+    find: 'Math.max(previous.deliveryCount, range.deliveryCount)',
+    replace: 'Math.min(previous.deliveryCount, range.deliveryCount)',
+  },
+  {
+    name: 'delivery-in-the-grace-period-is-not-stored',
+    file: `${leader}/share-partition.ts`,
+    find: '      restoreChanges(ranges, acquisition.acquired)\n',
+    replace: '',
+    likeliestSuite: 'leader grace',
+  },
+  {
     name: 'acquired-records-are-acquired-again',
     file: `${leader}/acquire.ts`,
     find: 'range.state === AVAILABLE) {',

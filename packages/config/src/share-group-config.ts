@@ -12,6 +12,10 @@ export interface ShareGroupConfig {
   readonly recordLockDurationMs: number
   /** `share.partition.max.record.locks` */
   readonly recordLocksMax: number
+  /** Whether acknowledged and archived records do not count against `recordLocksMax`. */
+  readonly skipsFinishedRecords: boolean
+  /** How long a new partition leader keeps records for the members that may hold them. */
+  readonly leaderGraceMs: number
   /** `share.auto.offset.reset`. A number is the duration of `by_duration:`, in milliseconds. */
   readonly offsetReset: 'earliest' | 'latest' | number
   readonly isReadCommitted: boolean
@@ -86,6 +90,8 @@ export function shareGroupConfig(
     deliveryCountLimit: bounded('share.delivery.count.limit'),
     recordLockDurationMs: bounded('share.record.lock.duration.ms'),
     recordLocksMax: bounded('share.partition.max.record.locks'),
+    skipsFinishedRecords: own('samsa.share.skip.finished.records')?.flag ?? false,
+    leaderGraceMs: own('samsa.share.leader.grace.ms')?.number ?? 0,
     offsetReset: reset === 'earliest' ? reset : (parseResetDurationMs(reset) ?? 'latest'),
     isReadCommitted: own('share.isolation.level')?.text === 'read_committed',
     isRenewEnabled: own('share.renew.acknowledge.enable')?.flag ?? true,

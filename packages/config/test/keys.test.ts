@@ -25,7 +25,7 @@ test('the tables hold every key of Kafka 4.4.0 and of Samsa', () => {
   expect(keys.filter(({ isOurs }) => isOurs).every(({ name }) => name.startsWith('samsa.'))).toBe(
     true,
   )
-  expect([dynamicOnlyKeys.size, topicKeys.size, groupKeys.size]).toEqual([3, 38, 27])
+  expect([dynamicOnlyKeys.size, topicKeys.size, groupKeys.size]).toEqual([3, 38, 29])
   expect([clientMetricsKeys.size, quotaKeys.size]).toEqual([3, 5])
 })
 

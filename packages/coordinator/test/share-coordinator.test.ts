@@ -4,6 +4,7 @@ import { emptyImage, type MetadataDelta, type SortedTopicsImage } from '@samsa/m
 import { partitionImage } from '@samsa/metadata/test-support'
 import {
   BatchView,
+  decodeShareCounts,
   decodeShareLogEpochs,
   ErrorCode,
   errorName,
@@ -462,4 +463,15 @@ test('counts of unfinished records survive late and repeated writes, snapshots a
   await bench.load()
   const { unknownTaggedFields } = await done(bench.coordinator.readSummary(first, true))
   expect(unfinishedRecordsTag.decode(unknownTaggedFields!)?.counts).toMatchObject([{ count: 5 }])
+})
+
+test('the count of accepted records survives late and repeated writes, snapshots, a reset and a reload', async () => {
+  const bench = await Bench.start()
+  for (const acceptedCount of [2, 5, 5, undefined, 2, 2]) await bench.write({ acceptedCount })
+  await bench.write({ logEpoch: 0, earlierEpochs: [], startOffset: 0 })
+  await done(bench.coordinator.initializeState(first, 2, 0))
+  await bench.load()
+  const summary = await done(bench.coordinator.readSummary(first, true))
+  for (const { unknownTaggedFields } of [summary, await bench.read()])
+    expect(decodeShareCounts(unknownTaggedFields!).acceptedCount).toBe(5)
 })

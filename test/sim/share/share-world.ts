@@ -236,10 +236,17 @@ export class RawShareSession {
     const partitions = [{ partitionIndex: 0, acknowledgementBatches, unknownTaggedFields: null }]
     const request = shareAcknowledgeRequest({
       ...{ groupId: GROUP, memberId: this.#memberId, shareSessionEpoch: this.#epoch++ },
+      isRenewAck: batches.some(([, , type]) => type === 'RENEW'),
       topics: [{ topicId: this.#topic.topicId, partitions, unknownTaggedFields: null }],
     })
     const { errorCode, responses } = await this.connection.send(shareAcknowledgeApi, 2, request)
     return errorName(errorCode || responses[0]!.partitions[0]!.errorCode)
+  }
+
+  /** Opens the session without partitions, so that the leader loads no state for it. */
+  async open(): Promise<this> {
+    await this.fetch({ topics: [], maxRecords: 0, maxWaitMs: 0 })
+    return this
   }
 
   close(): Promise<string> {

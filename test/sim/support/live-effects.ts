@@ -474,6 +474,8 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'sasl.jaas.config': sasl,
   'sasl.login.refresh.window.factor': 'packages/security/test/oauth.test.ts',
   'sasl.mechanism.inter.broker.protocol': sasl,
+  'samsa.share.leader.grace.ms': 'test/sim/share/leader-grace.test.ts',
+  'samsa.share.skip.finished.records': 'test/sim/share/finished-records.test.ts',
   'share.assignment.interval.ms': shareState,
   'share.auto.offset.reset': shareState,
   'share.delivery.count.limit': shareState,

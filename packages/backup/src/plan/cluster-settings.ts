@@ -96,11 +96,18 @@ async function planGroupConfigs(
   findings: Findings,
 ): Promise<ConfigChange[]> {
   const resources = stored.map(({ groupId }) => ({ type: 'group', name: groupId }) as const)
-  const described = await admin.describeConfigs(resources)
+  const described = await admin.describeConfigs(
+    resources.map((it, index) => ({ ...it, keys: Object.keys(stored[index]!.configs) })),
+  )
   const changes = stored.flatMap(({ groupId, configs }, index) => {
-    const own = valueOf(described[index]!).filter((it) => it.source === 'DYNAMIC_GROUP_CONFIG')
+    const entries = valueOf(described[index]!)
+    const own = entries.filter((it) => it.source === 'DYNAMIC_GROUP_CONFIG')
     const existing = Object.fromEntries(own.map((it) => [it.name, it.value]))
-    const set = findUnset(configs, existing, `group ${groupId}`, findings)
+    // Apache Kafka would reject all of a group's configs because of one that only Samsa has.
+    const known = Object.entries(configs).filter(
+      ([key]) => !key.startsWith('samsa.') || entries.some(({ name }) => name === key),
+    )
+    const set = findUnset(Object.fromEntries(known), existing, `group ${groupId}`, findings)
     return set === undefined ? [] : [{ ...resources[index]!, set }]
   })
   // The brokers' limits can differ from the old cluster's, which must not cost the groups their offsets.

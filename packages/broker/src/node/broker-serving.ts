@@ -193,6 +193,7 @@ export class BrokerServing {
   }
 
   async close(): Promise<void> {
+    this.#share.partitions.beginShutdown()
     await this.#listeners.close()
     this.#transactions.close()
     this.#markers.close()

@@ -365,6 +365,8 @@ describe("a share group's configs", () => {
     ['share.auto.offset.reset', 'by_duration:PT1M0.5S', { offsetReset: 60_500 }],
     ['share.isolation.level', 'read_committed', { isReadCommitted: true }],
     ['share.renew.acknowledge.enable', 'FALSE', { isRenewEnabled: false }],
+    ['samsa.share.skip.finished.records', 'true', { skipsFinishedRecords: true }],
+    ['samsa.share.leader.grace.ms', '5000', { leaderGraceMs: 5000 }],
     ['errors.deadletterqueue.topic.name', ' dlq.a ', { deadLetterTopic: 'dlq.a' }],
   ] as const)('with %s=%s change only %j', ([key, value, changed]) => {
     expect(configOf({ [key]: value })).toEqual({ ...configOf({}), ...changed })

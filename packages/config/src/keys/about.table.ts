@@ -557,6 +557,10 @@ export const groupAbout: Readonly<Record<string, string>> = {
     "Whether a share group's dead-letter records have the original key and value.",
   'errors.deadletterqueue.topic.name':
     'Topic to which a share group writes the records that its members reject, or that reach the delivery limit. Empty for none.',
+  'samsa.share.leader.grace.ms':
+    'How long a new leader keeps possibly acquired records for the member that renews them.',
+  'samsa.share.skip.finished.records':
+    'Whether only unfinished records count against share.partition.max.record.locks.',
   'share.assignment.interval.ms': 'Minimum time between assignment updates for a share group.',
   'share.auto.offset.reset':
     'Where a share group starts in a partition that it has not read before: earliest, latest, or by_duration: with an ISO 8601 duration.',

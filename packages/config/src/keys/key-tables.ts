@@ -9,7 +9,7 @@ import {
 import { authorizerKeyRows, brokerKeyRows, dynamicOnlyKeyRows } from './broker-keys.table.ts'
 import { parseBrokerRows, parseTopicRows } from './parse-rows.ts'
 import { clientMetricsKeyRows, groupKeyRows, quotaKeyRows } from './resource-keys.table.ts'
-import { samsaKeyRows } from './samsa-keys.table.ts'
+import { samsaGroupKeyRows, samsaKeyRows } from './samsa-keys.table.ts'
 import { tieringAbout } from './tiering-about.table.ts'
 import { topicKeyRows } from './topic-keys.table.ts'
 
@@ -54,10 +54,11 @@ export const dynamicOnlyKeys: ReadonlyMap<string, BrokerKey> = byName(
   parseBrokerRows(dynamicOnlyKeyRows, about),
 )
 
-/** All group configs by name. */
-export const groupKeys: ReadonlyMap<string, TopicKey> = byName(
-  parseTopicRows(groupKeyRows, groupAbout),
-)
+/** All group configs by name: Kafka's, then Samsa's. */
+export const groupKeys: ReadonlyMap<string, TopicKey> = byName([
+  ...parseTopicRows(groupKeyRows, groupAbout),
+  ...parseTopicRows(samsaGroupKeyRows, groupAbout),
+])
 
 /** All configs of a client metrics subscription by name. */
 export const clientMetricsKeys: ReadonlyMap<string, TopicKey> = byName(

@@ -39,3 +39,12 @@ samsa.truncated.retention.bytes | long | 1073741824 | [0,...] | low | read-only
 samsa.truncated.retention.ms | long | 604800000 | [0,...] | low | read-only
 samsa.unclean.recovery.timeout.ms | long | 60000 | [0,...] | high | read-only
 `
+
+/**
+ * Samsa's own group configs, in the row format of `groupKeyRows`. DescribeConfigs returns them only if they are set or
+ * requested by name.
+ */
+export const samsaGroupKeyRows: string = `
+samsa.share.leader.grace.ms | int | 0 | [0,...,60000] | low | -
+samsa.share.skip.finished.records | boolean | false | any | low | -
+`

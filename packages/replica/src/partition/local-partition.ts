@@ -70,6 +70,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   isStopped = false
   /** Whether the partition's leader was elected uncleanly, and has not changed the ISR since. */
   isElectedUncleanly = false
+  /** The monotonic time at which this node last began to serve a leader epoch. */
+  leadingSinceMs: number = -Infinity
   /** The log end offset when the log was opened. */
   openedEndOffset: Offset = offset(0)
   highWatermark: Offset = offset(0)
@@ -513,6 +515,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
       `only the leader of partition ${this.name} can start a leader epoch`,
     )
     this.#replicas.begin(leading, log.logEndOffset)
+    this.leadingSinceMs = this.#environment.clock.monotonicMs()
     this.#assignEpoch(log)
     // Cap the high watermark at the log end offset. The value dates from when this replica was a follower, and the
     // log may have been truncated since.

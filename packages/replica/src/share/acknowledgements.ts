@@ -1,4 +1,7 @@
-/** The acknowledgement types of ShareFetch and ShareAcknowledge. A gap is an acquired offset without a record. */
+/**
+ * The acknowledgement types of ShareFetch and ShareAcknowledge. A gap is an acquired offset without a record, or a record
+ * that must be neither accepted nor given a dead letter.
+ */
 export const GAP = 0
 export const ACCEPT = 1
 export const RELEASE = 2

@@ -15,12 +15,17 @@ import {
   type StateRanges,
 } from './state-ranges.ts'
 
+/** The count of complete records above the start offset is stored in 32 bits, and the lag depends on it. */
+const COMPLETE_COUNT_MAX = 2_000_000_000
+
 /** The offsets of one record batch. */
 export interface BatchOffsets {
   readonly firstOffset: number
   readonly lastOffset: number
   /** False for a transaction marker, and for aborted records that the group must not see. */
   readonly isDeliverable: boolean
+  /** Whether the batch has fewer records than offsets. */
+  readonly isPartlyCompacted?: boolean
 }
 
 export interface AcquireParams {
@@ -73,7 +78,10 @@ function lockLimitOffset(
   rules: DeliveryRules,
   logStartOffset: number,
 ): number {
-  return Math.max(ranges.startOffset, logStartOffset) + rules.recordLocksMax
+  const { startOffset, completeCount, unclaimedCount } = ranges
+  const skippedCount = rules.skipsFinishedRecords ? Math.min(completeCount, COMPLETE_COUNT_MAX) : 0
+  const countedFrom = Math.max(startOffset + skippedCount, logStartOffset)
+  return countedFrom + unclaimedCount + rules.recordLocksMax
 }
 
 /** Acquires available records, and archives the offsets that the read shows to have nothing to deliver. */
@@ -137,7 +145,7 @@ class Acquirer<Batch extends BatchOffsets> implements Acquisition<Batch> {
       if (range === undefined || range.state === AVAILABLE) {
         const room = this.#roomFor(range, offset, logStartOffset)
         last = Math.min(last, offset + room - 1)
-        if (room > 0) this.#take(offset, last, offset === batch.firstOffset)
+        if (room > 0) this.#take(offset, last, batch)
         else this.isDone = true
       }
       offset = last + 1
@@ -164,11 +172,13 @@ class Acquirer<Batch extends BatchOffsets> implements Acquisition<Batch> {
     return this.#params.isRecordLimit || locksLeft <= 0 ? Math.min(room, locksLeft) : room
   }
 
-  #take(firstOffset: number, lastOffset: number, isBatchStart: boolean): void {
+  #take(firstOffset: number, lastOffset: number, batch: Batch): void {
+    const isBatchStart = firstOffset === batch.firstOffset
     const range = this.#ranges.isolate(firstOffset, lastOffset)[0]!
     range.state = ACQUIRED
     range.lock = this.lock
     range.lastDeliverySize = 0
+    range.isPartlyCompacted = batch.isPartlyCompacted === true
     const deliveryCount = ++range.deliveryCount
     this.lock.recordCount += sizeOf(range)
     const previous = this.acquired.at(-1)

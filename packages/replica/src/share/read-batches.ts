@@ -29,6 +29,7 @@ export function listBatches({ pieces, abortedTransactions }: LogRead): ReadBatch
           ?.some((it) => it.firstOffset <= lastOffset && baseOffset <= it.lastOffset) === true
       const isDeliverable = !view.isControl && !isAborted
       const isEmptied = isDeliverable && view.recordsCount === 0
+      const isPartlyCompacted = view.recordsCount <= lastOffset - baseOffset
       view.position = endPosition
       if (isEmptied) continue
       const previous = isDeliverable ? undefined : batches.at(-1)
@@ -38,6 +39,7 @@ export function listBatches({ pieces, abortedTransactions }: LogRead): ReadBatch
         firstOffset,
         lastOffset,
         isDeliverable,
+        isPartlyCompacted,
         piece,
         start: position,
         end: endPosition,

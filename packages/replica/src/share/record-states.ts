@@ -5,6 +5,9 @@
  * | --- | --- | --- |
  * | available | acquired by a member, which raises the delivery count | acquired |
  * | available | no longer in the log, aborted, or a transaction marker | archived |
+ * | available | loaded in a new leader's grace period, and an earlier leader may have delivered it | acquired, unclaimed |
+ * | acquired, unclaimed | renewed by any member | acquired |
+ * | acquired, unclaimed | the grace period ends | available, with the earlier delivery count |
  * | acquired | accepted | acknowledged |
  * | acquired | acknowledged as a gap | archived |
  * | acquired | renewed | acquired, with a new lock |
@@ -26,6 +29,7 @@ import {
   sizeOf,
   type StateRange,
   type StateRanges,
+  UNCLAIMED,
 } from './state-ranges.ts'
 
 /** The configs of a share group that decide its records' transitions. */
@@ -33,6 +37,7 @@ export interface DeliveryRules {
   readonly deliveryCountLimit: number
   readonly recordLockDurationMs: number
   readonly recordLocksMax: number
+  readonly skipsFinishedRecords: boolean
   readonly isRenewEnabled: boolean
   readonly hasDeadLetterQueue: boolean
 }
@@ -56,7 +61,7 @@ export function acknowledge(
   for (const { firstOffset, lastOffset, type } of acknowledgements) {
     for (const range of ranges.isolate(firstOffset, lastOffset)) {
       if (type === ACCEPT) accept(ranges, range)
-      else if (type === GAP) archiveRange(ranges, range, 'compacted')
+      else if (type === GAP) archiveGap(ranges, range)
       else if (type === RELEASE) release(ranges, range, rules)
       else if (type === REJECT) giveUp(ranges, range, rules, true)
       else range.lock = { memberId, expiresMs, recordCount: range.lock!.recordCount }
@@ -78,6 +83,7 @@ function checkAcknowledgement(
     const range = ranges.all[index]!
     if (range.firstOffset > lastOffset) break
     if (range.lock?.memberId === memberId) continue
+    if (type === RENEW && range.lock === UNCLAIMED) continue
     const offset = Math.max(firstOffset, range.firstOffset)
     return invalidState(
       `The member does not hold offset ${offset}: its lock has expired, or it was acknowledged before.`,
@@ -124,13 +130,15 @@ export function releaseLocks(
 
 /** Undoes an acquisition whose records never reach the member, so that it does not count as a delivery. */
 export function cancelAcquisition(ranges: StateRanges, lock: Lock): void {
-  for (const range of ranges.all) {
-    if (range.lock !== lock) continue
-    range.state = AVAILABLE
-    range.lock = undefined
-    range.deliveryCount--
-  }
+  for (const range of ranges.all) if (range.lock === lock) undoAcquisition(range)
   ranges.normalize()
+}
+
+export function undoAcquisition(range: StateRange): void {
+  range.state = AVAILABLE
+  range.lock = undefined
+  range.isPartlyCompacted = false
+  range.deliveryCount--
 }
 
 /**
@@ -169,8 +177,11 @@ export function takeChanges(ranges: StateRanges): StateBatch[] {
   return changes
 }
 
-/** Marks the offsets of a failed write as changed again. */
-export function restoreChanges(ranges: StateRanges, changes: readonly StateBatch[]): void {
+/** Marks offsets as changed, such as those of a failed write, so that the next write has them. */
+export function restoreChanges(
+  ranges: StateRanges,
+  changes: readonly Pick<StateBatch, 'firstOffset' | 'lastOffset'>[],
+): void {
   for (const { firstOffset, lastOffset } of changes) {
     for (const range of ranges.isolate(firstOffset, lastOffset)) range.isChanged = true
   }
@@ -180,6 +191,11 @@ export function restoreChanges(ranges: StateRanges, changes: readonly StateBatch
 function accept(ranges: StateRanges, range: StateRange): void {
   unlock(range, ACKNOWLEDGED)
   ranges.onAccepted?.(sizeOf(range))
+}
+
+/** In a batch that has all its records, a gap is a record that the member has dealt with in another way. */
+function archiveGap(ranges: StateRanges, range: StateRange): void {
+  archiveRange(ranges, range, range.isPartlyCompacted ? 'compacted' : null)
 }
 
 function release(ranges: StateRanges, range: StateRange, rules: DeliveryRules): void {
@@ -217,6 +233,7 @@ function unlock(range: StateRange, state: number): void {
   range.state = state
   range.lock = undefined
   range.lastDeliverySize = 0
+  range.isPartlyCompacted = false
   range.isRejected = false
   range.isChanged = true
 }

@@ -7,13 +7,15 @@ import type { RemoteReadOptions } from '../tier/remote-tier.ts'
 import { Watcher } from '../waiting/watch-list.ts'
 import { type Acknowledgement, ACCEPT, REJECT, RELEASE, RENEW } from './acknowledgements.ts'
 import { acquire, type AcquireParams, type Acquisition, isAtLockLimit } from './acquire.ts'
+import { graceLeftMs, holdUnclaimed, releaseUnclaimed } from './leader-grace.ts'
 import { clientErrorOf, isTemporary, loadState } from './load-state.ts'
 import { listBatches, type ReadBatch } from './read-batches.ts'
-import { acknowledge, archive, cancelAcquisition, releaseLocks } from './record-states.ts'
+import { acknowledge, archive, cancelAcquisition, releaseLocks, restoreChanges } from './record-states.ts'
 import type { GroupRules, ShareEnvironment } from './share-environment.ts'
 import type { SharePartitionKey, ShareResult, StoredShareState } from './share-services.ts'
+import type { ShareSession } from './share-session.ts'
 import type { OldestRecord, SharePartitionStatus } from './share-status.ts'
-import { ACQUIRED, ARCHIVING, AVAILABLE, type Lock, sizeOf, StateRanges } from './state-ranges.ts'
+import { ACQUIRED, ARCHIVING, AVAILABLE, type Lock, sizeOf, StateRanges, UNCLAIMED } from './state-ranges.ts'
 import { type OnStored, StateWriter } from './state-writer.ts'
 
 const LOAD_RETRY_MS_MIN = 50
@@ -28,6 +30,14 @@ const REMOTE_RETRY_MS = 1000
 const READ_BYTES_MIN = 65_536
 
 const STORED: ShareResult = { errorCode: ErrorCode.NONE, errorMessage: null }
+const STILL_LOADING: ShareResult = {
+  errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  errorMessage: "The leader has not loaded the group's state yet.",
+}
+const SESSION_ENDED: ShareResult = {
+  errorCode: ErrorCode.INVALID_RECORD_STATE,
+  errorMessage: 'The share session ended before the locks were renewed.',
+}
 const metricNames = {
   [ACCEPT]: 'accept',
   [RELEASE]: 'release',
@@ -58,7 +68,8 @@ export interface PartitionGroup {
  * | active | closed, on a new leader epoch, a fenced write, or when the group has no share sessions left |
  * | closed | – |
  *
- * Locks exist only in memory. The next share partition for the same group and partition starts without them.
+ * Locks exist only in memory. The next share partition for the same group and partition starts without them,
+ * but see `leader-grace.ts`.
  */
 export class SharePartition extends Watcher {
   readonly key: SharePartitionKey
@@ -78,6 +89,9 @@ export class SharePartition extends Watcher {
   #retry: Timer | undefined
   #lockTimer: Timer | undefined
   #lockTimerMs = Infinity
+  /** The rest of the leader's grace period when the load began. It runs from the load's end, when renewals can succeed. */
+  readonly #graceMs: number
+  #graceTimer: Timer | undefined
   /** The oldest incomplete record, and since when that has been so. */
   #oldestOffset = -1
   #oldestSinceMs = 0
@@ -97,7 +111,9 @@ export class SharePartition extends Watcher {
     this.#group = group
     this.#environment = environment
     replica.watchers.add(this)
-    this.#firstLoad = this.#load(environment.clock.monotonicMs(), 0)
+    const nowMs = environment.clock.monotonicMs()
+    this.#graceMs = graceLeftMs(replica, group.rules, nowMs)
+    this.#firstLoad = this.#load(nowMs, 0)
   }
 
   get rules(): GroupRules {
@@ -190,8 +206,21 @@ export class SharePartition extends Watcher {
     }
     ranges.onAccepted = (count) => writer.countAccepted(count)
     this.#active = { ranges, writer }
+    if (this.#graceMs > 0) this.#startGrace(ranges)
     writer.start(attemptMs)
     this.onChange()
+  }
+
+  #startGrace(ranges: StateRanges): void {
+    const { clock, wheel } = this.#environment
+    const { epochStartOffset, log } = this.replica
+    holdUnclaimed(ranges, log.logStartOffset, epochStartOffset, this.rules.recordLocksMax)
+    if (ranges.unclaimedCount === 0) return
+    this.#graceTimer = wheel.scheduleLiveness(clock.monotonicMs() + this.#graceMs, () => {
+      if (this.isClosed) return
+      releaseUnclaimed(ranges, Infinity)
+      this.#statesChanged()
+    })
   }
 
   /**
@@ -290,6 +319,11 @@ export class SharePartition extends Watcher {
     const nowMs = this.#environment.clock.monotonicMs()
     const acquisition = acquire(ranges, offsets, params, this.rules, nowMs)
     if (acquisition.acquired.length > 0) this.#expireAt(acquisition.lock.expiresMs)
+    // These records are beyond the usual lock limit, so the next leader holds them only if the stored state has them.
+    if (ranges.unclaimedCount > 0 && acquisition.acquired.length > 0) {
+      restoreChanges(ranges, acquisition.acquired)
+      writer.store()
+    }
     // Skipped markers and aborted records count as lag until they are stored as complete.
     if (ranges.startOffset !== startOffset || ranges.completeCount !== completeCount) writer.store()
     this.#noteOldest()
@@ -310,15 +344,16 @@ export class SharePartition extends Watcher {
 
   /** Applies a member's acknowledgements, and reports the result once they are stored. */
   acknowledge(
-    memberId: string,
+    session: ShareSession,
     acknowledgements: readonly Acknowledgement[],
     onStored: OnStored,
   ): void {
-    if (this.#active === undefined) return onStored(NOT_LOADED)
+    if (this.#active === undefined)
+      return void this.#acknowledgeOnceLoaded(session, acknowledgements, onStored)
     const { ranges, writer } = this.#active
     const { clock, metrics } = this.#environment
     const nowMs = clock.monotonicMs()
-    const error = acknowledge(ranges, memberId, acknowledgements, this.rules, nowMs)
+    const error = acknowledge(ranges, session.memberId, acknowledgements, this.rules, nowMs)
     if (error !== undefined) return onStored(error)
     for (const acknowledgement of acknowledgements) {
       const name = metricNames[acknowledgement.type as keyof typeof metricNames]
@@ -329,6 +364,21 @@ export class SharePartition extends Watcher {
     // Even offsets below the start offset need a write, because that start offset may not be stored yet.
     writer.store(onStored)
     this.#statesChanged()
+  }
+
+  /** In the grace period, renewals wait for the first attempt to load the state. After a failed one, the client retries. */
+  async #acknowledgeOnceLoaded(
+    session: ShareSession,
+    acknowledgements: readonly Acknowledgement[],
+    onStored: OnStored,
+  ): Promise<void> {
+    const hasRenewal = acknowledgements.some(({ type }) => type === RENEW)
+    if (this.#graceMs === 0 || !hasRenewal) return onStored(NOT_LOADED)
+    await this.#firstLoad
+    if (this.closeUnlessLeading()) onStored(this.error!)
+    else if (this.#active === undefined) onStored(STILL_LOADING)
+    else if (session.isClosed) onStored(SESSION_ENDED)
+    else this.acknowledge(session, acknowledgements, onStored)
   }
 
   /** Releases the records of a member whose share session has ended. */
@@ -373,8 +423,10 @@ export class SharePartition extends Watcher {
 
   /** Archives the available records that retention or DeleteRecords has removed. Acquired ones keep their locks. */
   #followLogStart(): void {
-    const { nextOffset } = this.#active!.ranges
+    const { ranges } = this.#active!
     const { logStartOffset } = this.replica.log
+    if (ranges.unclaimedCount > 0) releaseUnclaimed(ranges, logStartOffset)
+    const { nextOffset } = ranges
     if (nextOffset < logStartOffset) this.#archiveMissing(nextOffset, logStartOffset - 1, 'deleted')
   }
 
@@ -408,6 +460,7 @@ export class SharePartition extends Watcher {
     if (this.closeUnlessLeading()) return
     this.replica.watchers.add(this)
     if (this.#active === undefined) return
+    this.#active.ranges.joinsComplete = this.rules.skipsFinishedRecords
     this.#followLogStart()
     this.#noteOldest()
     // A fetch that parks again goes to the end of the set, and must not be woken twice.
@@ -434,6 +487,7 @@ export class SharePartition extends Watcher {
     this.unwatch()
     this.#retry?.cancel()
     this.#lockTimer?.cancel()
+    this.#graceTimer?.cancel()
     this.#group.onSettled(this)
     this.#active?.writer.close(error)
     for (const waiter of [...this.waiters]) waiter.onChange()
@@ -444,12 +498,16 @@ export class SharePartition extends Watcher {
     if (this.#active === undefined || this.isClosed) return undefined
     const { ranges, writer } = this.#active
     const acquired = ranges.all.filter(({ state }) => state === ACQUIRED)
+    // The records that a grace period has left unclaimed are new ones, which the lock limit does not hold back.
+    const hasNewRecords =
+      this.rules.leaderGraceMs > 0 &&
+      ranges.all.some(({ state, deliveryCount }) => state === AVAILABLE && deliveryCount === 0)
     return {
       ...this.key,
       topic: this.replica.topic,
       startOffset: ranges.startOffset,
-      acquiredRecords: acquired.reduce((sum, range) => sum + sizeOf(range), 0),
-      isAtLockLimit: isAtLockLimit(ranges, this.rules, this.replica.log.logStartOffset),
+      acquiredRecords: acquired.reduce((sum, range) => sum + sizeOf(range), 0) - ranges.unclaimedCount,
+      isAtLockLimit: !hasNewRecords && isAtLockLimit(ranges, this.rules, this.replica.log.logStartOffset),
       oldest: this.#describeOldest(ranges),
       deadLetterFailure: writer.deadLetterFailure,
     }
@@ -457,9 +515,10 @@ export class SharePartition extends Watcher {
 
   #describeOldest({ all: [range] }: StateRanges): OldestRecord | undefined {
     if (range === undefined) return undefined
-    const { firstOffset, state, deliveryCount, lock } = range
+    const unclaimed = { state: AVAILABLE, deliveryCount: range.deliveryCount - 1, lock: undefined }
+    const { state, deliveryCount, lock } = range.lock === UNCLAIMED ? unclaimed : range
     return {
-      offset: firstOffset,
+      offset: range.firstOffset,
       state: state === ACQUIRED ? 'acquired' : state === ARCHIVING ? 'archiving' : 'available',
       deliveryCount,
       memberId: lock?.memberId ?? null,

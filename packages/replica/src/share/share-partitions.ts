@@ -20,6 +20,7 @@ import { fetchLimitsOf } from '../fetch/fetch-limits.ts'
 import type { Requester } from '../requester.ts'
 import { type AcknowledgementBatch, parseAcknowledgements } from './acknowledgements.ts'
 import { LeaderFinder } from './find-leader.ts'
+import { graceLeftMs } from './leader-grace.ts'
 import type { GroupRules, ShareEnvironment } from './share-environment.ts'
 import { ShareFetch } from './share-fetch.ts'
 import { LocalShareGroup } from './share-group.ts'
@@ -74,6 +75,7 @@ export class SharePartitions implements MetadataPublisher {
   readonly #environment: ShareEnvironment
   readonly #groups = new Map<string, LocalShareGroup>()
   #image: MetadataImage = emptyImage
+  #isShuttingDown = false
 
   constructor({ config, ...services }: SharePartitionsOptions) {
     this.#config = config
@@ -205,6 +207,11 @@ export class SharePartitions implements MetadataPublisher {
     return [...partitions].flatMap((partition) => partition.describe() ?? [])
   }
 
+  /** Call this before the node closes its connections, which must not release records. `close` ends their sessions. */
+  beginShutdown(): void {
+    this.#isShuttingDown = true
+  }
+
   /** Ends all sessions. Their records are not released, because a shutdown is no failed delivery. */
   close(): void {
     for (const group of [...this.#groups.values()]) {
@@ -275,6 +282,7 @@ export class SharePartitions implements MetadataPublisher {
   #endRequest(open: OpenSession, epoch: number, { peer }: Requester): void {
     if (epoch === CLOSING_EPOCH) return this.#closeSession(open)
     open.session.watch(peer, () => {
+      if (this.#isShuttingDown) return open.session.endFetch()
       this.metrics.sessionEvictions++
       this.#closeSession(open)
     })
@@ -315,7 +323,8 @@ export class SharePartitions implements MetadataPublisher {
     onDone: (acknowledged: readonly AcknowledgedPartition[]) => void,
   ): void {
     if (topics.length === 0) return onDone([])
-    const leaders = new LeaderFinder(this.#environment.replicas, requester)
+    const { clock, replicas } = this.#environment
+    const leaders = new LeaderFinder(replicas, requester)
     const acknowledged: AcknowledgedPartition[] = []
     let pending = 1
     const settle = (): void => {
@@ -331,11 +340,12 @@ export class SharePartitions implements MetadataPublisher {
           outcome.result = resultOf(ErrorCode.INVALID_REQUEST, parsed)
         } else if (typeof replica === 'number') outcome.result = resultOf(replica)
         else if (typeof parsed !== 'string' && parsed.length > 0) {
-          const partition = group.find(replica)
+          const isInGrace = isRenewAck && graceLeftMs(replica, group.rules, clock.monotonicMs()) > 0
+          const partition = isInGrace ? group.open(replica) : group.find(replica)
           outcome.result = NOT_LOADED
           if (partition === undefined) continue
           pending++
-          partition.acknowledge(session.memberId, parsed, (result) => {
+          partition.acknowledge(session, parsed, (result) => {
             outcome.result = result
             settle()
           })

@@ -18,6 +18,9 @@ export interface Lock {
   recordCount: number
 }
 
+/** The lock on records that a member of an earlier leader may hold (`leader-grace.ts`). No member has this ID. */
+export const UNCLAIMED: Lock = { memberId: '', expiresMs: Infinity, recordCount: 0 }
+
 /** Consecutive offsets that agree in everything that a share partition knows about them. */
 export interface StateRange {
   firstOffset: number
@@ -28,6 +31,8 @@ export interface StateRange {
   lock: Lock | undefined
   /** How many records were in the last delivery of available records; 0 if that is unknown. */
   lastDeliverySize: number
+  /** Whether acquired records are in a batch from which compaction has removed some. */
+  isPartlyCompacted: boolean
   /** Whether archiving records were rejected by a consumer. Otherwise they have reached the delivery limit. */
   isRejected: boolean
   /** Whether the range has changed since it was last sent to the share coordinator. */
@@ -55,6 +60,10 @@ export class StateRanges {
   nextOffset: number
   /** The number of complete offsets above the start offset, as of the last `normalize`. */
   completeCount = 0
+  /** The number of offsets under the lock `UNCLAIMED`, as of the last `normalize`. */
+  unclaimedCount = 0
+  /** Whether all complete neighbours are joined, which keeps the ranges few if no lock limit bounds the complete ones. */
+  joinsComplete = false
   readonly all: StateRange[] = []
   /** Called for the records that are archived, except for transaction markers and aborted records. */
   onUnfinished: ((range: UnfinishedRange) => void) | undefined
@@ -121,6 +130,7 @@ export class StateRanges {
     let expected = this.startOffset
     this.nextOffset = this.endOffset
     this.completeCount = 0
+    this.unclaimedCount = 0
     for (const range of all) {
       assert(range.firstOffset === expected, 'the ranges of a share partition must have no holes')
       expected = range.lastOffset + 1
@@ -129,15 +139,29 @@ export class StateRanges {
         continue
       }
       if (isComplete(range)) this.completeCount += sizeOf(range)
+      if (range.lock === UNCLAIMED) this.unclaimedCount += sizeOf(range)
       if (range.state === AVAILABLE) this.nextOffset = Math.min(this.nextOffset, range.firstOffset)
       const previous = kept === 0 ? undefined : all[kept - 1]!
       if (previous !== undefined && areAlike(previous, range)) {
         previous.lastOffset = range.lastOffset
         previous.isChanged ||= range.isChanged
+      } else if (this.joinsComplete && previous && isComplete(previous) && isComplete(range)) {
+        joinComplete(previous, range)
       } else all[kept++] = range
     }
     all.length = kept
   }
+}
+
+/**
+ * A share coordinator, also Apache Kafka's, keeps the higher delivery count and then the higher state of each offset. So
+ * with the higher of both, the joined range replaces all of its stored parts.
+ */
+function joinComplete(previous: StateRange, range: StateRange): void {
+  previous.lastOffset = range.lastOffset
+  previous.state = Math.max(previous.state, range.state)
+  previous.deliveryCount = Math.max(previous.deliveryCount, range.deliveryCount)
+  previous.isChanged = true
 }
 
 function neverDelivered(firstOffset: number, lastOffset: number): StateRange {
@@ -148,6 +172,7 @@ function neverDelivered(firstOffset: number, lastOffset: number): StateRange {
     deliveryCount: 0,
     lock: undefined,
     lastDeliverySize: 0,
+    isPartlyCompacted: false,
     isRejected: false,
     isChanged: false,
   }
@@ -159,6 +184,7 @@ function areAlike(one: StateRange, other: StateRange): boolean {
     one.deliveryCount === other.deliveryCount &&
     one.lock === other.lock &&
     one.lastDeliverySize === other.lastDeliverySize &&
+    one.isPartlyCompacted === other.isPartlyCompacted &&
     one.isRejected === other.isRejected
   )
 }

@@ -12,6 +12,7 @@ import {
   RENEW,
 } from '../../src/share/acknowledgements.ts'
 import { acquire, type AcquireParams, type BatchOffsets } from '../../src/share/acquire.ts'
+import { holdUnclaimed, releaseUnclaimed } from '../../src/share/leader-grace.ts'
 import {
   acknowledge,
   archive,
@@ -35,6 +36,7 @@ const RULES: DeliveryRules = {
   deliveryCountLimit: 5,
   recordLockDurationMs: 1000,
   recordLocksMax: 2000,
+  skipsFinishedRecords: false,
   isRenewEnabled: true,
   hasDeadLetterQueue: true,
 }
@@ -267,6 +269,15 @@ describe('acknowledging', () => {
     expect(takeChanges(partition.ranges)).toEqual([stored(0, 0, AVAILABLE, 1)])
   })
 
+  test('a gap is reported only in a batch from which compaction has removed records', () => {
+    const partition = new Partition([batch(0, 1), { ...batch(2, 3), isPartlyCompacted: true }])
+    const reported: unknown[] = []
+    partition.ranges.onUnfinished = (range) => void reported.push(range)
+    partition.fetch()
+    partition.acknowledge('a', [1, 2, GAP])
+    expect(reported).toEqual([{ reason: 'compacted', count: 1, firstOffset: 2, lastOffset: 2 }])
+  })
+
   test('types for each offset become ranges', () => {
     const batches = [{ firstOffset: 3, lastOffset: 6, acknowledgeTypes: [1, 1, 0, 3] }]
     expect(parseAcknowledgements(batches, false)).toEqual([
@@ -287,6 +298,79 @@ describe('acknowledging', () => {
     const valid = { firstOffset: 0, lastOffset: 5, acknowledgeTypes: [1] }
     const batches = [valid, { firstOffset, lastOffset, acknowledgeTypes }]
     expect(parseAcknowledgements(batches, false)).toMatch(message)
+  })
+})
+
+describe('with samsa.share.skip.finished.records', () => {
+  const rules = { skipsFinishedRecords: true, recordLocksMax: 10, hasDeadLetterQueue: false }
+
+  test('only unfinished records count against the lock limit', () => {
+    const partition = new Partition([batch(0, 99)], rules)
+    expect(partition.fetch({ isRecordLimit: true })).toBe('0-9x1')
+    partition.acknowledge('a', [3, 4, ACCEPT], [7, 7, GAP], [9, 9, REJECT])
+    expect(partition.fetch({ isRecordLimit: true })).toBe('10-13x1')
+    expect(partition.fetch({ isRecordLimit: true })).toBe('')
+  })
+
+  test('finished records become one range with the highest state and delivery count', () => {
+    const partition = new Partition([batch(0, 9999)], rules)
+    partition.ranges.joinsComplete = true
+    const params = { isRecordLimit: true, recordsMax: 1 }
+    for (let offset = 0; offset < 1000; offset++) {
+      partition.fetch(params)
+      if (offset % 7 === 1) {
+        partition.acknowledge('a', [offset, offset, RELEASE])
+        partition.fetch(params)
+      }
+      if (offset > 0) partition.acknowledge('a', [offset, offset, offset % 3 === 2 ? GAP : ACCEPT])
+      if (offset < 999) takeChanges(partition.ranges)
+    }
+    expect(partition.ranges).toMatchObject({ all: { length: 2 }, completeCount: 999 })
+    expect(takeChanges(partition.ranges)).toEqual([stored(1, 999, ARCHIVED, 2)])
+  })
+
+  test('delivery stops before the count of finished records outgrows its 32 bits', () => {
+    const endOffset = 2_000_000_010
+    const ranges = new StateRanges(0, [stored(1, endOffset - 1, ACKNOWLEDGED, 1)])
+    const partition = new Partition([batch(0, 0), batch(endOffset, endOffset)], rules, ranges)
+    expect(partition.fetch()).toBe('0-0x1')
+  })
+})
+
+describe("in a new leader's grace period", () => {
+  /** The earlier leader has stored offsets 2 to 4, and the epoch starts at offset 50. */
+  function load(): Partition {
+    const ranges = new StateRanges(0, [stored(2, 2, AVAILABLE, 1), stored(3, 4, ACKNOWLEDGED, 1)])
+    holdUnclaimed(ranges, 0, 50, 10)
+    return new Partition([batch(0, 99)], { recordLocksMax: 10, skipsFinishedRecords: true }, ranges)
+  }
+
+  test('only records beyond the reach of the earlier leader are delivered, up to the lock limit', () => {
+    expect(load().fetch({ isRecordLimit: true })).toBe('15-24x1')
+  })
+
+  test('records of the new leader epoch are never held', () => {
+    const ranges = new StateRanges(0, [])
+    holdUnclaimed(ranges, 0, 3, 10)
+    expect(new Partition([batch(0, 5)], {}, ranges).fetch()).toBe('3-5x1')
+  })
+
+  test('the first renewal gets the lock, and nothing else does', () => {
+    const partition = load()
+    const refused = ErrorCode.INVALID_RECORD_STATE
+    expect(partition.acknowledge('a', [2, 2, ACCEPT])).toBe(refused)
+    expect(partition.acknowledge('a', [2, 3, RENEW])).toBe(refused)
+    expect(partition.acknowledge('b', [2, 2, RENEW])).toBe(ErrorCode.NONE)
+    expect(partition.acknowledge('a', [2, 2, RENEW])).toBe(refused)
+    expect(partition.acknowledge('b', [2, 2, ACCEPT])).toBe(ErrorCode.NONE)
+    expect(takeChanges(partition.ranges)).toEqual([stored(2, 2, ACKNOWLEDGED, 2)])
+  })
+
+  test('unclaimed records lose no delivery', () => {
+    const partition = load()
+    partition.acknowledge('b', [1, 1, RENEW])
+    releaseUnclaimed(partition.ranges, Infinity)
+    expect(partition.fetch({ isRecordLimit: true })).toBe('0-0x1 2-2x2 5-14x1')
   })
 })
 

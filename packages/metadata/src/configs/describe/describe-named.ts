@@ -49,7 +49,8 @@ export const clientMetricsKind: NamedResourceKind = {
 
 /**
  * Builds the DescribeConfigs entries for a resource from its config overrides. The result includes inherited
- * configs and is sorted by name. As in Kafka, an internal config is included only if it is set.
+ * configs and is sorted by name. As in Kafka, an internal config is included only if it is set. One of Samsa's own is
+ * included if it is set or requested by name.
  */
 export function describeNamed(
   kind: NamedResourceKind,
@@ -58,10 +59,12 @@ export function describeNamed(
   options: DescribeOptions,
 ): DescribeConfigsResponseResultConfig[] {
   const { keys, source } = kind
+  const hasKeyFilter = options.keys !== null && options.keys.length > 0
   return selectNames(keys.keys(), options.keys).flatMap((name) => {
     const key = keys.get(name)
     if (key === undefined) return []
     const text = own.get(name)
+    if (name.startsWith('samsa.') && text === undefined && !hasKeyFilter) return []
     const parsed = text === undefined ? undefined : parseValue(key, text)
     const ownText = parsed?.ok === true ? parsed.value.text : text
     const set = ownText === undefined ? [] : [{ name, text: ownText, source, times: 1 }]
