@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -121,6 +122,39 @@ test('a delay and a postponed job outlast their worker, and neither starts early
   expect(runs[1]!.startMs).toBeGreaterThanOrEqual(runs[0]!.startMs + 1500)
   await expect.poll(() => queue.counts(), POLL).toEqual({ waiting: 0, delayed: 1, failed: 0 })
   expect(codes).toEqual([])
+})
+
+test("cancelled jobs do not run or are aborted, and the broker's totals are null", async () => {
+  const { queue, waitUntilEmpty } = await open('cancelling')
+  const delayed = await queue.send('delayed', { delayMs: 3600 * 1000 })
+  const [soon, waiting] = [await queue.send('soon', { delayMs: 500 }), await queue.send('waiting')]
+  const results = await Promise.all(
+    [delayed.id, soon.id, waiting.id, '0-99'].map((id) => queue.cancel(id)),
+  )
+  expect(results).toEqual(['cancelled', 'requested', 'requested', 'unknown'])
+  for (const data of ['fine', 'invalid']) await queue.send(data)
+  const long = await queue.send('long')
+  const runs: string[] = []
+  let reason: unknown
+  await queue.work(async ({ data, signal }) => {
+    runs.push(data)
+    if (data === 'invalid') throw new RejectError('invalid')
+    if (data !== 'long') return
+    await once(signal, 'abort')
+    reason = signal.reason
+  })
+  await expect.poll(() => runs).toContain('long')
+  await queue.cancel(long.id)
+  await waitUntilEmpty(1)
+  expect(reason).toMatchObject({ code: 'QUEUE_JOB_CANCELLED' })
+  expect(runs.sort()).toEqual(['fine', 'invalid', 'long'])
+  expect(await queue.totals()).toEqual({
+    done: null,
+    failed: 1,
+    cancelled: 4,
+    expired: null,
+    dropped: null,
+  })
 })
 
 test('a group with latest skips earlier jobs, but no later job and no retry', async () => {

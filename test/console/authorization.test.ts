@@ -335,6 +335,9 @@ test("failed jobs need Read on the queue's topics, and a retry or discard Write"
   const { limits } = await api.call('jobs.preview', queue)
   for (const name of ['jobs.retry', 'jobs.discard'] as const)
     await expect(api.call(name, { ...queue, ...limits! })).rejects.toThrow(/403.*need Write/)
+  await expect(api.call('jobs.cancel', { topic: queue.topic, id: '0-0' })).rejects.toThrow(
+    /403.*the ACL Read on topic secret-topic/,
+  )
   expect((await listFailed()).rows).toMatchObject([{ data: { text: 'secret-job' } }])
 })
 

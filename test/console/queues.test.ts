@@ -89,7 +89,7 @@ test('a queue is found from its topic and its group, shows its jobs as text, and
   }
   await click('link', 'Waiting')
   await poll(() => tab.readTable('Waiting jobs')).toEqual([
-    ['0-5', '{"to":"new@example.com"}', '0', expect.any(String)],
+    ['0-5', '{"to":"new@example.com"}', '0', expect.any(String), ''],
   ])
   await click('link', 'Delayed')
   await poll(() => tab.readTable('Delayed jobs')).toEqual([
@@ -98,8 +98,9 @@ test('a queue is found from its topic and its group, shows its jobs as text, and
       expect.stringContaining('the server is busy'),
       '1',
       expect.stringMatching(/^in \d\d min/),
+      '',
     ],
-    [expect.any(String), '{"to":"later@example.com"}', '0', 'in 2 days'],
+    [expect.any(String), '{"to":"later@example.com"}', '0', 'in 2 days', ''],
   ])
   await click('link', 'Failed')
   await page.getByText(`unknown address ${MARKUP}`).waitFor()
@@ -127,6 +128,54 @@ test('a queue is found from its topic and its group, shows its jobs as text, and
   await click('button', 'Retry 2 jobs')
   await page.getByText('No failed jobs').waitFor()
   await poll(() => sent.slice(2).sort()).toEqual(['ada@example.com', 'eve@example.com'])
+})
+
+test('a delayed and a waiting job are cancelled once confirmed, and the totals show how jobs have ended', async () => {
+  const { queue, name } = await createQueue<string>('reminders')
+  const runs: string[] = []
+  await queue.send('early')
+  const worker = await queue.work(({ data }) => runs.push(data))
+  await kafka.waitForNoLag(name.groupId)
+  await worker.stop()
+  const { id } = await queue.send('unwanted', { delayMs: HOUR_MS })
+  await queue.send('wanted', { delayMs: HOUR_MS })
+  for (const data of ['stale', 'fresh']) await queue.send(data)
+
+  await using tab = await Tab.open(browser, `${url}/queues/reminders/reminders-workers/delayed`)
+  const { page } = tab
+  const click = (label: string) =>
+    page.getByRole('button', { name: label, exact: true }).last().click()
+  const readStat = (label: string) => page.locator(`dt:text-is("${label}") + dd`).textContent()
+  const cancelButton = page.getByRole('row', { name: 'unwanted' }).getByLabel('Cancel')
+  await cancelButton.click()
+  await click('Keep job')
+  expect(await queue.counts()).toMatchObject({ delayed: 2 })
+  await cancelButton.click()
+  await page.getByText(`samsa queue cancel reminders ${id}`).waitFor()
+  await tab.check('cancel-job')
+  await click('Cancel job')
+  await poll(async () => (await tab.readTable('Delayed jobs')).map((row) => row[1])).toEqual([
+    '"wanted"',
+  ])
+
+  await page.getByRole('link', { name: 'Waiting', exact: true }).click()
+  await click('0-1')
+  await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click()
+  await click('Cancel job')
+  await page.getByText('Cancelled job 0-1, unless it has already ended').waitFor()
+  await poll(async () => (await tab.readTable('Waiting jobs')).map((row) => row[0])).toEqual([
+    '0-1Cancelled',
+    '0-2',
+  ])
+  await tab.check('cancelled-job')
+  await queue.work(({ data }) => runs.push(data))
+  await poll(() =>
+    Promise.all(['Waiting', 'Delayed', 'Done', 'Cancelled', 'Expired', 'Dropped'].map(readStat)),
+  ).toEqual(['0', '1', '2', '2', '0', '0'])
+  expect(runs).toEqual(['early', 'fresh'])
+  expect(await api.send('jobs.cancel', { topic: name.topic, id: '0-9' })).toMatchObject({
+    status: 404,
+  })
 })
 
 test('two retries at once run each job once, only in its group, and leave out later failures', async () => {
@@ -222,6 +271,12 @@ test('a read-only console pages through failed jobs and finds one by its ID, but
     ).toBe(0)
     await page.getByRole('button', { name: 'Close', exact: true }).click()
   }
+  await kafka.createTopic('paged', 1)
+  await kafka.produce('paged', ['waiting'])
+  await page.getByRole('link', { name: 'Waiting', exact: true }).click()
+  await page.getByRole('button', { name: '0-0', exact: true }).click()
+  await page.getByRole('region', { name: 'Data' }).waitFor()
+  expect(await page.getByRole('button', { name: 'Cancel' }).count()).toBe(0)
 })
 
 test('a slow discard of all jobs takes several requests, shows its progress, and keeps a job that failed later', async () => {

@@ -40,6 +40,7 @@ export const commandCases: Readonly<Record<string, CommandCase>> = {
   'queue list': { args: '' },
   'queue describe': { args: `${WIDE} -g group-queue` },
   'queue jobs': { args: `${WIDE} -g group-queue --state waiting` },
+  'queue cancel': { args: `${WIDE} 0-999999999 --yes`, failure: /has no job/ },
   'queue retry': { args: `${WIDE} -g group-queue --all --yes` },
   'queue discard': { args: `${WIDE} -g group-queue --all --yes` },
   'transaction list': { args: '' },

@@ -223,6 +223,11 @@ export const commands: readonly CommandEntry[] = [
     module: './commands/queue-jobs.ts',
   },
   {
+    words: ['queue', 'cancel'],
+    summary: 'cancel waiting, delayed or running jobs',
+    module: './commands/queue-cancel.ts',
+  },
+  {
     words: ['queue', 'retry'],
     summary: 'run failed jobs again',
     elsewhere: ['queue redrive'],

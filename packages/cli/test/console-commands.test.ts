@@ -68,6 +68,7 @@ function listSamples(topic: string, name: string): Samples {
       [name, record],
     ],
     showJob: [[{ ...group, topic }, '0-7']],
+    cancelJob: [[topic, '0-7']],
     changeJobs: [
       ['retry', { ...group, topic }, undefined],
       ['discard', { groupId: 'workers', topic }, name],

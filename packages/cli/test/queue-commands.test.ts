@@ -53,15 +53,60 @@ test("failed jobs are shown with users' text escaped, and are retried or discard
   expect(await json('queue describe mail')).toMatchObject({
     delayed: 2,
     failed: 0,
+    totals: { done: 0, failed: 0, cancelled: 0, expired: 0, dropped: 1 },
     problems: [expect.stringContaining('because no worker is running')],
   })
+})
+
+test('jobs are cancelled once confirmed, each with its result, and the counts and listings show it', async () => {
+  await failJobs('orders', 'orders-workers', ['failed'])
+  const codec = { encode: (text: string) => text, decode: String }
+  const queue = await Queue.open({ ...node.client, topic: 'orders', codec, onError() {} })
+  await queue.send('waiting')
+  const { id } = await queue.send('delayed', { dueMs: Date.now() + 3_600_000 })
+  await queue.close()
+
+  expect((await samsa('queue cancel orders')).code).toBe(2)
+  expect((await samsa('queue cancel order 0-1 --yes')).stderr).toContain('did you mean orders?')
+  expect((await samsa(`queue cancel orders ${id} 0-9`)).stderr).toContain(
+    'Use --yes to cancel 1 job of queue orders.',
+  )
+  expect((await samsa(`queue cancel orders ${id}`, ['n'])).code).toBe(1)
+  expect((await samsa(`queue cancel orders ${id} --dry-run --yes`)).stdout).toBe(
+    `Would cancel job ${id}.\n`,
+  )
+  expect(await json('queue describe orders')).toMatchObject({ delayed: 1 })
+
+  expect(await samsa(`queue cancel orders 0-9 ${id} 0-1`, ['y'])).toMatchObject({
+    code: 1,
+    stdout: `Cancelled job ${id}.\nCancelled job 0-1, unless it has already ended.\n`,
+    stderr: expect.stringContaining('queue orders has no job 0-9.'),
+  })
+  expect(await json('queue cancel orders 0-0 --yes')).toEqual({
+    topic: 'orders',
+    isDryRun: false,
+    jobs: [{ id: '0-0', result: 'requested' }],
+  })
+  expect((await samsa('queue describe orders')).stdout).toMatch(
+    /^waiting +1\ndelayed +0\nfailed +1\ndone +0\ncancelled +1\nexpired +0\ndropped +0$/m,
+  )
+  expect(await json('queue jobs orders')).toMatchObject([
+    { id: '0-0', state: 'failed', isCancelled: true },
+    { id: '0-1', state: 'waiting', isCancelled: true },
+  ])
+  expect((await samsa('queue jobs orders')).stdout).toContain('0-1 (cancelled)')
+  expect((await samsa(`queue jobs orders ${id}`)).stdout).toContain('delayed, but cancelled')
+  expect((await samsa('queue retry orders 0-0 --yes')).stderr).toContain(
+    '1 job had been cancelled, and will end without running.',
+  )
 })
 
 test(
   'queue create adds the missing topics, and a mistyped topic or group is an error',
   { tags: 'slow' },
   async () => {
-    const names = ['delayed', 'a.retry', 'a.backoff', 'a.failed'].map((it) => `reports.queue.${it}`)
+    const kinds = ['delayed', 'a.retry', 'a.backoff', 'a.failed', 'cancelled']
+    const names = kinds.map((it) => `reports.queue.${it}`)
     expect(await json('queue create reports -g a --dry-run')).toEqual(['reports', ...names])
     expect(await json('queue create reports -g a')).toEqual(['reports', ...names])
     expect(await json('queue create reports -g a')).toEqual([])

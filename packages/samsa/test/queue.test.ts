@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { afterAll, expect, test } from 'vitest'
 import { NodeClock, NodeRandom } from '@samsa/base/node'
 import { openQueue } from '../src/queue.ts'
@@ -71,6 +72,8 @@ test('a codec carries bytes, and invalid arguments are a TypeError', async () =>
     [() => queue.work({} as never), 'the handler must be a function'],
     [() => queue.work(handler, { concurrency: 0 }), 'concurrency must be an integer from 1'],
     [() => queue.work(handler, { retryDelay: 1 } as never), 'Did you mean retryDelayMs?'],
+    [() => queue.cancel({ id: '0-0' } as never), 'the ID must be a non-empty string'],
+    [() => queue.totals({ group: '' }), 'group must be'],
     [() => queue.close({ timeoutMs: Infinity }), 'timeoutMs must be an integer'],
   ] as const) {
     await expect(call()).rejects.toThrow(message)
@@ -117,4 +120,27 @@ test('waitForNoLag waits for retries but not for delayed jobs, and counts report
   await expect(queue.counts({ group: '' })).rejects.toThrow(TypeError)
   await queue.close()
   await expect(queue.counts()).rejects.toMatchObject({ code: 'CLIENT_CLOSED' })
+})
+
+test('cancel ends a delayed and a running job, and totals counts them', async () => {
+  await using queue = await openQueue<string>({ brokers, topic: 'cancelled', onError: () => {} })
+  const delayed = await queue.send('tomorrow', { delayMs: 86_400_000 })
+  expect([await queue.cancel(delayed.id), await queue.cancel('0-0')]).toEqual([
+    'cancelled',
+    'unknown',
+  ])
+  for (const data of ['short', 'long']) await queue.send(data)
+  const { promise: running, resolve } = Promise.withResolvers<Job<string>>()
+  await queue.work(async (job) => {
+    if (job.data !== 'long') return
+    resolve(job)
+    await once(job.signal, 'abort')
+  })
+  expect(await queue.cancel((await running).id)).toBe('requested')
+  await plain.waitForNoLag('cancelled-workers')
+  expect((await running).signal.reason).toMatchObject({ code: 'QUEUE_JOB_CANCELLED' })
+  expect(await queue.counts()).toEqual({ waiting: 0, delayed: 0, failed: 0 })
+  expect(await queue.totals()).toEqual({ done: 1, failed: 0, cancelled: 2, expired: 0, dropped: 0 })
+  await queue.close()
+  await expect(queue.cancel(delayed.id)).rejects.toMatchObject({ code: 'CLIENT_CLOSED' })
 })

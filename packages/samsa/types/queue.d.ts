@@ -149,8 +149,8 @@ export interface JobCounts {
  * How a group's jobs have ended. While no job changes its state, the jobs that were sent are these five plus `waiting` and
  * `delayed`. A crash can copy a job, which then runs and counts twice.
  *
- * Only Samsa's brokers count `done`, `expired` and `dropped`, so on Apache Kafka they are null once the group has
- * offsets. Deleting the group resets them.
+ * Only Samsa's brokers count `done`, `expired` and `dropped`, so they are null for a group on Apache Kafka, and while its
+ * share coordinator is down. Deleting the group resets them.
  */
 export interface JobTotals {
   /** Jobs whose handler returned. A worker of version 0.3.0 also adds each retry and each failed job here. */

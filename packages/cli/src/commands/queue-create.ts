@@ -24,7 +24,7 @@ export const queueCreateCommand: Command = command({
     ...outputOption,
     ...brokerOptions,
   },
-  notes: `The topics for delayed and failed jobs get the replication factor of TOPIC. If TOPIC is missing, it is created with the
+  notes: `The queue's other topics get the replication factor of TOPIC. If TOPIC is missing, it is created with the
 broker's defaults.`,
   json,
 

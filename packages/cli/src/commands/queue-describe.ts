@@ -1,5 +1,5 @@
 import { escapeUnprintable, forEachLimited } from '@samsa/base'
-import type { QueueRef, QueueTopic } from '@samsa/client/queue-admin'
+import type { QueueDescription, QueueRef, QueueTopic } from '@samsa/client/queue-admin'
 import { Failures, formatFailure } from '../admin/failures.ts'
 import { queueGroupOption, queueWord, withQueue, withQueueAdmin } from '../admin/with-queue.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
@@ -67,12 +67,21 @@ export const queueListCommand: Command = command({
 
 const topicJson = object('', {
   name: string('', 'emails.queue.failed'),
-  kind: string('main, delayed, backoff, retry or failed', 'failed'),
+  kind: string('main, delayed, backoff, retry, failed or cancelled', 'failed'),
   jobs: number('', 1),
 })
 
 const describeJson = object('', {
   ...summary,
+  totals: nullable(
+    object('null without Read on TOPIC.queue.cancelled', {
+      done: nullable(number('null on Apache Kafka', 5200)),
+      failed: number('includes dead letters', 1),
+      cancelled: number('', 3),
+      expired: nullable(number('deleted before they ran', 0)),
+      dropped: nullable(number('discarded, or not stored', 0)),
+    }),
+  ),
   overdueSinceMs: nullable(number('null unless a delayed job is late', 1_777_627_800_000)),
   topics: list('', topicJson),
   problems: list('', string('', 'Topic emails does not exist.')),
@@ -109,7 +118,7 @@ export const queueDescribeCommand: Command = command({
           ['workers', String(queue.workers ?? 0)],
           ['waiting', String(queue.waiting)],
           ['delayed', String(queue.delayed)],
-          ['failed', String(queue.failed)],
+          ...formatEnds(queue),
         ]),
         table(
           ['TOPIC', 'JOBS', 'CONTENTS'],
@@ -121,3 +130,20 @@ export const queueDescribeCommand: Command = command({
     return ExitCode.done
   },
 })
+
+function formatEnds({ failed, totals }: QueueDescription): readonly (readonly [string, string])[] {
+  if (totals === null)
+    return [
+      ['failed', String(failed)],
+      ['totals', "unknown: no ACL for the queue's topic of cancellations"],
+    ]
+  const letters = totals.failed - failed
+  const format = (count: number | null): string => String(count ?? 'unknown')
+  return [
+    ['failed', letters > 0 ? `${failed}, and ${letters} in the dead-letter topic` : String(failed)],
+    ['done', String(totals.done ?? 'unknown: not reported by the brokers, as on Apache Kafka')],
+    ['cancelled', String(totals.cancelled)],
+    ['expired', format(totals.expired)],
+    ['dropped', format(totals.dropped)],
+  ]
+}

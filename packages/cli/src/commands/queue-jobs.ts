@@ -21,6 +21,7 @@ const json = list(
     id: string('', '0-17'),
     state: string('', 'failed'),
     mayBeFinished: boolean('', false),
+    isCancelled: boolean('', false),
     timeMs: number('when the job was queued, is due or failed', 1_777_627_800_000),
     attempts: number('', 3),
     key: nullable(string('', 'ada')),
@@ -106,11 +107,12 @@ may be among them are marked.`,
 })
 
 function toJson(job: ListedJob): (typeof json)['example'][number] {
-  const { id, status, mayBeFinished, attempts, key, dataBytes, error } = job
+  const { id, status, mayBeFinished, isCancelled, attempts, key, dataBytes, error } = job
   return {
     id,
     state: status,
     mayBeFinished,
+    isCancelled,
     timeMs: job.dueMs ?? job.timestamp,
     attempts,
     key,
@@ -146,7 +148,7 @@ function formatListing(listing: JobListing): string {
   const rows = table(
     ['ID', timeLabels[jobs[0]!.status].toUpperCase(), 'ATTEMPTS', 'DATA', 'ERROR'],
     jobs.map((job) => [
-      `${shorten(job.id)}${job.mayBeFinished ? ' ?' : ''}`,
+      `${shorten(job.id)}${job.mayBeFinished ? ' ?' : ''}${job.isCancelled ? ' (cancelled)' : ''}`,
       formatTime(job),
       job.attempts,
       shorten(formatData(job)),
@@ -160,9 +162,10 @@ function formatListing(listing: JobListing): string {
 
 function formatJob(job: ListedJob): string {
   const { status, error } = job
+  const state = job.mayBeFinished ? 'waiting or finished' : status
   const pairs = formatPairs([
     ['id', job.id],
-    ['state', job.mayBeFinished ? 'waiting or finished' : status],
+    ['state', job.isCancelled ? `${state}, but cancelled` : state],
     [timeLabels[status], formatTime(job)],
     ['attempts', String(job.attempts)],
     ['record', `offset ${job.offset} of ${partitionNameOf(job)}`],

@@ -31,13 +31,13 @@ const json = object('', {
 const CONFIRMATION_NOTE = 'The command asks first. Without a terminal it needs --yes.'
 
 export const queueRetryCommand: Command = defineCommand('retry', {
-  notes: `A job gets all its attempts again, in this group only. Ctrl-C is safe. After a kill or a timeout, the next run may
+  notes: `A job gets all its attempts again, in this group only. A cancelled job does not run. Ctrl-C is safe. After a kill or a timeout, the next run may
 repeat up to 500 jobs. ${CONFIRMATION_NOTE}`,
   examples: [{ line: 'samsa queue retry emails --all --yes' }],
 })
 
 export const queueDiscardCommand: Command = defineCommand('discard', {
-  notes: CONFIRMATION_NOTE,
+  notes: `The jobs count as dropped. ${CONFIRMATION_NOTE}`,
   examples: [{ line: 'samsa queue discard emails 0-17' }],
 })
 
@@ -100,9 +100,11 @@ async function resolveJobs(
 ): Promise<number> {
   const stop = new StopSignal(terminal)
   const showProgress = createProgressLine(terminal)
+  let cancelledCount = 0
   try {
     const { count, failure } = await queues[action](selection, {
       isStopped: () => stop.reason !== undefined,
+      onCancelled: () => void cancelledCount++,
       onProgress: (done, total) =>
         showProgress(
           `${verbs[action].done} ${formatCount(done, 'job')} (${Math.floor((100 * done) / total)}%)`,
@@ -117,5 +119,9 @@ async function resolveJobs(
   } finally {
     terminal.showStatus?.('')
     stop.end()
+    if (cancelledCount > 0)
+      terminal.printMessage(
+        `${formatCount(cancelledCount, 'job')} had been cancelled, and will end without running.`,
+      )
   }
 }

@@ -71,7 +71,9 @@ export async function readBacklogs(
   const delayTopics = queues.flatMap(({ delayed, backoff }) => [delayed, backoff])
   const names = [...consumed, ...delayTopics]
   const before = await reader.listRanges(names)
-  const offsets = await readGroupOffsets(reader, groupId, new Set(consumed))
+  const listed = await readGroupOffsets(reader, groupId, new Set(consumed))
+  const started = listed.filter(({ startOffset }) => startOffset !== null)
+  const offsets = new Map(started.map((it) => [partitionNameOf(it), it]))
   const moves = new Map<string, Moves>()
   for (const name of delayTopics) moves.set(name, await readMoves(reader, before.get(name)))
   const after = await reader.listRanges(names)
@@ -125,20 +127,18 @@ async function readMoves(
   return used === undefined ? { offsets: [], untilMs: Infinity } : reader.readMoves(used.topic)
 }
 
-/** Returns the partitions in which the group has a start offset, by name. */
 export function readGroupOffsets(
   { cluster }: QueueReader,
   groupId: string,
   topics: ReadonlySet<string>,
   options?: ShareOffsetsOptions,
-): Promise<ReadonlyMap<string, ShareGroupOffset>> {
+): Promise<readonly ShareGroupOffset[]> {
   return withRetries(`the offsets of group ${groupId}`, cluster.settings, async () => {
     const outcome = (await listShareGroupOffsets(cluster, [groupId], options)).get(groupId)!
     const isMissing = !outcome.ok && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
     const offsets = isMissing ? [] : valueOf(outcome).filter(({ topic }) => topics.has(topic))
     for (const { failure } of offsets) if (failure !== undefined) throw failure
-    const started = offsets.filter(({ startOffset }) => startOffset !== null)
-    return new Map(started.map((it) => [partitionNameOf(it), it]))
+    return offsets
   })
 }
 

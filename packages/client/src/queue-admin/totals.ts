@@ -18,7 +18,7 @@ import type { QueueRef, QueueTotals } from './types.ts'
 
 type BrokerTotals = Readonly<Record<'accepted' | 'dropped' | 'deadLettered' | 'expired', number>>
 
-/** Adds up the main topic and the retry topic. Resolves with undefined if a broker keeps no totals. */
+/** Adds up the main topic and the retry topic. Resolves with undefined if a partition has no totals. */
 export async function readBrokerTotals(
   reader: QueueReader,
   { topic, groupId }: QueueRef,
@@ -26,8 +26,8 @@ export async function readBrokerTotals(
   const topics = new Set([topic, nameQueueTopics(topic, groupId).retry])
   const offsets = await readGroupOffsets(reader, groupId, topics, { withTotals: true })
   const sum = { accepted: 0, dropped: 0, deadLettered: 0, expired: 0 }
-  for (const { totals } of offsets.values()) {
-    if (!totals) return undefined
+  for (const { totals } of offsets) {
+    if (totals === undefined) return undefined
     for (const name of ['accepted', 'dropped', 'deadLettered', 'expired'] as const)
       sum[name] += totals[name]
   }

@@ -16,6 +16,7 @@ import type { Contract } from './contract.ts'
 import type { Operations } from './frame/operation.ts'
 import type { SessionContract } from './frame/types.ts'
 import { listLoad } from './load/list-load.ts'
+import { cancelJob } from './queues/cancel-job.ts'
 import { changeJobs, previewJobs } from './queues/change-jobs.ts'
 import { findFailedJob, listJobs } from './queues/read-jobs.ts'
 import { countQueues, getQueue, listQueues } from './queues/read-queues.ts'
@@ -100,6 +101,7 @@ export const operations: Operations<Omit<Contract, keyof SessionContract>> = {
   'jobs.list': listJobs,
   'jobs.findFailed': findFailedJob,
   'jobs.preview': previewJobs,
+  'jobs.cancel': cancelJob,
   'jobs.retry': changeJobs('retry'),
   'jobs.discard': changeJobs('discard'),
   'cluster.status': getStatus,

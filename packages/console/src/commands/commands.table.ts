@@ -127,6 +127,7 @@ export const shownCommands = {
 
   showJob: ({ topic, groupId }: QueueName, id: string): Invocation =>
     invoke('queue jobs', [topic, id], { '--group': groupId }),
+  cancelJob: (topic: string, id: string): Invocation => invoke('queue cancel', [topic, id]),
   changeJobs: (
     action: JobAction,
     { topic, groupId }: QueueName,

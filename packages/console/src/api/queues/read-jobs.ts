@@ -46,7 +46,7 @@ export const findFailedJob: Operation<QueueContract['jobs.findFailed']> = {
 }
 
 function viewJob(job: ListedJob): JobRow {
-  const { topic, partition, offset, attempts, headers, error, mayBeFinished } = job
+  const { topic, partition, offset, attempts, headers, error, mayBeFinished, isCancelled } = job
   const timeMs = job.status === 'delayed' ? job.dueMs : job.timestamp
   return {
     id: shorten(job.id),
@@ -65,6 +65,7 @@ function viewJob(job: ListedJob): JobRow {
       stack: error.stack === undefined ? null : shorten(error.stack, ERROR_LENGTH_MAX),
     },
     mayBeFinished,
+    isCancelled,
   }
 }
 

@@ -67,7 +67,7 @@ export const getQueue: Operation<QueueContract['queues.get']> = {
   input: object<QueueName>(queueFields),
   async run(input, context) {
     const described = await withQueue(context, input, (admin, queue) => admin.describe(queue))
-    const { topic, topics, waiting, delayed, failed, workers } = described
+    const { topic, topics, waiting, delayed, failed, workers, totals } = described
     if (!topics.some(({ exists }) => exists))
       throw new ProblemError(
         'notFound',
@@ -77,6 +77,7 @@ export const getQueue: Operation<QueueContract['queues.get']> = {
       waiting,
       delayed,
       failed,
+      totals,
       workers: workers ?? 0,
       hasGroup: workers !== null,
       warnings: listQueueProblems(described, context.service.doors.clock.wallMs()),

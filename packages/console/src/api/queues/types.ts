@@ -8,6 +8,7 @@ export interface QueueContract {
   'jobs.list': Read<JobListInput, JobList>
   'jobs.findFailed': Read<FindInput, { readonly job: JobRow | null }>
   'jobs.preview': Read<FailedQuery, FailedPlan>
+  'jobs.cancel': Write<CancelInput, { readonly result: 'cancelled' | 'requested' }>
   'jobs.retry': Write<FailedInput, FailedStep>
   'jobs.discard': Write<FailedInput, FailedStep>
 }
@@ -23,7 +24,7 @@ export type JobAction = 'retry' | 'discard'
 export type QueueColumn = 'topic' | 'group'
 
 export interface QueueFilter {
-  /** A queue's main topic, or one of those for its delayed and failed jobs. */
+  /** A queue's main topic, or one of those for its delayed, failed and cancelled jobs. */
   readonly topic?: string | undefined
   readonly groupId?: string | undefined
 }
@@ -43,7 +44,19 @@ export interface QueueRow extends QueueName {
   readonly counts: QueueCounts | null
 }
 
+/** How the group's jobs have ended. A count is null if the brokers do not report it, as on Apache Kafka. */
+export interface QueueTotals {
+  readonly done: number | null
+  /** Also has the jobs that are only in the group's dead-letter topic. */
+  readonly failed: number
+  readonly cancelled: number
+  readonly expired: number | null
+  readonly dropped: number | null
+}
+
 export interface QueueDetails extends QueueCounts {
+  /** Null if the user may not read the queue's topic of cancellations. */
+  readonly totals: QueueTotals | null
   readonly hasGroup: boolean
   readonly warnings: readonly string[]
 }
@@ -73,6 +86,8 @@ export interface JobRow {
   } | null
   /** Kafka reports how many jobs after a partition's oldest waiting one are finished, but not which. */
   readonly mayBeFinished: boolean
+  /** The worker that gets this job next will end it. */
+  readonly isCancelled: boolean
 }
 
 export interface JobList {
@@ -84,6 +99,12 @@ export interface JobList {
 }
 
 export interface FindInput extends QueueName {
+  readonly id: string
+}
+
+/** A job is cancelled for all groups of its topic. */
+export interface CancelInput {
+  readonly topic: string
   readonly id: string
 }
 

@@ -54,6 +54,8 @@ export function Dialog({
 interface FormDialogProps extends DialogProps {
   /** The button's label, such as "Create topic". */
   action: string
+  /** The label of the button that closes the dialog, if "Cancel" could be taken for the action. */
+  closeLabel?: string
   /** The `samsa` command that does the same. */
   command: string | undefined
   /** How the command differs from the button. */
@@ -68,6 +70,7 @@ interface FormDialogProps extends DialogProps {
 
 export function FormDialog({
   action,
+  closeLabel = 'Cancel',
   command,
   commandNote,
   isCancellable = false,
@@ -104,7 +107,7 @@ export function FormDialog({
         {problem && <Notice tone="danger">{problem.message}</Notice>}
         <div class="dialog-actions">
           <Button disabled={isLocked} onClick={dialog.onClose}>
-            Cancel
+            {closeLabel}
           </Button>
           <Button
             type="submit"

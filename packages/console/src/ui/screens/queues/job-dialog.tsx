@@ -106,6 +106,9 @@ export function JobDialog({ action, queue, job, hasWorkers, onDone, onClose }: J
         retry deletes a job's stored error.
       </p>
       <Loaded query={query}>{showProgress}</Loaded>
+      {job?.isCancelled && (
+        <Notice tone="warning">This job has been cancelled, so it will end without running.</Notice>
+      )}
       {!hasWorkers && (
         <Notice tone="warning">
           No worker is running. A retried job is listed as delayed until one starts.

@@ -22,13 +22,21 @@ interface DrawerProps {
   id: string
   /** Undefined if the list does not have the job. */
   listed: JobRow | undefined
-  onAction: (action: JobAction, job: JobRow) => void
+  onAction: (action: JobAction | 'cancel', job: JobRow) => void
   onClose: () => void
 }
 
 /** Shows invisible characters as escapes, so that they cannot reorder the text. */
 export function UserText({ text }: { text: string }) {
   return <Highlighted text={text} texts={[]} />
+}
+
+export function CancelledBadge() {
+  return (
+    <Badge tone="warning" title="A worker that gets this job ends it without running it">
+      Cancelled
+    </Badge>
+  )
 }
 
 export function JobDrawer(props: DrawerProps) {
@@ -71,6 +79,14 @@ function Summary({ job, status, onAction }: DrawerProps & { job: JobRow }) {
         <Badge tone={status === 'failed' ? 'danger' : 'info'} hasDot>
           {job.mayBeFinished ? 'Waiting or finished' : label}
         </Badge>
+        {job.isCancelled && <CancelledBadge />}
+        {status !== 'failed' && !job.isCancelled && (
+          <span class="record-actions">
+            <Button writes icon="close" onClick={() => onAction('cancel', job)}>
+              Cancel
+            </Button>
+          </span>
+        )}
         {status === 'failed' && (
           <span class="record-actions">
             <Button writes icon="trash" onClick={() => onAction('discard', job)}>

@@ -12,15 +12,16 @@ import { access } from '../../frame/api.ts'
 import { useQuery } from '../../frame/query.ts'
 import { navigate, queryParam, setQuery, withQuery } from '../../frame/router.ts'
 import { ContentText } from '../records/content-text.tsx'
+import { CancelDialog } from './cancel-dialog.tsx'
 import { JobDialog } from './job-dialog.tsx'
-import { JobDrawer, UserText } from './job-drawer.tsx'
+import { CancelledBadge, JobDrawer, UserText } from './job-drawer.tsx'
 import { statusTexts } from './job-statuses.ts'
 
 /** A multiple of 4, so that Base64 stays valid. */
 const CELL_LENGTH_MAX = 240
 
 /** Without a job, the action applies to all failed jobs. */
-type OnAction = (action: JobAction, job?: JobRow) => void
+type OnAction = (action: JobAction | 'cancel', job?: JobRow) => void
 
 export function Jobs({
   queue,
@@ -40,11 +41,13 @@ export function Jobs({
   // The URL has only the ID, and a job that ran twice may have failed twice.
   const [clicked, setClicked] = useState<JobRow>()
   const [dialog, setDialog] = useState<{ action: JobAction; job: JobRow | undefined }>()
+  const [toCancel, setToCancel] = useState<JobRow>()
   const open = (job?: JobRow): void => {
     setClicked(job)
     setQuery({ job: job?.id })
   }
-  const onAction: OnAction = (action, job) => setDialog({ action, job })
+  const onAction: OnAction = (action, job) =>
+    action === 'cancel' ? setToCancel(job) : setDialog({ action, job })
   return (
     <Loaded query={query}>
       {(list) => (
@@ -75,6 +78,14 @@ export function Jobs({
               listed={[clicked, ...list.rows].find((job) => job?.id === id)}
               onAction={onAction}
               onClose={() => open()}
+            />
+          )}
+          {toCancel && (
+            <CancelDialog
+              topic={queue.topic}
+              job={toCancel}
+              onDone={() => open()}
+              onClose={() => setToCancel(undefined)}
             />
           )}
           {dialog && (
@@ -125,12 +136,17 @@ function listColumns(
   const actions: Column<JobRow> = {
     label: 'Actions',
     isNumeric: true,
-    cell: (job) => (
-      <>
-        <IconButton icon="refresh" label="Retry" onClick={() => onAction('retry', job)} />
-        <IconButton icon="trash" label="Discard" onClick={() => onAction('discard', job)} />
-      </>
-    ),
+    cell: (job) =>
+      status === 'failed' ? (
+        <>
+          <IconButton icon="refresh" label="Retry" onClick={() => onAction('retry', job)} />
+          <IconButton icon="trash" label="Discard" onClick={() => onAction('discard', job)} />
+        </>
+      ) : (
+        !job.isCancelled && (
+          <IconButton icon="close" label="Cancel" onClick={() => onAction('cancel', job)} />
+        )
+      ),
   }
   return [
     {
@@ -141,6 +157,7 @@ function listColumns(
             <UserText text={job.id} />
           </button>
           {job.mayBeFinished && <Badge>May be finished</Badge>}
+          {job.isCancelled && <CancelledBadge />}
         </>
       ),
     },
@@ -179,7 +196,7 @@ function listColumns(
       isNumeric: true,
       cell: ({ timeMs }) => <Time ms={timeMs} isRelative />,
     },
-    ...(status === 'failed' && !access.value.isReadOnly ? [actions] : []),
+    ...(access.value.isReadOnly ? [] : [actions]),
   ]
 }
 

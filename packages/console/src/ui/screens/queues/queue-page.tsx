@@ -4,12 +4,20 @@ import { formatInteger } from '../../components/format.ts'
 import { Link } from '../../components/link.tsx'
 import { Page, Stat, Stats, Tabs } from '../../components/page.tsx'
 import { Loaded, Notice } from '../../components/states.tsx'
+import { Unknown } from '../../components/values.tsx'
 import { useQuery } from '../../frame/query.ts'
 import { navigate, pathTo } from '../../frame/router.ts'
 import type { ScreenProps } from '../../frame/screen.ts'
 import { Jobs } from './job-list.tsx'
 import { statuses, statusTexts } from './job-statuses.ts'
 import './queues.css'
+
+const ends = [
+  { name: 'done', label: 'Done', meaning: 'Run to their end' },
+  { name: 'cancelled', label: 'Cancelled', meaning: 'Ended by a cancellation' },
+  { name: 'expired', label: 'Expired', meaning: 'Deleted before they ran' },
+  { name: 'dropped', label: 'Dropped', meaning: 'Discarded, or failed and not stored' },
+] as const
 
 export function Screen({ params }: ScreenProps) {
   const [topic, groupId] = [params['topic']!, params['group']!]
@@ -53,6 +61,7 @@ export function Screen({ params }: ScreenProps) {
 }
 
 function Summary(details: QueueDetails) {
+  const letters = (details.totals?.failed ?? 0) - details.failed
   return (
     <>
       {details.warnings.map((warning, index) => (
@@ -65,7 +74,11 @@ function Summary(details: QueueDetails) {
           <Stat
             key={status}
             label={statusTexts[status].label}
-            note={statusTexts[status].meaning}
+            note={
+              status === 'failed' && letters > 0
+                ? `${formatInteger(letters)} more in the dead-letter topic`
+                : statusTexts[status].meaning
+            }
             tone={status === 'failed' && details.failed > 0 ? 'danger' : undefined}
           >
             {formatInteger(details[status])}
@@ -75,6 +88,26 @@ function Summary(details: QueueDetails) {
           {formatInteger(details.workers)}
         </Stat>
       </Stats>
+      <Totals {...details} />
     </>
+  )
+}
+
+function Totals({ totals }: QueueDetails) {
+  const reason =
+    totals === null
+      ? "Needs Read on the queue's topics"
+      : 'Not reported by the brokers, as on Apache Kafka'
+  return (
+    <Stats>
+      {ends.map(({ name, label, meaning }) => {
+        const count = totals?.[name] ?? null
+        return (
+          <Stat key={name} label={label} note={count === null ? reason : meaning}>
+            {count === null ? <Unknown reason="Unknown" /> : formatInteger(count)}
+          </Stat>
+        )
+      })}
+    </Stats>
   )
 }
