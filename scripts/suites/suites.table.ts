@@ -596,6 +596,14 @@ export const suites: readonly Suite[] = [
     paths: ['test/chaos/queue', 'test/chaos/support/'],
   },
   {
+    name: 'chaos-queue-restarts',
+    description: 'Long jobs through a rolling restart of three nodes',
+    command: 'node test/chaos/queue-restarts.ts',
+    kind: 'real',
+    packages: ['client', 'replica', 'samsa'],
+    paths: ['test/chaos/queue-restarts.ts', 'test/chaos/support/'],
+  },
+  {
     name: 'chaos-tiered',
     description: 'A tiered topic, while brokers and an S3 server are killed, and its restore',
     command: 'node test/chaos/tiered.ts',

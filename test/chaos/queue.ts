@@ -1,7 +1,8 @@
 /**
  * `pnpm suite chaos-queue [OPTIONS]`: two groups of `samsa/queue` workers run jobs that are delayed, fail, time out or
- * kill their worker, while workers are deployed, frozen and killed and brokers are killed. Each job must be done or
- * listed as failed; `queue/checks.ts` has the other guarantees. Prints one row per round, a summary with the duplicates,
+ * kill their worker, while jobs are cancelled, workers are deployed, frozen and killed and brokers are killed. At the end,
+ * the topic is truncated under the workers. Each job must be done, failed, cancelled or expired, and the queue's totals
+ * must agree; `queue/checks.ts` has the other guarantees. Prints one row per round, a summary with the duplicates,
  * and `N passed, N failed`. On failure, exits with 1 and keeps the workers' journals and the nodes' logs and data.
  *
  *   --jobs N     the number of jobs (default 5,000)
@@ -10,14 +11,15 @@
  */
 import { setTimeout } from 'node:timers/promises'
 import { parseHostPort } from '@samsa/base/settings'
-import { Admin } from '@samsa/client'
+import { Admin, valueOf } from '@samsa/client'
 import { QueueAdmin } from '@samsa/client/queue-admin'
 import { openQueue } from 'samsa/queue'
 import { count, exitWithSummary, flag, parseCommandLine, print } from '../support/command-line.ts'
 import { eventually } from '../support/eventually.ts'
 import { type Brokers, LOCK_MS, startBrokers } from './queue/brokers.ts'
-import { checkGroup, type FailedJob, type FaultPeriod, type SentJob } from './queue/checks.ts'
+import { checkGroup, checkTotals, type FailedJob, type FaultPeriod, type SentJob } from './queue/checks.ts'
 import {
+  chooseCancelMs,
   chooseDelayMs,
   chooseKind,
   type Group,
@@ -40,6 +42,9 @@ const CLEAN_STOPS = 6
 /** Also outlasts a worker's membership, and its lock for moving delayed jobs. */
 const LONG_FREEZE_MS = 12_000
 const DELAY_MS_MAX = 30_000
+/** More slow jobs than the workers can start before the truncation. */
+const TRUNCATED_JOBS = 2000
+const PARTITIONS = 6
 const VIOLATIONS_SHOWN_MAX = 10
 const nodeIds = [1, 2, 3]
 
@@ -89,6 +94,8 @@ class Campaign {
         await this.#runRound(round, ((round + 1) * jobs) / rounds, delayMsMax)
       }
       await this.#waitUntilEmpty()
+      await this.#truncate()
+      await this.#waitUntilEmpty()
     } finally {
       await workers.close()
     }
@@ -104,20 +111,17 @@ class Campaign {
       ...this.#faults,
       ...moments.map((toMs) => ({ fromMs: toMs - LOCK_MS, toMs: toMs + 1000 })),
     ]
+    const totals = await this.#queue.totals({ group })
     const failed = await takeFailedJobs(this.#brokers, group)
-    const { violations, bystanders, counts } = checkGroup({
-      sent: await Promise.all(this.#sent),
-      runs,
-      failed,
-      faults,
-    })
+    const history = { sent: await Promise.all(this.#sent), runs, failed, faults }
+    const { violations, bystanders, counts } = checkGroup(history)
     const byCode = Map.groupBy(reports, ({ code }) => code)
     const ofReports = [...byCode].map(([code, all]) => [`reports of ${code}`, all.length] as const)
-    print(`\ngroup ${group}`)
+    print(`\ngroup ${group}, with the totals ${JSON.stringify(totals)}`)
     for (const [name, value] of [...Object.entries(counts), ...ofReports])
       print(`  ${name.padEnd(36)}${String(value).padStart(9)}`)
     for (const text of bystanders.slice(0, VIOLATIONS_SHOWN_MAX)) print(text)
-    const problems = [...violations]
+    const problems = [...violations, ...checkTotals(history, totals)]
     const left = await this.#queue.counts({ group })
     if (left.waiting + left.delayed + left.failed > 0)
       problems.push(`the counts end at ${JSON.stringify(left)}`)
@@ -179,6 +183,15 @@ class Campaign {
     await waitUntilInSync(this.#admin)
   }
 
+  /** Deletes all records while the workers run the first of them. */
+  async #truncate(): Promise<void> {
+    const first = this.#sent.length
+    for (let count = 0; count < TRUNCATED_JOBS; count++) this.#send('truncated', 0)
+    await Promise.all(this.#sent.slice(first))
+    const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: TOPIC, partition, beforeOffset: -1 }))
+    for (const outcome of await this.#admin.deleteRecords(partitions)) valueOf(outcome)
+  }
+
   #send(kind: Kind, delayMs: number): void {
     const [index, sentMs] = [this.#sent.length, Date.now()]
     const data = { index, kind, sentMs, dueMs: sentMs + delayMs }
@@ -188,7 +201,15 @@ class Campaign {
       print(`job ${index} was not acknowledged: ${String(error)}`)
       return { ...data, id: undefined }
     }
-    this.#sent.push(sending.then(({ id }) => ({ ...data, id }), onRejected))
+    const onSent = async ({ id }: { id: string }): Promise<SentJob> => {
+      const cancelMs = chooseCancelMs(data)
+      if (cancelMs === undefined) return { ...data, id }
+      await setTimeout(cancelMs)
+      const result = await this.#queue.cancel(id)
+      if (result === 'unknown') throw new Error(`job ${index} with the ID ${id} is unknown to cancel`)
+      return { ...data, id, cancelledMs: Date.now() }
+    }
+    this.#sent.push(sending.then(onSent, onRejected))
   }
 
   /** Trusts the first counts of zero, as an autoscaler would. If they are wrong, the checks find unfinished jobs. */
@@ -253,7 +274,7 @@ async function takeFailedJobs(brokers: Brokers, groupId: Group): Promise<FailedJ
 
 async function runOn(brokers: Brokers, jobs: number, rounds: number): Promise<void> {
   const admin = new Admin(clientOptionsOf(brokers))
-  await admin.createTopic({ name: TOPIC, partitions: 6, replicationFactor: 3 })
+  await admin.createTopic({ name: TOPIC, partitions: PARTITIONS, replicationFactor: 3 })
   await using queue = await openQueue<JobData>({
     brokers: brokers.bootstrap.split(','),
     topic: TOPIC,

@@ -5,12 +5,15 @@
  * fault happened between its send and its last run; a deployment is no fault. Such a job runs exactly as its handler's
  * results demand. That finds early retries, attempts that a clean stop has cost, and retries of another group.
  */
+import type { JobTotals } from 'samsa/queue'
 import { ATTEMPTS, type JobData, type Kind, RETRY_DELAY_MS } from './jobs.ts'
 import type { Run } from './journal.ts'
 
 export interface SentJob extends JobData {
   /** Undefined if `send` has rejected. */
   readonly id: string | undefined
+  /** When `cancel` has resolved. */
+  readonly cancelledMs?: number
 }
 
 export interface FailedJob {
@@ -37,6 +40,7 @@ export interface GroupCheck {
   readonly counts: Readonly<Record<string, number>> & { readonly undisturbed: number }
 }
 
+const CANCEL_MS_MAX = 1000
 const CRASH_ERROR = /worker crashed/
 const ownErrors: Partial<Record<Kind, RegExp>> = {
   failing: /the job has failed/,
@@ -73,8 +77,14 @@ export function checkGroup(history: GroupHistory): GroupCheck {
     const problems = others
       .filter(({ message }) => isUndisturbed || !CRASH_ERROR.test(message))
       .map(({ message }) => `is listed with an error that is not its own (${message})`)
-    if (job.id !== undefined && doneCount + failures.length === 0)
+    const mayEndOtherwise = job.cancelledMs !== undefined || job.kind === 'truncated'
+    if (job.id !== undefined && doneCount + failures.length === 0 && !mayEndOtherwise)
       problems.push('is neither done nor listed as failed')
+    const latestMs = (job.cancelledMs ?? Infinity) + CANCEL_MS_MAX
+    if (isUndisturbed && runs.some(({ startMs }) => startMs > latestMs))
+      problems.push('starts more than a second after it was cancelled')
+    if (job.cancelledMs === undefined && runs.some(({ result }) => result === 'QUEUE_JOB_CANCELLED'))
+      problems.push('is aborted by the cancellation of another job')
     if (runs.some(({ startMs }) => startMs < job.dueMs)) problems.push('starts before it is due')
     if (isUndisturbed) problems.push(...checkUndisturbed(job, runs, failures.length > 0))
     for (const problem of problems) violations.push(describeProblem(job, problem, runs))
@@ -90,6 +100,34 @@ export function checkGroup(history: GroupHistory): GroupCheck {
     bystanders,
     counts: { ...counts, 'failed by the crashes of others': bystanders.length },
   }
+}
+
+/**
+ * Compares the queue's totals with the journals. Each total must have every job with that end alone. It may count a job
+ * again only if the job has ended twice, which a crash between a write and its acknowledgement can cause.
+ */
+export function checkTotals({ sent, runs, failed }: GroupHistory, totals: JobTotals): string[] {
+  const doneRuns = Map.groupBy(runs.filter(({ result }) => result === 'done'), ({ index }) => index)
+  const failures = Map.groupBy(failed, ({ index }) => index)
+  const bounds = Object.fromEntries(Object.keys(totals).map((end) => [end, { min: 0, max: 0 }]))
+  for (const { index, id, kind, cancelledMs } of sent) {
+    const [done, failedCount] = [doneRuns.get(index)?.length ?? 0, failures.get(index)?.length ?? 0]
+    const possible = Object.entries({
+      done,
+      failed: failedCount,
+      cancelled: Number(cancelledMs !== undefined),
+      expired: Number(kind === 'truncated' && done === 0),
+    }).filter(([, count]) => count > 0)
+    for (const [end, count] of possible) bounds[end]!.max += count
+    if (possible.length === 1 && id !== undefined) bounds[possible[0]![0]]!.min++
+  }
+  const problems = Object.entries(totals).flatMap(([end, total]: [string, number | null]) => {
+    const { min, max } = bounds[end]!
+    return total === null || (min <= total && total <= max) ? [] : `the total ${end} is ${total} instead of ${min} to ${max}`
+  })
+  const sum = Object.values(totals).reduce((all: number, total) => all + (total ?? Infinity), 0)
+  const acknowledged = sent.filter(({ id }) => id !== undefined).length
+  return sum < acknowledged ? [...problems, `the totals count ${sum} of ${acknowledged} jobs`] : problems
 }
 
 /** Returns only the first problem, because the later ones follow from it. */

@@ -7,7 +7,7 @@ export const RETRY_DELAY_MS = 400
 export const groups = ['jobs-workers', 'audit'] as const
 export type Group = (typeof groups)[number]
 
-export type Kind = keyof typeof periods | 'plain' | 'crashing'
+export type Kind = keyof typeof periods | 'plain' | 'crashing' | 'truncated'
 
 export interface JobData {
   readonly index: number
@@ -36,6 +36,11 @@ const periods = {
 export function chooseKind(index: number): Kind {
   const found = Object.entries(periods).find(([, period]) => index % period === period - 1)
   return (found?.[0] ?? 'plain') as Kind
+}
+
+/** Cancels one job in 37, at a time when it may be delayed, waiting, running or finished. */
+export function chooseCancelMs({ index, kind }: JobData): number | undefined {
+  return index % 37 === 0 && kind !== 'truncated' ? (index * 7919) % 400 : undefined
 }
 
 /** Delays every fifth job. */

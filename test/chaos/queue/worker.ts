@@ -19,7 +19,7 @@ let runsCount = 0
 async function perform({ kind, dueMs }: JobData, attempt: number): Promise<Result> {
   if (group === 'audit') return 'done'
   if (kind === 'crashing') process.kill(process.pid, 'SIGKILL')
-  if (kind === 'slow') await setTimeout(SLOW_MS)
+  if (kind === 'slow' || kind === 'truncated') await setTimeout(SLOW_MS)
   if (kind === 'hanging' || (kind === 'stalling' && attempt === 1)) await new Promise(() => {})
   if (kind === 'failing' || (kind === 'flaky' && attempt < ATTEMPTS)) return 'failed'
   if (kind === 'postponed' && Date.now() < dueMs + POSTPONED_MS) return 'postponed'

@@ -367,33 +367,24 @@ describe('a failing job', () => {
 })
 
 describe('control', () => {
-  test(
-    'a hung job that stalls its partition is reported',
+  test.each([
+    ['holds up only itself', {}, 500, []],
+    ['that stalls its partition, as on Apache Kafka, is reported', { 'samsa.share.skip.finished.records': 'false' }, 100, ['QUEUE_STALLED']],
+  ])('a hung job %s', (_, configs, count, codes) =>
     inQueueWorld(
-      { group: { 'share.partition.max.record.locks': '100' } },
+      { group: { 'share.partition.max.record.locks': '100', ...configs } },
       async (world, opened) => {
-        await world.produce(150)
-        const worker = await opened.queue.work(({ data }) => data === 0 && never(), {
+        await world.produce(500)
+        let runs = 0
+        const worker = await opened.queue.work(({ data }) => ++runs && data === 0 && never(), {
           group,
           concurrency: 20,
         })
-        await world.until('the worker reports it', () => opened.errors.length > 0)
-        expect(opened.codes()).toEqual(['QUEUE_STALLED'])
+        await world.sleep(25_000)
+        expect([runs, opened.codes()]).toEqual([count, codes])
         await worker.stop(0)
       },
-    ),
-  )
-
-  test(
-    'a finished job whose accept was lost does not run again in the same worker',
-    inQueueWorld({}, async (world, opened) => {
-      await opened.queue.send(0)
-      let runs = 0
-      await opened.queue.work(() => ++runs === 1 && void world.restart('kill'), { group })
-      await world.until('the accept has failed', () => opened.codes().includes('QUEUE_LOCK_LOST'))
-      await world.untilOffsets('1+0')
-      expect(runs).toBe(1)
-    }),
+    )(),
   )
 
   test(

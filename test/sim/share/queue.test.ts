@@ -1,13 +1,11 @@
-import type { BrokerError, Clock } from '@samsa/base'
-import { Admin, valueOf } from '@samsa/client'
-import { type Job, RejectError } from '@samsa/client/queue'
+import type { BrokerError } from '@samsa/base'
+import { valueOf } from '@samsa/client'
+import { type Job, RejectError, RetryLaterError } from '@samsa/client/queue'
 import {
   describeShareGroupOffsetsApi,
   type DescribeShareGroupOffsetsResponse,
 } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
-import { inCluster, STATIC_VOTERS } from '../support/role-cluster.ts'
-import { simulatedTools } from '../support/simulated-node.ts'
 import { TamperingNet } from '../support/tampering-net.ts'
 import {
   allow,
@@ -22,8 +20,6 @@ import { deadLetterHeaders, GROUP, LOCK_MS, textOf, TOPIC } from './share-world.
 
 const group = GROUP
 const isNewGroup = true
-const sleep = (clock: Clock, ms: number): Promise<void> =>
-  new Promise((resolve) => void clock.setTimer(ms, resolve))
 
 test(
   'jobs without a key are spread evenly, also over partitions that are added later',
@@ -134,7 +130,7 @@ describe('a worker', () => {
           if (!job.signal.aborted) runs.push(`${nameOf(job)} done`)
         }
         await opened.queue.work(handler, { group })
-        await world.untilOffsets('1+0')
+        await world.until('the job is done', () => runs.some((it) => it.endsWith('done')))
         expect([runs, opened.codes()]).toEqual([expected, errorCodes])
       },
     )(),
@@ -161,6 +157,36 @@ describe('a worker', () => {
         expect(events).toEqual(['0x1', '0x2', 'end', '1x1'])
       },
     ),
+  )
+})
+
+describe('a worker with only Read on its topic and group reports each job that it drops', () => {
+  const withReadOnly = (body: Parameters<typeof inQueueWorld>[1]) =>
+    inQueueWorld({ node }, async (world, opened) => {
+      await allow(world, { resourceType: 'group', resourceName: GROUP, patternType: 'literal' }, ['read'])
+      await denyQueueTopics(world)
+      await opened.queue.send(0)
+      await body(world, opened)
+      await world.untilOffsets('1+0')
+      expect(opened.errors.filter((it) => Reflect.get(it, 'isGivenUp') === true)).toEqual([opened.errors.at(-1)])
+    })
+
+  test.each([new Error('busy'), new RetryLaterError(100)])('after five times %s', (error) =>
+    withReadOnly(async (_, { queue }) => {
+      await queue.work(() => Promise.reject(error), { group, attempts: 10, retryDelayMs: 100 })
+    })(),
+  )
+
+  test(
+    'after five clean stops',
+    withReadOnly(async (world, { queue }) => {
+      let runs = 0
+      for (let count = 1; count <= 5; count++) {
+        const worker = await queue.work(() => ++runs && never(), { group })
+        await world.until('the job runs', () => runs === count)
+        await worker.stop(0)
+      }
+    }),
   )
 })
 
@@ -354,48 +380,3 @@ describe('starting', () => {
     }),
   )
 })
-
-test(
-  'every job is completed although leaders are killed, and jobs that lose their lock are aborted',
-  { tags: 'slow' },
-  inCluster(async (cluster) => {
-    const { simulation } = cluster
-    const brokers = ['b4', 'b5', 'b6']
-    const settings = `${STATIC_VOTERS}\noffsets.topic.num.partitions=1\nshare.coordinator.state.topic.num.partitions=1`
-    await cluster.startWith()
-    await Promise.all(brokers.map((name) => cluster.start(name, settings)))
-    const { net, clock, random } = simulation.host('client').doors
-    const bootstrap = brokers.map((host) => ({ host, port: 9092 }))
-    const options = { net, clock, random, bootstrap, clientId: 'client', tools: simulatedTools() }
-    const admin = new Admin(options)
-    await admin.createTopic({ name: TOPIC, partitions: 3, replicationFactor: 3 })
-    const opened = await open(options)
-    await Promise.all(
-      Array.from({ length: 90 }, (_, data) => opened.queue.send(data, { key: String(data) })),
-    )
-    const done = new Set<number>()
-    const counts = { running: 0, runningMax: 0, aborted: 0 }
-    const handler = async ({ data, signal }: Job<number>): Promise<void> => {
-      counts.runningMax = Math.max(counts.runningMax, ++counts.running)
-      await sleep(clock, 2000)
-      counts.running--
-      if (signal.aborted) counts.aborted++
-      else done.add(data)
-    }
-    await opened.queue.work(handler, { group, concurrency: 6 })
-    for (const name of brokers) {
-      await cluster.sleep(3000)
-      simulation.host(name).kill('process')
-      await cluster.sleep(3000)
-      await cluster.start(name, settings)
-    }
-    const listLags = async () => valueOf((await admin.listShareGroupOffsets([GROUP])).get(GROUP)!)
-    const endMs = simulation.nowMs + 120_000
-    while (simulation.nowMs < endMs && (await listLags()).some(({ lag }) => lag !== 0))
-      await cluster.sleep(1000)
-    await opened.queue.close()
-    admin.close()
-    expect([done.size, counts.runningMax, counts.aborted > 0]).toEqual([90, 6, true])
-    expect(opened.codes()).toContain('QUEUE_LOCK_LOST')
-  }),
-)
