@@ -72,6 +72,7 @@ export class JobStore {
       producer: this.#producer,
       checkRetention: (kind) => this.#checkRetention(kind),
       onDenied: (error) => this.#warnOnce(error),
+      onCancelled: (id) => this.onCancelled(id),
     })
   }
 
