@@ -84,6 +84,14 @@ test('unclaimed records that are deleted expire at once', () =>
     expect(offsets.get(GROUP)).toMatchObject([{ startOffset: 1, totals: { expired: 4 } }])
   }))
 
+test('the renewal of a record that was deleted before the restart succeeds', () =>
+  inShareWorld({ node, group }, async (world) => {
+    await holdTwo(world, 4)
+    await world.client.admin.deleteRecords([{ topic: TOPIC, partition: 0, beforeOffset: 1 }])
+    await world.restart('stop')
+    expect(await (await reopen(world, 'holder')).acknowledge([0, 1, 'RENEW'])).toBe('NONE')
+  }))
+
 test('a shutdown without a controlled shutdown does not give up a record on its last delivery', () =>
   inShareWorld(
     {

@@ -215,6 +215,8 @@ export class SharePartition extends Watcher {
     const { clock, wheel } = this.#environment
     const { epochStartOffset, log } = this.replica
     holdUnclaimed(ranges, log.logStartOffset, epochStartOffset, this.rules.recordLocksMax)
+    // Deleted records are archived before the first renewal, which then succeeds as for any offset below the start.
+    this.#followLogStart()
     if (ranges.unclaimedCount === 0) return
     this.#graceTimer = wheel.scheduleLiveness(clock.monotonicMs() + this.#graceMs, () => {
       if (this.isClosed) return
