@@ -23,16 +23,24 @@ const PARTITIONS = 6
 async function runOn(cluster: ClusterProcesses, jobs: number, seconds: number): Promise<void> {
   const brokers = cluster.bootstrap.split(',')
   await using stack = new AsyncDisposableStack()
-  const admin = new Admin(createClientOptions(brokers.map((it) => parseHostPort(it)!), 'campaign'))
+  const admin = new Admin(
+    createClientOptions(
+      brokers.map((it) => parseHostPort(it)!),
+      'campaign',
+    ),
+  )
   stack.defer(() => admin.close())
   await admin.createTopic({ name: topic, partitions: PARTITIONS, replicationFactor: 3 })
   const restarted = Promise.withResolvers<void>()
   const counts = { starts: 0, aborts: 0 }
-  const onError = ({ code, message }: { code: string; message: string }) => print(`${code}: ${message}`)
+  const onError = ({ code, message }: { code: string; message: string }) =>
+    print(`${code}: ${message}`)
   const open = async () => stack.use(await openQueue({ brokers, topic, onError }))
   for (let worker = 0; worker < WORKERS; worker++) {
     // Some workers are full, and the others would take any job that a new leader offers.
-    await (await open()).work(
+    await (
+      await open()
+    ).work(
       async ({ signal }) => {
         counts.starts++
         signal.onabort = () => counts.aborts++
@@ -46,13 +54,18 @@ async function runOn(cluster: ClusterProcesses, jobs: number, seconds: number): 
   await eventually('all jobs run', () => counts.starts >= jobs || undefined, WAIT_MS_MAX)
   const startMs = performance.now()
   const report = (step: string): void =>
-    print(`${((performance.now() - startMs) / 1000).toFixed(0)} s, ${step}: ${counts.starts} starts, ${counts.aborts} aborted`)
+    print(
+      `${((performance.now() - startMs) / 1000).toFixed(0)} s, ${step}: ${counts.starts} starts, ${counts.aborts} aborted`,
+    )
   for (const id of cluster.ids) {
     await cluster.restart(id)
     await waitUntilInSync(admin)
     report(`node ${id} has restarted`)
   }
-  await admin.electLeaders('preferred', Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition })))
+  await admin.electLeaders(
+    'preferred',
+    Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition })),
+  )
   report('the preferred leaders are elected')
   restarted.resolve()
   const isDone = async () => (await queue.totals()).done === jobs || undefined

@@ -17,7 +17,13 @@ import { openQueue } from 'samsa/queue'
 import { count, exitWithSummary, flag, parseCommandLine, print } from '../support/command-line.ts'
 import { eventually } from '../support/eventually.ts'
 import { type Brokers, LOCK_MS, startBrokers } from './queue/brokers.ts'
-import { checkGroup, checkTotals, type FailedJob, type FaultPeriod, type SentJob } from './queue/checks.ts'
+import {
+  checkGroup,
+  checkTotals,
+  type FailedJob,
+  type FaultPeriod,
+  type SentJob,
+} from './queue/checks.ts'
 import {
   chooseCancelMs,
   chooseDelayMs,
@@ -188,7 +194,11 @@ class Campaign {
     const first = this.#sent.length
     for (let count = 0; count < TRUNCATED_JOBS; count++) this.#send('truncated', 0)
     await Promise.all(this.#sent.slice(first))
-    const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: TOPIC, partition, beforeOffset: -1 }))
+    const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({
+      topic: TOPIC,
+      partition,
+      beforeOffset: -1,
+    }))
     for (const outcome of await this.#admin.deleteRecords(partitions)) valueOf(outcome)
   }
 
@@ -206,7 +216,8 @@ class Campaign {
       if (cancelMs === undefined) return { ...data, id }
       await setTimeout(cancelMs)
       const result = await this.#queue.cancel(id)
-      if (result === 'unknown') throw new Error(`job ${index} with the ID ${id} is unknown to cancel`)
+      if (result === 'unknown')
+        throw new Error(`job ${index} with the ID ${id} is unknown to cancel`)
       return { ...data, id, cancelledMs: Date.now() }
     }
     this.#sent.push(sending.then(onSent, onRejected))

@@ -457,8 +457,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   QUEUE_LOCK_LOST: {
     meaning:
       "A worker lost the lock of a job, or the job's acknowledgement was not confirmed. The job may run again.",
-    remedy:
-      'Check that the brokers were reachable, and that no handler blocks the event loop.',
+    remedy: 'Check that the brokers were reachable, and that no handler blocks the event loop.',
   },
   QUEUE_NO_START_OFFSET: {
     meaning:

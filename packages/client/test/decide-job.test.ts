@@ -24,12 +24,22 @@ interface Given {
 
 function entryIn(phase: Entry['phase'], given: Given = {}): Entry {
   const { deliveryCount = 1, stored, canStore = true, lock: state = 'held' } = given
-  const header = { key: Buffer.from('samsa.job'), value: Buffer.from(JSON.stringify({ id: 'a', ...stored })) }
+  const header = {
+    key: Buffer.from('samsa.job'),
+    value: Buffer.from(JSON.stringify({ id: 'a', ...stored })),
+  }
   const position = { topic: stored ? 'retry' : 'jobs', partition: 0, offset: 7, timestamp: 1 }
   const content = { key: null, value: Buffer.from('1'), headers: stored ? [header] : [] }
   const record = { ...position, ...content, deliveryCount } as unknown as ShareRecord
   const lock = { record, state, endMs: 0, error: undefined }
-  return { key: '', delivered: readDelivery(record, 'jobs'), phase, lock, canStore, timer: undefined }
+  return {
+    key: '',
+    delivered: readDelivery(record, 'jobs'),
+    phase,
+    lock,
+    canStore,
+    timer: undefined,
+  }
 }
 
 function summarize(decision: Decision): string {
@@ -67,7 +77,12 @@ const events = {
   redelivered: { type: 'redelivered' },
 } satisfies Record<string, JobEvent>
 
-type Case = readonly [Entry['phase'], keyof typeof events, Given, expected: string]
+type Case = readonly [
+  phase: Entry['phase'],
+  event: keyof typeof events,
+  given: Given,
+  expected: string,
+]
 
 describe('decide', () => {
   test.each<Case>([
@@ -76,8 +91,18 @@ describe('decide', () => {
     ['waiting', 'delivered', { deliveryCount: 3 }, 'postpone, 0 ms, after 2 attempts'],
     ['waiting', 'delivered', { stored: { crashes: 4 } }, 'none'],
     ['waiting', 'delivered beside a suspect', { stored: { crashes: 3 } }, 'none'],
-    ['waiting', 'delivered beside a suspect', { stored: { crashes: 4 } }, 'postpone, 250 ms, after 0 attempts'],
-    ['waiting', 'delivered', { stored: { attempts: 4, crashes: 4 }, deliveryCount: 2 }, 'fail, after 5 attempts, report QUEUE_JOB_FAILED, given up'],
+    [
+      'waiting',
+      'delivered beside a suspect',
+      { stored: { crashes: 4 } },
+      'postpone, 250 ms, after 0 attempts',
+    ],
+    [
+      'waiting',
+      'delivered',
+      { stored: { attempts: 4, crashes: 4 }, deliveryCount: 2 },
+      'fail, after 5 attempts, report QUEUE_JOB_FAILED, given up',
+    ],
     ['waiting', 'delivered', { deliveryCount: 6 }, 'postpone, 0 ms, after 5 attempts'],
     ['waiting', 'slotFree', {}, 'run'],
     ['waiting', 'slotFree while its duplicate runs', {}, 'postpone, 5000 ms, after 0 attempts'],
@@ -91,16 +116,31 @@ describe('decide', () => {
     ['waiting', 'lockExpired', {}, 'forget'],
     ['running', 'returned', {}, 'accept'],
     ['running', 'threw', {}, 'postpone, 900 ms, after 1 attempts, report QUEUE_JOB_FAILED'],
-    ['running', 'threw', { stored: { attempts: 7 } }, 'fail, after 8 attempts, report QUEUE_JOB_FAILED, given up'],
+    [
+      'running',
+      'threw',
+      { stored: { attempts: 7 } },
+      'fail, after 8 attempts, report QUEUE_JOB_FAILED, given up',
+    ],
     ['running', 'retryLater', { stored: { attempts: 7 } }, 'postpone, 60 ms, after 7 attempts'],
     ['running', 'rejected', {}, 'fail, after 1 attempts, report QUEUE_JOB_REJECTED, given up'],
     ['running', 'cancelled', {}, 'cancel, after 0 attempts, abort QUEUE_JOB_CANCELLED'],
     ['running', 'noSlot', {}, 'none'],
-    ['running', 'stopped', {}, 'postpone, 0 ms, after 0 attempts, abort QUEUE_STOPPED, report QUEUE_STOPPED'],
+    [
+      'running',
+      'stopped',
+      {},
+      'postpone, 0 ms, after 0 attempts, abort QUEUE_STOPPED, report QUEUE_STOPPED',
+    ],
     ['running', 'lockLost', {}, 'none'],
     ['running', 'lockExpired', {}, 'forget, abort QUEUE_LOCK_LOST, report QUEUE_LOCK_LOST'],
     ['running', 'redelivered', { deliveryCount: 4 }, 'none'],
-    ['running', 'redelivered', { deliveryCount: 5 }, 'postpone, 0 ms, after 4 attempts, abort QUEUE_LOCK_LOST, report QUEUE_LOCK_LOST'],
+    [
+      'running',
+      'redelivered',
+      { deliveryCount: 5 },
+      'postpone, 0 ms, after 4 attempts, abort QUEUE_LOCK_LOST, report QUEUE_LOCK_LOST',
+    ],
     ['delayed', 'noSlot', {}, 'none'],
     ['delayed', 'due', {}, 'release'],
     ['delayed', 'stopped', {}, 'release'],
@@ -114,7 +154,7 @@ describe('decide', () => {
   })
 })
 
-test.each<readonly [...Case, Partial<Limits>?]>([
+const casesWithoutTopics: (readonly [...Case, change?: Partial<Limits>])[] = [
   ['waiting', 'noSlot', {}, 'wait'],
   ['waiting', 'delivered', { deliveryCount: 5 }, 'wait'],
   ['waiting', 'cancelled', {}, 'gap'],
@@ -124,15 +164,38 @@ test.each<readonly [...Case, Partial<Limits>?]>([
   ['running', 'redelivered', { deliveryCount: 5 }, 'wait, report QUEUE_LOCK_LOST'],
   ['running', 'threw', { deliveryCount: 4 }, 'delay, 900 ms, report QUEUE_JOB_FAILED'],
   ['running', 'threw', { deliveryCount: 5 }, 'delay, 0 ms, report QUEUE_JOB_FAILED, given up'],
-  ['running', 'retryLater', { deliveryCount: 5 }, 'delay, 60 ms, report QUEUE_JOB_FAILED, given up', { isDeliveryLimitKnown: false }],
-  ['running', 'threw', { deliveryCount: 5 }, 'release, report QUEUE_JOB_FAILED, given up', { attemptsMax: 5 }],
-  ['running', 'threw', { deliveryCount: 2 }, 'reject, report QUEUE_JOB_FAILED, given up', { attemptsMax: 2 }],
+  [
+    'running',
+    'retryLater',
+    { deliveryCount: 5 },
+    'delay, 60 ms, report QUEUE_JOB_FAILED, given up',
+    { isDeliveryLimitKnown: false },
+  ],
+  [
+    'running',
+    'threw',
+    { deliveryCount: 5 },
+    'release, report QUEUE_JOB_FAILED, given up',
+    { attemptsMax: 5 },
+  ],
+  [
+    'running',
+    'threw',
+    { deliveryCount: 2 },
+    'reject, report QUEUE_JOB_FAILED, given up',
+    { attemptsMax: 2 },
+  ],
   ['running', 'rejected', { deliveryCount: 5 }, 'reject, report QUEUE_JOB_REJECTED, given up'],
-])('without the topics: %s, %s, %j: %s', (phase, event, given, expected, change) => {
-  const [entry, changed] = [entryIn(phase, given), { ...limits, ...change }]
-  const write = decide(entry, events[event], changed)
-  expect('job' in write && summarize(decideWithoutTopics(entry, write, changed))).toBe(expected)
-})
+]
+
+test.for(casesWithoutTopics)(
+  'without the topics: %s, %s, %j: %s',
+  ([phase, event, given, expected, change]) => {
+    const [entry, changed] = [entryIn(phase, given), { ...limits, ...change }]
+    const write = decide(entry, events[event], changed)
+    expect('job' in write && summarize(decideWithoutTopics(entry, write, changed))).toBe(expected)
+  },
+)
 
 test.each<readonly [Entry['phase'], Given, boolean]>([
   ['waiting', { stored: { crashes: 4 } }, false],

@@ -83,7 +83,10 @@ export function checkGroup(history: GroupHistory): GroupCheck {
     const latestMs = (job.cancelledMs ?? Infinity) + CANCEL_MS_MAX
     if (isUndisturbed && runs.some(({ startMs }) => startMs > latestMs))
       problems.push('starts more than a second after it was cancelled')
-    if (job.cancelledMs === undefined && runs.some(({ result }) => result === 'QUEUE_JOB_CANCELLED'))
+    if (
+      job.cancelledMs === undefined &&
+      runs.some(({ result }) => result === 'QUEUE_JOB_CANCELLED')
+    )
       problems.push('is aborted by the cancellation of another job')
     if (runs.some(({ startMs }) => startMs < job.dueMs)) problems.push('starts before it is due')
     if (isUndisturbed) problems.push(...checkUndisturbed(job, runs, failures.length > 0))
@@ -107,7 +110,10 @@ export function checkGroup(history: GroupHistory): GroupCheck {
  * again only if the job has ended twice, which a crash between a write and its acknowledgement can cause.
  */
 export function checkTotals({ sent, runs, failed }: GroupHistory, totals: JobTotals): string[] {
-  const doneRuns = Map.groupBy(runs.filter(({ result }) => result === 'done'), ({ index }) => index)
+  const doneRuns = Map.groupBy(
+    runs.filter(({ result }) => result === 'done'),
+    ({ index }) => index,
+  )
   const failures = Map.groupBy(failed, ({ index }) => index)
   const bounds = Object.fromEntries(Object.keys(totals).map((end) => [end, { min: 0, max: 0 }]))
   for (const { index, id, kind, cancelledMs } of sent) {
@@ -123,11 +129,15 @@ export function checkTotals({ sent, runs, failed }: GroupHistory, totals: JobTot
   }
   const problems = Object.entries(totals).flatMap(([end, total]: [string, number | null]) => {
     const { min, max } = bounds[end]!
-    return total === null || (min <= total && total <= max) ? [] : `the total ${end} is ${total} instead of ${min} to ${max}`
+    return total === null || (min <= total && total <= max)
+      ? []
+      : `the total ${end} is ${total} instead of ${min} to ${max}`
   })
   const sum = Object.values(totals).reduce((all: number, total) => all + (total ?? Infinity), 0)
   const acknowledged = sent.filter(({ id }) => id !== undefined).length
-  return sum < acknowledged ? [...problems, `the totals count ${sum} of ${acknowledged} jobs`] : problems
+  return sum < acknowledged
+    ? [...problems, `the totals count ${sum} of ${acknowledged} jobs`]
+    : problems
 }
 
 /** Returns only the first problem, because the later ones follow from it. */

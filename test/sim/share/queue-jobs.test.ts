@@ -369,7 +369,12 @@ describe('a failing job', () => {
 describe('control', () => {
   test.each([
     ['holds up only itself', {}, 500, []],
-    ['that stalls its partition, as on Apache Kafka, is reported', { 'samsa.share.skip.finished.records': 'false' }, 100, ['QUEUE_STALLED']],
+    [
+      'that stalls its partition, as on Apache Kafka, is reported',
+      { 'samsa.share.skip.finished.records': 'false' },
+      100,
+      ['QUEUE_STALLED'],
+    ],
   ])('a hung job %s', (_, configs, count, codes) =>
     inQueueWorld(
       { group: { 'share.partition.max.record.locks': '100', ...configs } },

@@ -14,16 +14,24 @@ const gracePeriods = [
 ] as const
 
 describe.each(gracePeriods)('after a restart of the broker, a worker that %s', (_, configs) => {
-  test.each(['stop', 'kill'] as const)('finishes its running jobs once, with no free slot: %s', (how) =>
-    inQueueWorld({ group: configs }, async (world, { queue, errors }) => {
-      await world.produce(3)
-      const jobs: Job<number>[] = []
-      await queue.work((job) => jobs.push(job) && world.sleep(3 * LOCK_MS), { group, concurrency: 3 })
-      await world.until('the jobs run', () => jobs.length === 3)
-      await world.restart(how)
-      await world.untilOffsets('3+0')
-      expect([jobs.map(({ signal }) => signal.aborted), errors]).toEqual([[false, false, false], []])
-    })(),
+  test.each(['stop', 'kill'] as const)(
+    'finishes its running jobs once, with no free slot: %s',
+    (how) =>
+      inQueueWorld({ group: configs }, async (world, { queue, errors }) => {
+        await world.produce(3)
+        const jobs: Job<number>[] = []
+        await queue.work((job) => jobs.push(job) && world.sleep(3 * LOCK_MS), {
+          group,
+          concurrency: 3,
+        })
+        await world.until('the jobs run', () => jobs.length === 3)
+        await world.restart(how)
+        await world.untilOffsets('3+0')
+        expect([jobs.map(({ signal }) => signal.aborted), errors]).toEqual([
+          [false, false, false],
+          [],
+        ])
+      })(),
   )
 
   test(
@@ -66,7 +74,8 @@ test(
     let stoppedMs = 0
     const handler = async ({ signal }: Job<number>): Promise<void> => {
       events.push('start')
-      signal.onabort = () => events.push(`abort after ${Math.round((world.nowMs - stoppedMs) / 10_000)}0 s`)
+      signal.onabort = () =>
+        events.push(`abort after ${Math.round((world.nowMs - stoppedMs) / 10_000)}0 s`)
       await gate.promise
       events.push('end')
     }
@@ -117,7 +126,10 @@ test(
     const jobs: Job<number>[] = []
     // Some workers are full, and the others would take any job that a new leader offers.
     for (const { queue } of workers)
-      await queue.work((job) => jobs.push(job) && sleep(options.clock, 60_000), { group, concurrency: 25 })
+      await queue.work((job) => jobs.push(job) && sleep(options.clock, 60_000), {
+        group,
+        concurrency: 25,
+      })
     await Promise.all(Array.from({ length: 100 }, (_, data) => workers[0]!.queue.send(data)))
     for (const [index, name] of brokers.entries()) {
       await cluster.sleep(8000)
@@ -126,7 +138,10 @@ test(
       await cluster.start(name, settings)
     }
     await cluster.sleep(8000)
-    await admin.electLeaders('preferred', [0, 1, 2].map((partition) => ({ topic: TOPIC, partition })))
+    await admin.electLeaders(
+      'preferred',
+      [0, 1, 2].map((partition) => ({ topic: TOPIC, partition })),
+    )
     await waitForNoLag()
     await Promise.all(workers.map(({ queue }) => queue.close()))
     admin.close()
@@ -142,7 +157,9 @@ test(
   inCluster(async (cluster) => {
     const { options, admin, waitForNoLag } = await startBrokers(cluster)
     const { queue } = await open(options)
-    await Promise.all(Array.from({ length: 90 }, (_, data) => queue.send(data, { key: String(data) })))
+    await Promise.all(
+      Array.from({ length: 90 }, (_, data) => queue.send(data, { key: String(data) })),
+    )
     const done: number[] = []
     const counts = { running: 0, runningMax: 0, aborted: 0 }
     const handler = async ({ data, signal }: Job<number>): Promise<void> => {
@@ -162,6 +179,8 @@ test(
     await waitForNoLag()
     await queue.close()
     admin.close()
-    expect([done.length, new Set(done).size, counts.runningMax, counts.aborted]).toEqual([90, 90, 6, 0])
+    expect([done.length, new Set(done).size, counts.runningMax, counts.aborted]).toEqual([
+      90, 90, 6, 0,
+    ])
   }),
 )

@@ -163,12 +163,16 @@ describe('a worker', () => {
 describe('a worker with only Read on its topic and group reports each job that it drops', () => {
   const withReadOnly = (body: Parameters<typeof inQueueWorld>[1]) =>
     inQueueWorld({ node }, async (world, opened) => {
-      await allow(world, { resourceType: 'group', resourceName: GROUP, patternType: 'literal' }, ['read'])
+      await allow(world, { resourceType: 'group', resourceName: GROUP, patternType: 'literal' }, [
+        'read',
+      ])
       await denyQueueTopics(world)
       await opened.queue.send(0)
       await body(world, opened)
       await world.untilOffsets('1+0')
-      expect(opened.errors.filter((it) => Reflect.get(it, 'isGivenUp') === true)).toEqual([opened.errors.at(-1)])
+      expect(opened.errors.filter((it) => Reflect.get(it, 'isGivenUp') === true)).toEqual([
+        opened.errors.at(-1),
+      ])
     })
 
   test.each([new Error('busy'), new RetryLaterError(100)])('after five times %s', (error) =>

@@ -53,7 +53,9 @@ export type Write =
 export type Action =
   | Write
   | { readonly action: 'delay'; readonly delayMs: number }
-  | { readonly action: 'none' | 'run' | 'wait' | 'forget' | 'accept' | 'gap' | 'release' | 'reject' }
+  | {
+      readonly action: 'none' | 'run' | 'wait' | 'forget' | 'accept' | 'gap' | 'release' | 'reject'
+    }
 
 export type Decision<Chosen extends Action = Action> = Chosen & {
   /** Aborts the job's signal, after which the handler's result is ignored. */

@@ -134,7 +134,8 @@ export class JobStore {
     try {
       const configs = await group.readConfigs()
       const topic = configs?.deadLetterTopic
-      if (topic === undefined) return configs !== undefined || (await group.hasDeadLetterTopic()) === false
+      if (topic === undefined)
+        return configs !== undefined || (await group.hasDeadLetterTopic()) === false
       if (kind === 'rejected' && record.topic === group.topics.main) return false
       if (origin === undefined || (await group.topics.find(topic)) === undefined) return false
       const headers = Object.entries({
@@ -162,15 +163,23 @@ export class JobStore {
       return true
     }
     // Lost connections can look like a request that is too large.
-    if (cause.errorCode === ErrorCode.MESSAGE_TOO_LARGE && !(cause instanceof UnconfirmedWriteError))
-      return warn(`a job is too large for topic ${topic}. Raise max.message.bytes of the topics with the prefix "${prefix}".`)
-    const isDeleted = kind === 'cancelled' && cause.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    if (
+      cause.errorCode === ErrorCode.MESSAGE_TOO_LARGE &&
+      !(cause instanceof UnconfirmedWriteError)
+    )
+      return warn(
+        `a job is too large for topic ${topic}. Raise max.message.bytes of the topics with the prefix "${prefix}".`,
+      )
+    const isDeleted =
+      kind === 'cancelled' && cause.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     if (!refusals.includes(cause.errorCode) && !isDeleted) return false
     const isFirst = this.#refusedUntilMs[kind] === -Infinity
     this.#refusedUntilMs[kind] = client.clock.monotonicMs() + REFUSED_MS
     if (kind !== 'cancelled') this.#warnOnce(cause)
     else if (isFirst)
-      warn(`cancelled jobs are not counted, because the worker cannot write to topic ${topic}. It needs the ACL Write there; ${cause.message}`)
+      warn(
+        `cancelled jobs are not counted, because the worker cannot write to topic ${topic}. It needs the ACL Write there; ${cause.message}`,
+      )
     return true
   }
 

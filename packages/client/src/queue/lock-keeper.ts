@@ -154,7 +154,8 @@ export class LockKeeper {
       const leftMs = isHeld(entry) ? this.#consumer.lockLeftMs(lock.record) : 0
       if (leftMs > 0) {
         lock.endMs = nowMs + leftMs
-        if (lock.state === 'held' && lock.record.lockMs - leftMs >= renewalMs / 2) renewable.push(lock)
+        if (lock.state === 'held' && lock.record.lockMs - leftMs >= renewalMs / 2)
+          renewable.push(lock)
         continue
       }
       if (isHeld(entry) && (entry.phase === 'running' || entry.phase === 'settling'))
@@ -190,7 +191,8 @@ export class LockKeeper {
   async #reclaim(lock: Lock): Promise<void> {
     const leftMs = Math.floor(lock.endMs - this.#clock.monotonicMs())
     lock.state = leftMs > 0 && !this.#isClosed ? 'reclaiming' : 'lost'
-    const isBack = lock.state === 'reclaiming' && (await this.#consumer.reclaim(lock.record, leftMs))
+    const isBack =
+      lock.state === 'reclaiming' && (await this.#consumer.reclaim(lock.record, leftMs))
     if (lock.state === 'reclaiming') lock.state = isBack ? 'held' : 'lost'
     this.#notify()
   }

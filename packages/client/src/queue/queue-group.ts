@@ -82,7 +82,11 @@ export class QueueGroup {
 
   constructor(options: ClusterOptions, topic: string, groupId: string) {
     // Its connection is idle between two refreshes, and would be opened again for each.
-    this.#cluster = new Cluster({ ...options, allowsTopicCreation: false, idleConnections: undefined })
+    this.#cluster = new Cluster({
+      ...options,
+      allowsTopicCreation: false,
+      idleConnections: undefined,
+    })
     this.#topic = topic
     this.groupId = groupId
     this.topics = new QueueTopics(this.#cluster, topic, groupId)
@@ -316,7 +320,9 @@ export class QueueGroup {
     const locksMax = this.configs?.locksMax ?? LOCKS_MAX_DEFAULT
     const behind = valueOf(end!).offset - offset
     if (behind <= locksMax) return false
-    const own = (await this.#listOffsets()).find((it) => it.topic === topic && it.partition === partition)
+    const own = (await this.#listOffsets()).find(
+      (it) => it.topic === topic && it.partition === partition,
+    )
     const finished = behind - (own?.lag ?? Infinity)
     // A long queue of long jobs is no stall. More finished jobs than locks show that the assumed limit does not apply.
     return finished >= locksMax * 0.9 && (this.configs !== undefined || finished <= locksMax)
@@ -357,7 +363,8 @@ export class QueueGroup {
 function listKafkaDefaults(configs: GroupConfigs, isNew: boolean): [string, string][] {
   const missing: [string, string][] = []
   if (configs.offsetReset === undefined) missing.push([OFFSET_RESET, 'earliest'])
-  if (isNew && configs.isolationLevel === undefined) missing.push([ISOLATION_LEVEL, 'read_committed'])
+  if (isNew && configs.isolationLevel === undefined)
+    missing.push([ISOLATION_LEVEL, 'read_committed'])
   return missing
 }
 

@@ -8,7 +8,11 @@ import { describeJob } from './job.ts'
  * keeps its lock for the delay and is then released, so it uses up a delivery. The broker drops a record that is
  * rejected, or released after its last delivery, unless the group has a dead-letter topic.
  */
-export function decideWithoutTopics(entry: Entry, write: Decision<Write>, limits: Limits): Decision {
+export function decideWithoutTopics(
+  entry: Entry,
+  write: Decision<Write>,
+  limits: Limits,
+): Decision {
   const { attemptsMax, deliveryLimit, isDeliveryLimitKnown } = limits
   const { action, report } = write
   const isLast = entry.lock.record.deliveryCount >= deliveryLimit
@@ -22,9 +26,16 @@ export function decideWithoutTopics(entry: Entry, write: Decision<Write>, limits
   if (canWait) return { action: 'wait', report }
   if (failure !== undefined) {
     const failed = reportFailure(entry, failure.cause, Math.min(deliveryLimit, attemptsMax), isLast)
-    return { action: 'delay', delayMs: isLast && isDeliveryLimitKnown ? 0 : delayMs, report: failed }
+    return {
+      action: 'delay',
+      delayMs: isLast && isDeliveryLimitKnown ? 0 : delayMs,
+      report: failed,
+    }
   }
   if (!isLast) return { action: 'release', report }
   const message = `${describeJob(entry.delivered)} is given up, because its worker has stopped during the last of its ${deliveryLimit} deliveries.`
-  return { action: 'release', report: new QueueError('QUEUE_STOPPED', message, { isGivenUp: true }) }
+  return {
+    action: 'release',
+    report: new QueueError('QUEUE_STOPPED', message, { isGivenUp: true }),
+  }
 }

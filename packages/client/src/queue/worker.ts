@@ -100,7 +100,8 @@ export class Worker<Data> {
     this.#limiter = options.rateLimit && new RateLimiter(clock, options.rateLimit)
     this.#wakeup = new Wakeup(clock)
     this.#locks = new LockKeeper(this.#table, consumer, clock, {
-      onLost: (entry, isExpired) => this.#on(entry, { type: isExpired ? 'lockExpired' : 'lockLost' }),
+      onLost: (entry, isExpired) =>
+        this.#on(entry, { type: isExpired ? 'lockExpired' : 'lockLost' }),
       onChange: () => this.#wakeup.wake(),
       report,
     })
@@ -213,7 +214,14 @@ export class Worker<Data> {
       }
       if (known !== undefined) this.#on(known, { type: 'lockLost' })
       const delivered = readDelivery(record, group.topics.main)
-      const entry: Entry = { key, delivered, phase: 'waiting', lock, canStore: true, timer: undefined }
+      const entry: Entry = {
+        key,
+        delivered,
+        phase: 'waiting',
+        lock,
+        canStore: true,
+        timer: undefined,
+      }
       const isStillHere = (it: Entry): boolean => it.phase !== 'settling' && isSuspect(it, limits)
       const hasOtherSuspect = isSuspect(entry, limits) && this.#table.values().some(isStillHere)
       this.#table.set(key, entry)
@@ -304,7 +312,10 @@ export class Worker<Data> {
     // A timeout frees the slot even if the handler ignores its signal, because it may never return.
     if (options.timeoutMs !== undefined) {
       attempt.timeout = clock.setTimer(options.timeoutMs, () => {
-        const cause = new QueueError('QUEUE_JOB_TIMED_OUT', `timed out after ${options.timeoutMs} ms`)
+        const cause = new QueueError(
+          'QUEUE_JOB_TIMED_OUT',
+          `timed out after ${options.timeoutMs} ms`,
+        )
         fail(cause)
         controller.abort(cause)
       })
@@ -338,7 +349,9 @@ export class Worker<Data> {
       // A released record can be delivered again before the release is confirmed, and is then a new entry.
       if (action === 'release') this.#locks.release(entry)
       else if (action === 'accept' || action === 'gap' || action === 'reject')
-        await this.#locks.acknowledge(entry, action, (cause) => reportJob(mayRunAgain(entry, cause), job))
+        await this.#locks.acknowledge(entry, action, (cause) =>
+          reportJob(mayRunAgain(entry, cause), job),
+        )
       this.#table.delete(entry.key)
     }
     this.#wakeup.wake()
