@@ -12,7 +12,8 @@ import type { NodeHandler } from './services.ts'
 /**
  * ShareAcknowledge, v1-2 (KIP-932). Accepts, releases or rejects acquired records, or from v2 renews their locks
  * (KIP-1222). The acknowledgements for one partition take effect together or not at all, and the response is sent once
- * the share coordinator has stored them.
+ * the share coordinator has stored them. A partition that is listed several times gets a result for each entry, in
+ * order, which `ShareConsumer.reclaim` relies on.
  */
 export const shareAcknowledgeHandler: NodeHandler<
   ShareAcknowledgeRequest,

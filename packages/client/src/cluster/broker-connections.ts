@@ -6,9 +6,10 @@ import type { ClusterSettings } from './options.ts'
 
 /**
  * What a connection is used for. A broker responds in order, so a request that waits at the broker would block the
- * others. Fetch therefore has its own connection, and JoinGroup and SyncGroup share another (`group`).
+ * others. Fetch therefore has its own connection, and JoinGroup and SyncGroup share another (`group`). A share
+ * consumer, whose ShareFetch uses `fetch`, waits for new records on `watch`.
  */
-export type ConnectionPurpose = 'requests' | 'produce' | 'fetch' | 'group'
+export type ConnectionPurpose = 'requests' | 'produce' | 'fetch' | 'group' | 'watch'
 
 /** The backoff state of a broker whose last connection attempt failed. */
 interface Failing {

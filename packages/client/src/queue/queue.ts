@@ -112,6 +112,7 @@ export class Queue<Data> {
       groupId,
       acquireMode: 'record_limit',
       fetchesAllPartitions: true,
+      fetchWaitMsMax: 1000,
       allowsTopicCreation: false,
     })
     consumer.subscribe([topic])

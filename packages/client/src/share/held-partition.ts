@@ -27,14 +27,17 @@ import { type Instant, leftMsOf, type LockTerm } from './lock-term.ts'
  */
 export type AcknowledgeType = 'accept' | 'release' | 'reject' | 'gap' | 'renew'
 
-const typeCodes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
+export const typeCodes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 
 interface Lock extends OffsetRange {
   /** Undefined for offsets that the consumer acknowledges by itself. */
   readonly record: ShareRecord | undefined
   term: LockTerm
-  /** Whether the application has accepted, released or rejected the record. */
-  isAcknowledged: boolean
+  /**
+   * `acknowledged` once an acknowledgement other than a renewal is queued. A reclaimed lock is `unverified` until the
+   * log has been compared with the record.
+   */
+  state: 'held' | 'unverified' | 'acknowledged'
 }
 
 export interface Acknowledgement {
@@ -71,9 +74,7 @@ export class HeldPartition {
   add({ records, gaps, unread }: AcquiredRecords, term: LockTerm): void {
     for (const record of records) {
       const { offset } = record
-      const lock = { firstOffset: offset, lastOffset: offset, record, term, isAcknowledged: false }
-      this.#locks.delete(offset)
-      this.#locks.set(offset, lock)
+      this.#append({ firstOffset: offset, lastOffset: offset, record, term, state: 'held' })
     }
     for (const range of gaps) this.#acknowledgeRange(range, 'gap', term)
     for (const range of unread) this.#acknowledgeRange(range, 'release', term)
@@ -82,13 +83,40 @@ export class HeldPartition {
   /** Undefined if this delivery of the record is not held, or has been acknowledged. */
   termOf(record: ShareRecord): LockTerm | undefined {
     const lock = this.#locks.get(record.offset)
-    return lock?.record === record && !lock.isAcknowledged ? lock.term : undefined
+    return lock?.record === record && lock.state === 'held' ? lock.term : undefined
+  }
+
+  /** False if the offset has another delivery, or an acknowledgement that is not complete. */
+  mayReclaim(record: ShareRecord): boolean {
+    const lock = this.#locks.get(record.offset)
+    return lock === undefined || (lock.record === record && lock.state !== 'acknowledged')
+  }
+
+  /** Adds a lost lock that the leader has renewed. It cannot be used until `markVerified`. */
+  addReclaimed(record: ShareRecord, term: LockTerm): void {
+    if (!this.mayReclaim(record)) return
+    const { offset } = record
+    this.#append({ firstOffset: offset, lastOffset: offset, record, term, state: 'unverified' })
+  }
+
+  /** Returns false if the reclaimed lock has been lost again. */
+  markVerified(record: ShareRecord): boolean {
+    const lock = this.#unverifiedLockOf(record)
+    if (lock !== undefined) lock.state = 'held'
+    return lock !== undefined
+  }
+
+  /** Queues the release of a reclaimed lock, and returns whether there is one. */
+  releaseUnverified(record: ShareRecord): boolean {
+    if (this.#unverifiedLockOf(record) === undefined) return false
+    this.acknowledge(record, 'release', () => {})
+    return true
   }
 
   /** Queues the acknowledgement of a held record. */
   acknowledge(record: ShareRecord, type: AcknowledgeType, settle: Acknowledgement['settle']): void {
     const lock = this.#locks.get(record.offset)!
-    lock.isAcknowledged = type !== 'renew'
+    if (type !== 'renew') lock.state = 'acknowledged'
     this.#pending.push({ lock, type, settle, isSeparate: false })
   }
 
@@ -162,8 +190,18 @@ export class HeldPartition {
   }
 
   #acknowledgeRange(range: OffsetRange, type: 'gap' | 'release', term: LockTerm): void {
-    const lock = { ...range, record: undefined, term, isAcknowledged: true }
+    const lock: Lock = { ...range, record: undefined, term, state: 'acknowledged' }
     this.#pending.push({ lock, type, settle: () => {}, isSeparate: false })
+  }
+
+  #unverifiedLockOf(record: ShareRecord): Lock | undefined {
+    const lock = this.#locks.get(record.offset)
+    return lock?.record === record && lock.state === 'unverified' ? lock : undefined
+  }
+
+  #append(lock: Lock): void {
+    this.#locks.delete(lock.firstOffset)
+    this.#locks.set(lock.firstOffset, lock)
   }
 
   #remove(lock: Lock): void {

@@ -11,6 +11,9 @@
  * | leaders share the limit, or records of its leader are held and may be acknowledged soon | `shortFetchWaitMsMax` |
  * | a partition is new to the session or backs off, so that its retry may be due soon | `shortFetchWaitMsMax` |
  * | otherwise | `fetchWaitMsMax` |
+ *
+ * Short waits mean many requests. So with `record_limit`, an idle leader that shares the limit or has held records gets
+ * a ShareFetch only once a second, or when one of its logs has grown (`log-watch.ts`).
  */
 import type { ShareConsumerSettings } from './options.ts'
 import type { FetchLimits } from './share-session.ts'
@@ -20,11 +23,11 @@ const ACKNOWLEDGING_WAIT_MS = 5
 
 /** A broker that leads assigned partitions. */
 export interface LeaderLoad {
-  /** Whether a ShareFetch can be sent to the broker now. */
+  /** Whether a ShareFetch can be sent to the broker now, and no watch of its logs replaces it. */
   readonly isReady: boolean
   /** The record limit of the ShareFetch in flight; 0 if there is none. */
   readonly reservedRecords: number
-  /** Whether the last ShareFetch acquired anything. */
+  /** Whether the last ShareFetch acquired anything, or a watched log has grown since. */
   readonly hasBacklog: boolean
   readonly holdsRecords: boolean
   readonly mayRetryPartition: boolean

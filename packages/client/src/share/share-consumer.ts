@@ -3,6 +3,7 @@ import { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
 import type { ShareRecord } from './acquired-records.ts'
 import type { AcknowledgeType } from './held-partition.ts'
+import { LeaderChecks } from './leader-checks.ts'
 import {
   type ShareConsumerOptions,
   type ShareConsumerSettings,
@@ -18,6 +19,8 @@ import { ShareMembership } from './share-membership.ts'
 const WAIT_MS_MAX = 60_000
 /** With `fetchesAllPartitions`, how soon new partitions are found if the broker that was asked first lacked them. */
 const METADATA_MS_MAX = 30_000
+/** A broker that has restarted keeps records for their holders only for a few seconds. */
+const RECONNECT_BACKOFF_MS_MAX = 400
 
 /**
  * A member of a share group (KIP-932). It acquires records only for a waiting `poll`, and acknowledges only what the
@@ -30,6 +33,7 @@ export class ShareConsumer {
   readonly #membership: ShareMembership
   readonly #assignment: ShareAssignment
   readonly #fetcher: ShareFetcher
+  readonly #leaderChecks: LeaderChecks
   /** Wake the `poll` or `close` that waits for a change. */
   readonly #waiters = new Set<() => void>()
   #demand: Demand | undefined = undefined
@@ -41,6 +45,7 @@ export class ShareConsumer {
     const settings = shareConsumerSettings(options)
     const cluster = new Cluster({
       followsRestores: true,
+      reconnectBackoffMsMax: RECONNECT_BACKOFF_MS_MAX,
       ...(settings.fetchesAllPartitions && { metadataMsMax: METADATA_MS_MAX }),
       ...options,
     })
@@ -50,6 +55,11 @@ export class ShareConsumer {
     this.#membership = new ShareMembership(cluster, settings, onChange)
     this.#assignment = new ShareAssignment(cluster, settings, this.#membership, onChange)
     this.#fetcher = new ShareFetcher(cluster, settings, this.#membership.memberId, onChange)
+    this.#leaderChecks = new LeaderChecks(cluster, {
+      topics: () => this.#membership.topics,
+      isNeeded: () => this.#fetcher.needsLeaderChecks,
+      onChange,
+    })
   }
 
   get memberId(): string {
@@ -155,9 +165,14 @@ export class ShareConsumer {
    *
    * Resolves with false if the leader refuses, as Apache Kafka does, if the log has another record at that offset, if
    * this consumer gets a new delivery of the offset, after `waitMsMax`, and when the consumer closes.
+   *
+   * Leaders confirm any acknowledgement below the share partition's start offset. So the result may also be true for a
+   * record that is complete already, or that retention has deleted. Acknowledging it then changes nothing.
    */
-  reclaim(_record: ShareRecord, _waitMsMax: number): Promise<boolean> {
-    return Promise.resolve(false)
+  reclaim(record: ShareRecord, waitMsMax: number): Promise<boolean> {
+    if (this.#isClosed) return Promise.resolve(false)
+    this.#schedulePump()
+    return this.#fetcher.reclaim(record, waitMsMax)
   }
 
   /**
@@ -216,11 +231,15 @@ export class ShareConsumer {
     if (this.#isClosed) return
     const byLeader = this.#assignment.byLeader()
     if (demand !== undefined) this.#assignment.keepFresh()
-    if (demand === undefined || !this.#assignment.isRefreshing)
-      return this.#fetcher.pump(byLeader, demand)
-    // The metadata may bring new partitions, which cannot join a ShareFetch that is already waiting.
+    this.#fetcher.pump(byLeader, demand && this.#shortenIfRefreshing(demand))
+    this.#leaderChecks.schedule()
+  }
+
+  /** The metadata may bring new partitions, which cannot join a ShareFetch that is already waiting. */
+  #shortenIfRefreshing(demand: Demand): Demand {
+    if (!this.#assignment.isRefreshing) return demand
     const soonMs = this.#cluster.settings.clock.monotonicMs() + this.#settings.shortFetchWaitMsMax
-    this.#fetcher.pump(byLeader, { ...demand, deadlineMs: Math.min(demand.deadlineMs, soonMs) })
+    return { ...demand, deadlineMs: Math.min(demand.deadlineMs, soonMs) }
   }
 
   #waitForChange(waitMsMax: number): Promise<void> {

@@ -1,19 +1,20 @@
 import type { Cluster } from '../cluster/cluster.ts'
-import { ClientError } from '../errors.ts'
+import type { ClientError } from '../errors.ts'
 import type { ShareRecord } from './acquired-records.ts'
 import type { PartitionsByLeader } from './share-assignment.ts'
 import { type AcknowledgeType, type HeldPartition, notHeldError } from './held-partition.ts'
 import { type Instant, leftMsOf, readClocks } from './lock-term.ts'
 import type { ShareConsumerSettings } from './options.ts'
 import { type Demand, planFetches } from './plan-fetches.ts'
+import { Reclaims } from './reclaims.ts'
 import { ShareLeader } from './share-leader.ts'
-import { type SharePartitions, ShareSession } from './share-session.ts'
+import { noRenewalsError, type SharePartitions, ShareSession } from './share-session.ts'
 
 export interface AcknowledgeResult {
   readonly record: ShareRecord
   /**
    * Undefined if the leader has confirmed the acknowledgement. After an error the record may be delivered again. If
-   * the error is a timeout or a lost connection, the acknowledgement may also have taken effect.
+   * the error is a timeout, a lost connection or a new leader, the acknowledgement may also have taken effect.
    */
   readonly error: ClientError | undefined
 }
@@ -26,6 +27,7 @@ export class ShareFetcher {
   /** Called when `pump` may have something to send, or a poll something to return. */
   readonly #onChange: () => void
   readonly #leaders = new Map<number, ShareLeader>()
+  readonly #reclaims: Reclaims
   #buffered: ShareRecord[] = []
   #failure: Error | undefined = undefined
 
@@ -39,6 +41,11 @@ export class ShareFetcher {
     this.#settings = settings
     this.#memberId = memberId
     this.#onChange = onChange
+    this.#reclaims = new Reclaims(cluster, settings, {
+      leaderOf: (nodeId) => this.#ensureLeader(nodeId),
+      releaseUnverified: (record) => this.#releaseUnverified(record),
+      onChange,
+    })
   }
 
   get hasSessions(): boolean {
@@ -47,6 +54,12 @@ export class ShareFetcher {
 
   get isFetching(): boolean {
     return [...this.#leaders.values()].some((leader) => leader.isFetching)
+  }
+
+  /** Whether the consumer must learn of a new leader soon: it holds or reclaims locks, or a leader may hang. */
+  get needsLeaderChecks(): boolean {
+    if (!this.#reclaims.isEmpty) return true
+    return this.#leaders.values().some((leader) => leader.isOverdue || !leader.session.isEmpty)
   }
 
   /** Returns buffered records that are still locked. Throws a pending error first, once. */
@@ -89,10 +102,9 @@ export class ShareFetcher {
     for (const result of results) {
       const holder = this.#holderOf(result.record)
       if (holder === undefined) result.error = notHeldError(result.record)
-      else if (type === 'renew' && !holder.leader.session.supportsRenewals) {
-        const message = 'the broker cannot renew locks. Upgrade it to Kafka 4.2 or later.'
-        result.error = new ClientError('CLIENT_UNSUPPORTED', message)
-      } else {
+      else if (type === 'renew' && !holder.leader.session.supportsRenewals)
+        result.error = noRenewalsError()
+      else {
         pendingCount++
         leaders.add(holder.leader)
         holder.held.acknowledge(result.record, type, (error) => {
@@ -101,9 +113,17 @@ export class ShareFetcher {
         })
       }
     }
-    for (const leader of leaders) leader.acknowledgeWithin(delayMsMax)
+    for (const leader of leaders) {
+      leader.acknowledgeWithin(delayMsMax)
+      if (type !== 'renew') leader.expectRecords()
+    }
     if (pendingCount === 0) resolve(results)
     return promise
+  }
+
+  /** Queues a reclaim for the next `pump`. */
+  reclaim(record: ShareRecord, waitMsMax: number): Promise<boolean> {
+    return this.#reclaims.add(record, waitMsMax)
   }
 
   /** Sends all requests that can be sent now. Fetches only for a waiting poll that the buffer cannot serve. */
@@ -112,29 +132,29 @@ export class ShareFetcher {
     const nowMs = now.monotonicMs
     const demand = this.#buffered.length === 0 ? waiting : undefined
     for (const nodeId of assigned.keys()) this.#ensureLeader(nodeId)
+    this.#expire(now)
+    this.#reclaims.pump(nowMs)
     const candidates: [ShareLeader, SharePartitions][] = []
+    const deferred: ShareLeader[] = []
     for (const [nodeId, leader] of this.#leaders) {
       const { session } = leader
       const partitions = leader.fetchable(assigned.get(nodeId) ?? new Map(), nowMs)
-      if (!leader.isInFlight) session.expire(now)
       if (!assigned.has(nodeId) && session.isEmpty && !leader.isInFlight) {
         this.#retire(nodeId, leader)
       } else if (leader.canSend(nowMs)) {
         if (!session.isConnected && demand !== undefined && partitions.size > 0) leader.connect()
-        else if (!session.canCarryPending(partitions)) leader.acknowledge()
+        else if (!session.canCarryPending(partitions)) {
+          // A ShareFetch may go first, because a steady flow of renewals would otherwise leave no turn for it.
+          if (leader.hasJustAcknowledged) deferred.push(leader)
+          else leader.acknowledge()
+        }
       }
       if (assigned.has(nodeId) || leader.isInFlight) candidates.push([leader, partitions])
     }
-    if (demand !== undefined) {
-      const loads = candidates.map(([leader, partitions]) => leader.load(partitions, nowMs))
-      const plan = planFetches(loads, demand, nowMs, this.#settings)
-      for (const [index, [leader, partitions]] of candidates.entries()) {
-        if (plan[index] !== undefined) leader.fetch(partitions, plan[index])
-      }
-    }
+    if (demand !== undefined) this.#fetch(candidates, demand, nowMs)
     for (const leader of this.#leaders.values()) {
-      const isDue = leader.canSend(nowMs) && leader.isAcknowledgeDue(nowMs)
-      if (isDue && leader.session.hasPending) leader.acknowledge()
+      const isDue = leader.isAcknowledgeDue(nowMs) || deferred.includes(leader)
+      if (isDue && leader.canSend(nowMs) && leader.session.hasPending) leader.acknowledge()
     }
   }
 
@@ -142,9 +162,10 @@ export class ShareFetcher {
   drain(): void {
     const now = this.#now
     const nowMs = now.monotonicMs
+    this.#reclaims.close()
+    this.#expire(now)
     for (const [nodeId, leader] of this.#leaders) {
       if (leader.isInFlight) continue
-      leader.session.expire(now)
       if (!leader.session.hasPending) this.#retire(nodeId, leader)
       else if (leader.canSend(nowMs)) leader.acknowledge()
     }
@@ -153,11 +174,44 @@ export class ShareFetcher {
   abandon(): void {
     for (const leader of this.#leaders.values()) leader.abandon()
     this.#leaders.clear()
+    this.#reclaims.close()
     this.#buffered = []
   }
 
   get #now(): Instant {
     return readClocks(this.#cluster.settings.clock)
+  }
+
+  #expire(now: Instant): void {
+    for (const { session, isInFlight } of this.#leaders.values()) {
+      session.dropMovedPartitions()
+      if (!isInFlight) session.expire(now)
+    }
+  }
+
+  #fetch(
+    candidates: readonly (readonly [ShareLeader, SharePartitions])[],
+    demand: Demand,
+    nowMs: number,
+  ): void {
+    const isLimited = this.#settings.acquireMode === 'record_limit'
+    const loads = candidates.map(([leader, partitions]) => {
+      const hasShortWaits = isLimited && (candidates.length > 1 || !leader.session.isEmpty)
+      return leader.load(partitions, nowMs, hasShortWaits && leader.watchIfIdle(partitions, nowMs))
+    })
+    const plan = planFetches(loads, demand, nowMs, this.#settings)
+    for (const [index, [leader, partitions]] of candidates.entries()) {
+      if (plan[index] !== undefined) leader.fetch(partitions, plan[index])
+    }
+  }
+
+  #releaseUnverified(record: ShareRecord): void {
+    for (const leader of this.#leaders.values()) {
+      if (leader.session.heldIn(record)?.releaseUnverified(record) !== true) continue
+      leader.acknowledgeWithin(0)
+      leader.expectRecords()
+      this.#onChange()
+    }
   }
 
   /** Closes a leader's share session, or forgets the leader once the session is closed. */
@@ -177,14 +231,19 @@ export class ShareFetcher {
     return undefined
   }
 
-  #ensureLeader(nodeId: number): void {
-    if (this.#leaders.has(nodeId)) return
+  #ensureLeader(nodeId: number): ShareLeader {
+    const known = this.#leaders.get(nodeId)
+    if (known !== undefined) return known
     const session = new ShareSession(this.#cluster, this.#settings, this.#memberId, nodeId)
     const leader = new ShareLeader(this.#cluster, this.#settings, nodeId, session, {
-      onRecords: (records) => (this.#buffered = this.#buffered.concat(records)),
+      onRecords: (records) => {
+        this.#buffered = this.#buffered.concat(records)
+        this.#reclaims.onDelivered(records)
+      },
       onFailure: (error) => (this.#failure ??= error),
       onChange: this.#onChange,
     })
     this.#leaders.set(nodeId, leader)
+    return leader
   }
 }

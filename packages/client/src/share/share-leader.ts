@@ -6,11 +6,14 @@ import type { ProgressTracker } from '../cluster/stall-monitor.ts'
 import { setResponseTimer } from '../connection/response-timer.ts'
 import { ClientError } from '../errors.ts'
 import type { ShareRecord } from './acquired-records.ts'
+import { LogWatch, type WatchEvent } from './log-watch.ts'
 import type { ShareConsumerSettings } from './options.ts'
 import type { LeaderLoad } from './plan-fetches.ts'
 import {
+  emptyResponse,
   type FetchLimits,
   isPartitionLost,
+  type ReclaimErrors,
   type SessionResponse,
   type SharePartitions,
   type ShareSession,
@@ -27,6 +30,10 @@ const GAP_DELAY_MS = 100
 const UNINITIALIZED_STEP_MS = 25
 /** The attempts until missing share state is reported. They take 20 s, which is several heartbeat intervals. */
 const UNINITIALIZED_ATTEMPTS_MAX = 40
+/** A leader is idle this long after the first ShareFetch that has found no backlog. */
+const IDLE_AFTER_MS = 500
+/** How often a leader whose logs are watched gets a ShareFetch, for the records that other members release. */
+const WATCHED_FETCH_INTERVAL_MS = 1000
 
 export interface LeaderListener {
   onRecords(records: readonly ShareRecord[]): void
@@ -53,11 +60,18 @@ export class ShareLeader {
   /** By `partitionKey`. */
   readonly #partitionBackoffs = new Map<string, Backoff>()
   #backoff: Backoff = NO_BACKOFF
+  readonly #logWatch: LogWatch
   #isInFlight = false
+  #isOverdue = false
+  #hasJustAcknowledged = false
   #reservedRecords = 0
   #hasBacklog = false
   /** When the last ShareFetch was sent. Finite, so that two of these times can be subtracted. */
   #lastFetchMs = Number.MIN_SAFE_INTEGER
+  /** When the leader becomes idle, unless it has a backlog. */
+  #idleAtMs: number
+  /** When the next ShareFetch is due although the watched logs have not grown. */
+  #watchedFetchAtMs = 0
   /** When the pending acknowledgements stop waiting for a ShareFetch. */
   #acknowledgeAtMs = Infinity
   #acknowledgeTimer: Timer | undefined = undefined
@@ -75,10 +89,21 @@ export class ShareLeader {
     this.#settings = settings
     this.#nodeId = nodeId
     this.#listener = listener
+    this.#logWatch = new LogWatch(cluster, nodeId, (event) => this.#onWatchEvent(event))
+    this.#idleAtMs = cluster.settings.clock.monotonicMs() + IDLE_AFTER_MS
   }
 
   get isInFlight(): boolean {
     return this.#isInFlight
+  }
+
+  get isOverdue(): boolean {
+    return this.#isOverdue
+  }
+
+  /** Whether the last request was a ShareAcknowledge. */
+  get hasJustAcknowledged(): boolean {
+    return this.#hasJustAcknowledged
   }
 
   /** Whether a ShareFetch is in flight and not overdue. */
@@ -102,18 +127,32 @@ export class ShareLeader {
     return new Map([...assigned].filter(([key]) => (backoffs.get(key)?.retryAtMs ?? 0) <= nowMs))
   }
 
-  load(fetchable: SharePartitions, nowMs: number): LeaderLoad {
+  load(fetchable: SharePartitions, nowMs: number, isWatched: boolean): LeaderLoad {
     const { session } = this
     const canFetch = fetchable.size > 0 && session.isConnected && this.#backoff.retryAtMs <= nowMs
     return {
-      isReady: canFetch && !this.#isInFlight,
+      isReady: canFetch && !this.#isInFlight && !isWatched,
       reservedRecords: this.#reservedRecords,
-      hasBacklog: canFetch && this.#hasBacklog,
+      hasBacklog: canFetch && this.#hasBacklog && !this.#isOverdue,
       holdsRecords: !session.isEmpty,
       mayRetryPartition: this.#partitionBackoffs.size > 0 || !session.includes(fetchable),
       hasPendingAcknowledgements: session.hasPending,
       lastFetchMs: this.#lastFetchMs,
     }
+  }
+
+  /** Watches the logs of an idle leader. Returns whether that replaces a ShareFetch for now. */
+  watchIfIdle(fetchable: SharePartitions, nowMs: number): boolean {
+    const { session } = this
+    if (!this.#isIdle(nowMs) || fetchable.size === 0) return false
+    if (!session.isConnected || !session.includes(fetchable)) return false
+    void this.#logWatch.watch(fetchable)
+    return nowMs < this.#watchedFetchAtMs && this.#logWatch.covers(fetchable)
+  }
+
+  /** Makes a ShareFetch due, because records may have become available although no log has grown. */
+  expectRecords(): void {
+    this.#watchedFetchAtMs = 0
   }
 
   /** Makes the pending acknowledgements due after `delayMs` at the latest. */
@@ -134,6 +173,8 @@ export class ShareLeader {
   fetch(partitions: SharePartitions, limits: FetchLimits): void {
     this.#reservedRecords = limits.recordsMax
     this.#lastFetchMs = this.#cluster.settings.clock.monotonicMs()
+    this.#hasJustAcknowledged = false
+    this.#scheduleWatchedFetch(partitions)
     void this.#run('ShareFetch', limits.waitMsMax, async () => {
       const response = await this.session.fetch(partitions, limits)
       this.#onFetched(partitions, response)
@@ -142,7 +183,19 @@ export class ShareLeader {
   }
 
   acknowledge(): void {
+    this.#hasJustAcknowledged = true
     void this.#run('ShareAcknowledge', 0, () => this.session.acknowledge())
+  }
+
+  /** Renews lost locks, and connects if necessary. Its errors are only returned, and never fail a poll. */
+  async reclaim(records: readonly ShareRecord[]): Promise<ReclaimErrors> {
+    let errors: ReclaimErrors = new Map()
+    const request = async (): Promise<SessionResponse> => {
+      errors = await this.session.reclaim(records)
+      return emptyResponse()
+    }
+    const error = await this.#run('ShareAcknowledge', 0, request, () => {})
+    return error === undefined ? errors : new Map(records.map((record) => [record, error]))
   }
 
   close(): void {
@@ -156,11 +209,13 @@ export class ShareLeader {
     this.#endProgress()
   }
 
+  /** Resolves with the error that has ended the session, if any. */
   async #run(
     apiName: string,
     waitMs: number,
     request: () => Promise<SessionResponse | undefined>,
-  ): Promise<void> {
+    onFailure: (error: ClientError) => void = (error) => this.#listener.onFailure(error),
+  ): Promise<ClientError | undefined> {
     const { clock, stallMonitor, throttle } = this.#cluster.settings
     this.#isInFlight = true
     this.#acknowledgeAtMs = Infinity
@@ -168,18 +223,23 @@ export class ShareLeader {
     this.#progress ??= stallMonitor.begin(apiName, () => this.#addresses(), waitMs)
     this.#progress.begun()
     const overdue = setResponseTimer(clock, throttle, waitMs + OVERDUE_MS, () => this.#onOverdue())
+    let failure: ClientError | undefined
     try {
       const response = await request()
       if (response !== undefined) this.#onResponse(response)
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
+      failure = error
       this.#onError(error)
+      if (!isRetriable(error)) onFailure(failure)
     } finally {
       overdue.cancel()
     }
     this.#isInFlight = false
+    this.#isOverdue = false
     this.#reservedRecords = 0
     this.#listener.onChange()
+    return failure
   }
 
   #onResponse({ records, fetchErrors, hasAcquired, retriedError }: SessionResponse): void {
@@ -193,6 +253,8 @@ export class ShareLeader {
 
   #onFetched(partitions: SharePartitions, response: SessionResponse): void {
     const backoffs = this.#partitionBackoffs
+    if (this.#hasBacklog)
+      this.#idleAtMs = this.#cluster.settings.clock.monotonicMs() + IDLE_AFTER_MS
     this.#hasBacklog = response.hasAcquired
     this.#reservedRecords = 0
     this.#listener.onRecords(response.records)
@@ -226,10 +288,28 @@ export class ShareLeader {
     this.#backoff = this.#extend(this.#backoff)
     this.#progress?.failed(error)
     if (isRetriable(error)) this.#refreshMetadata()
-    else this.#listener.onFailure(error)
+  }
+
+  #isIdle(nowMs: number): boolean {
+    return !this.#hasBacklog && nowMs >= this.#idleAtMs
+  }
+
+  #scheduleWatchedFetch(partitions: SharePartitions): void {
+    const isWatched = this.#isIdle(this.#lastFetchMs) && this.#logWatch.covers(partitions)
+    const { timers } = this.#cluster.settings
+    this.#watchedFetchAtMs = isWatched
+      ? timers.scheduleRetry(WATCHED_FETCH_INTERVAL_MS, () => this.#listener.onChange())
+      : 0
+  }
+
+  #onWatchEvent(event: WatchEvent): void {
+    if (event === 'started') this.expectRecords()
+    if (event === 'ended') this.#hasBacklog = true
+    this.#listener.onChange()
   }
 
   #onOverdue(): void {
+    this.#isOverdue = true
     this.#reservedRecords = 0
     this.#hasBacklog = false
     this.#refreshMetadata()

@@ -16,6 +16,7 @@ import {
   ErrorCode,
   shareAcknowledgeApi,
   shareAcknowledgeRequest,
+  type ShareAcknowledgeResponse,
   shareFetchApi,
   shareFetchRequest,
   type ShareFetchResponse,
@@ -30,7 +31,13 @@ import {
   type SharePartitionId,
   type ShareRecord,
 } from './acquired-records.ts'
-import { type Acknowledgement, HeldPartition, toAcknowledgementBatches } from './held-partition.ts'
+import { groupByTopic } from './group-by-topic.ts'
+import {
+  type Acknowledgement,
+  HeldPartition,
+  toAcknowledgementBatches,
+  typeCodes,
+} from './held-partition.ts'
 import { addMs, type Instant, type LockTerm, readClocks } from './lock-term.ts'
 import type { ShareConsumerSettings } from './options.ts'
 
@@ -71,6 +78,9 @@ export interface SessionResponse {
   /** Set if acknowledgements were put back after this error, and should be repeated after a backoff. */
   retriedError: ClientError | undefined
 }
+
+/** The error of each record whose lock the leader has not renewed. */
+export type ReclaimErrors = ReadonlyMap<ShareRecord, ClientError>
 
 interface Sent {
   readonly held: HeldPartition
@@ -117,14 +127,9 @@ export class ShareSession {
     return this.#connection!.versionOf(shareAcknowledgeApi) >= VERSION_WITH_RENEWALS
   }
 
-  /**
-   * Whether a ShareFetch for these partitions can carry all pending acknowledgements. A ShareFetch with a renewal
-   * fetches nothing, and one that acknowledges another partition adds that partition to the session.
-   */
+  /** Whether a ShareFetch for these partitions can carry all pending acknowledgements. */
   canCarryPending(partitions: SharePartitions): boolean {
-    return [...this.#held].every(
-      ([key, held]) => !held.hasPending || (partitions.has(key) && !held.hasPendingRenewal),
-    )
+    return [...this.#held].every(([key, held]) => !held.hasPending || canCarry(partitions, key, held))
   }
 
   /** Whether the leader has all of these partitions in the session. */
@@ -155,11 +160,26 @@ export class ShareSession {
     }
   }
 
+  /**
+   * Forgets the locks in partitions that have another leader, and fails their acknowledgements. That includes those in
+   * flight, because a former leader may hang.
+   */
+  dropMovedPartitions(): void {
+    for (const [key, held] of this.#held) {
+      if (!this.#hasOtherLeader(held.id)) continue
+      held.retry(this.#sent.get(key)?.acknowledgements ?? [])
+      this.#sent.delete(key)
+      this.#held.delete(key)
+      const message = `broker ${this.#nodeId} no longer leads ${partitionNameOf(held.id)}, which ends its locks.`
+      held.clear(new ClientError('CLIENT_REFUSED', message, ErrorCode.NOT_LEADER_OR_FOLLOWER))
+    }
+  }
+
   async connect(): Promise<undefined> {
     this.#connection = await this.#cluster.broker(this.#nodeId, 'fetch')
   }
 
-  /** Acquires records, and carries the pending acknowledgements. If this rejects, call `reset`. */
+  /** Acquires records, and carries the pending acknowledgements that it can. If this rejects, call `reset`. */
   async fetch(partitions: SharePartitions, limits: FetchLimits): Promise<SessionResponse> {
     const connection = this.#connection!
     const { groupId, acquireMode, fetchBytesMin, fetchBytesMax } = this.#settings
@@ -168,7 +188,7 @@ export class ShareSession {
       const message = `broker ${this.#nodeId} does not support the acquire mode record_limit. Upgrade it to Kafka 4.2 or later, or use batch_optimized.`
       throw new ClientError('CLIENT_UNSUPPORTED', message)
     }
-    this.#takePending()
+    this.#takePending((key, held) => canCarry(partitions, key, held))
     const before = this.#partitions
     const named = [...partitions].filter(([key]) => !before.has(key) || this.#sent.has(key))
     const forgotten = [...before].filter(([key]) => !partitions.has(key))
@@ -188,7 +208,7 @@ export class ShareSession {
       })),
       forgottenTopicsData: groupByTopic(forgotten, (_, partition) => partition),
     })
-    const sentAt = this.#sendTime()
+    const sentAt = this.#sendTime(connection)
     const response = await connection.send(shareFetchApi, version, request)
     this.#advance('ShareFetch', response)
     this.#partitions = partitions
@@ -199,7 +219,7 @@ export class ShareSession {
   /** Sends the pending acknowledgements. If this rejects, call `reset`. */
   async acknowledge(): Promise<SessionResponse> {
     const connection = this.#connection!
-    this.#takePending()
+    this.#takePending(() => true)
     const sent = [...this.#sent]
     const request = shareAcknowledgeRequest({
       groupId: this.#settings.groupId,
@@ -211,7 +231,7 @@ export class ShareSession {
         (key, partitionIndex) => this.#partitionRequest(key, partitionIndex),
       ),
     })
-    const sentAt = this.#sendTime()
+    const sentAt = this.#sendTime(connection)
     const response = await connection.call(shareAcknowledgeApi, request)
     this.#advance('ShareAcknowledge', response)
     const result = emptyResponse()
@@ -224,6 +244,37 @@ export class ShareSession {
     }
     this.#failOmitted()
     return result
+  }
+
+  /**
+   * Renews locks that the session does not hold, and adds them as unverified. If this rejects, call `reset`.
+   *
+   * A leader applies all acknowledgements of one partition entry or none, so each record has an entry of its own.
+   * Samsa returns a result for each. Apache Kafka, which lets no member take back a lock, returns one per partition.
+   */
+  async reclaim(records: readonly ShareRecord[]): Promise<ReclaimErrors> {
+    if (!this.isConnected) await this.connect()
+    const connection = this.#connection!
+    if (!this.supportsRenewals) return new Map(records.map((it) => [it, noRenewalsError()]))
+    const member = { groupId: this.#settings.groupId, memberId: this.#memberId }
+    if (this.#epoch === OPEN_EPOCH) {
+      // Only a ShareFetch opens a session. Without partitions it acquires nothing.
+      const opening = shareFetchRequest({ ...member, shareSessionEpoch: OPEN_EPOCH })
+      this.#advance('ShareFetch', await connection.call(shareFetchApi, opening))
+    }
+    const request = shareAcknowledgeRequest({
+      ...member,
+      shareSessionEpoch: this.#epoch,
+      isRenewAck: true,
+      topics: groupByTopic(
+        records.map((record) => [record.offset, record]),
+        toRenewalEntry,
+      ),
+    })
+    const sentAt = this.#sendTime(connection)
+    const response = await connection.call(shareAcknowledgeApi, request)
+    this.#advance('ShareAcknowledge', response)
+    return this.#onReclaimed(records, response, sentAt)
   }
 
   /** Closes the session and its connection. If this rejects, call `reset`. */
@@ -255,10 +306,21 @@ export class ShareSession {
     this.#held.clear()
   }
 
-  #takePending(): void {
+  #takePending(isTaken: (key: string, held: HeldPartition) => boolean): void {
     for (const [key, held] of this.#held) {
-      if (held.hasPending) this.#sent.set(key, { held, acknowledgements: held.takePending() })
+      if (held.hasPending && isTaken(key, held))
+        this.#sent.set(key, { held, acknowledgements: held.takePending() })
     }
+  }
+
+  #hasOtherLeader({ topic, partition }: SharePartitionId): boolean {
+    const leaderId = this.#cluster.metadata.leaderOf(topic, partition)
+    return leaderId >= 0 && leaderId !== this.#nodeId
+  }
+
+  #ensureHeld(key: string, { topic, topicId, partition }: SharePartitionId): HeldPartition {
+    if (!this.#held.has(key)) this.#held.set(key, new HeldPartition({ topic, topicId, partition }))
+    return this.#held.get(key)!
   }
 
   #partitionRequest(key: string, partitionIndex: number) {
@@ -294,10 +356,9 @@ export class ShareSession {
           const error = errorFromCode(what, errorCode, errorMessage)
           if (isPartitionLost(error)) this.#held.get(key)?.clear(error)
           result.fetchErrors.set(key, error)
-        } else if (fetched.acquiredRecords.length > 0) {
+        } else if (fetched.acquiredRecords.length > 0 && !this.#hasOtherLeader(id)) {
           const acquired = readAcquiredRecords(id, fetched, lockMs, this.#settings)
-          if (!this.#held.has(key)) this.#held.set(key, new HeldPartition(id))
-          this.#held.get(key)!.add(acquired, term)
+          this.#ensureHeld(key, id).add(acquired, term)
           for (const record of acquired.records) result.records.push(record)
           result.hasAcquired = true
           if (acquired.error !== undefined) result.fetchErrors.set(key, acquired.error)
@@ -306,6 +367,30 @@ export class ShareSession {
     }
     this.#failOmitted()
     return result
+  }
+
+  #onReclaimed(
+    records: readonly ShareRecord[],
+    { responses, acquisitionLockTimeoutMs }: ShareAcknowledgeResponse,
+    sentAt: Instant,
+  ): ReclaimErrors {
+    const term = this.#lockTerm(sentAt, acquisitionLockTimeoutMs)
+    const results = responses.flatMap(({ topicId, partitions }) =>
+      partitions.map((it) => ({ key: partitionKey(topicId, it.partitionIndex), ...it })),
+    )
+    const resultsByKey = Map.groupBy(results, ({ key }) => key)
+    const errors = new Map<ShareRecord, ClientError>()
+    for (const [key, sent] of Map.groupBy(records, (it) => partitionKey(it.topicId, it.partition))) {
+      const codes = resultsByKey.get(key)?.map(({ errorCode }) => errorCode) ?? []
+      // One success for several entries does not say which record it is about.
+      const commonCode = codes[0] || ErrorCode.INVALID_REQUEST
+      for (const [index, record] of sent.entries()) {
+        const errorCode = codes.length === sent.length ? codes[index]! : commonCode
+        if (errorCode === ErrorCode.NONE) this.#ensureHeld(key, record).addReclaimed(record, term)
+        else errors.set(record, errorFromCode(`renewal in ${partitionNameOf(record)}`, errorCode))
+      }
+    }
+    return errors
   }
 
   #onAcknowledged(
@@ -340,8 +425,8 @@ export class ShareSession {
   }
 
   /** The earliest time at which the leader can receive a request that is sent now. */
-  #sendTime(): Instant {
-    return addMs(readClocks(this.#cluster.settings.clock), this.#connection!.throttleLeftMs)
+  #sendTime(connection: ClientConnection): Instant {
+    return addMs(readClocks(this.#cluster.settings.clock), connection.throttleLeftMs)
   }
 
   #lockTerm(sentAt: Instant, lockMs: number): LockTerm {
@@ -350,17 +435,26 @@ export class ShareSession {
   }
 }
 
-function emptyResponse(): SessionResponse {
-  return { records: [], hasAcquired: false, fetchErrors: new Map(), retriedError: undefined }
+/** A ShareFetch with a renewal fetches nothing, and one that acknowledges another partition adds it to the session. */
+function canCarry(partitions: SharePartitions, key: string, held: HeldPartition): boolean {
+  return partitions.has(key) && !held.hasPendingRenewal
 }
 
-function groupByTopic<Item>(
-  partitions: readonly (readonly [key: string, id: SharePartitionId])[],
-  toItem: (key: string, partition: number) => Item,
-) {
-  return [...Map.groupBy(partitions, ([, id]) => id.topicId)].map(([topicId, ofTopic]) => ({
-    topicId,
-    partitions: ofTopic.map(([key, id]) => toItem(key, id.partition)),
+function toRenewalEntry(offset: number, partitionIndex: number) {
+  const batch = {
+    firstOffset: offset,
+    lastOffset: offset,
+    acknowledgeTypes: [typeCodes.renew],
     unknownTaggedFields: null,
-  }))
+  }
+  return { partitionIndex, acknowledgementBatches: [batch], unknownTaggedFields: null }
+}
+
+export function noRenewalsError(): ClientError {
+  const message = 'the broker cannot renew locks. Upgrade it to Kafka 4.2 or later.'
+  return new ClientError('CLIENT_UNSUPPORTED', message)
+}
+
+export function emptyResponse(): SessionResponse {
+  return { records: [], hasAcquired: false, fetchErrors: new Map(), retriedError: undefined }
 }
