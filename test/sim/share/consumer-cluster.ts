@@ -68,7 +68,10 @@ export class ConsumerCluster {
 
   /** Waits until the last node's metadata has another leader for partition 0. */
   async awaitNewLeader(oldId: number): Promise<void> {
-    const connection = await connectFrom(this.world.simulation.host('operator'), this.world.nodes.at(-1)!.host)
+    const connection = await connectFrom(
+      this.world.simulation.host('operator'),
+      this.world.nodes.at(-1)!.host,
+    )
     const request = metadataRequest({ topics: [metadataRequestTopic({ name: TOPIC })] })
     await this.world.eventually('the partition has a new leader', HEALTHY_MS_MAX, async () => {
       const { leaderId } = (await connection.call(metadataApi, request)).topics[0]!.partitions[0]!

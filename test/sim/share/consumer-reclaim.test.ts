@@ -34,13 +34,16 @@ async function claim(world: ShareWorld, offset: number): Promise<void> {
 }
 
 test('a gap ends a record without a dead letter', () =>
-  inShareWorld({ deadLetters: { 'errors.deadletterqueue.group.enable': 'true' } }, async (world) => {
-    await world.produce(1)
-    await using consumer = world.consumer()
-    expect(await acknowledge(consumer, await pollRecords(consumer, 1), 'gap')).toBe('ok')
-    await world.untilOffsets('1+0')
-    expect(await world.deadLetters()).toEqual([])
-  }))
+  inShareWorld(
+    { deadLetters: { 'errors.deadletterqueue.group.enable': 'true' } },
+    async (world) => {
+      await world.produce(1)
+      await using consumer = world.consumer()
+      expect(await acknowledge(consumer, await pollRecords(consumer, 1), 'gap')).toBe('ok')
+      await world.untilOffsets('1+0')
+      expect(await world.deadLetters()).toEqual([])
+    },
+  ))
 
 describe('reclaim', () => {
   test('outlasts a long outage without a poll, also after a failed accept, and acquires nothing else', () =>
@@ -49,6 +52,7 @@ describe('reclaim', () => {
       await using consumer = world.consumer(WORKER_OPTIONS)
       const records = await pollRecords(consumer, 2)
       world.client.host.kill('process')
+      world.client.host.restart()
       expect(await acknowledge(consumer, records.slice(1), 'accept')).not.toBe('ok')
       const reclaimed = reclaimAll(consumer, records)
       await world.sleep(40_000)

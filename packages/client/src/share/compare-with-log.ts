@@ -5,6 +5,7 @@ import { valueOf } from '../admin/outcome.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, errorFromCode } from '../cluster/retry.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
+import { ClientError } from '../errors.ts'
 import { readAcquiredRecords, type ShareRecord } from './acquired-records.ts'
 import type { ShareConsumerSettings } from './options.ts'
 import { plainFetch } from './plain-fetch.ts'
@@ -31,14 +32,15 @@ export async function compareWithLog(
   const first = records[0]!
   const what = `Fetch for ${partitionNameOf(first)}`
   const connection = await cluster.broker(nodeId)
-  const [result] = await plainFetch(cluster, connection, [[first.offset, first]], FETCH_LIMITS)
-  if (result?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
+  const [result] = await plainFetch(connection, [[first.offset, first]], FETCH_LIMITS)
+  if (result === undefined) throw new ClientError('CLIENT_BAD_RESPONSE', `${what} has no result.`)
+  if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
     return compareOutOfRange(connection, records)
-  ensureNoError(what, result?.errorCode ?? ErrorCode.NONE)
+  ensureNoError(what, result.errorCode)
   const acquiredRecords = records.map(({ offset }) =>
     shareFetchResponseTopicPartitionAcquiredRecord({ firstOffset: offset, lastOffset: offset }),
   )
-  const fetched = { records: result?.records ?? null, acquiredRecords }
+  const fetched = { records: result.records, acquiredRecords }
   const read = readAcquiredRecords(first, fetched, first.lockMs, settings)
   const byOffset = new Map(records.map((record) => [record.offset, record]))
   const comparisons = new Map<number, Comparison>()

@@ -82,7 +82,7 @@ export class LogWatch {
     const maxWaitMs = Math.min(WAIT_MS_MAX, Math.floor(this.#cluster.settings.requestMsMax / 2))
     // The leader sends the first new batch anyway.
     const limits = { maxWaitMs, maxBytes: 1 }
-    const results = await plainFetch(this.#cluster, connection, positions, limits)
+    const results = await plainFetch(connection, positions, limits)
     const isUnchanged = results.every(
       ({ errorCode, records }) => errorCode === ErrorCode.NONE && (records?.sizeBytes ?? 0) === 0,
     )

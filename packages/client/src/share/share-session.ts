@@ -129,7 +129,9 @@ export class ShareSession {
 
   /** Whether a ShareFetch for these partitions can carry all pending acknowledgements. */
   canCarryPending(partitions: SharePartitions): boolean {
-    return [...this.#held].every(([key, held]) => !held.hasPending || canCarry(partitions, key, held))
+    return [...this.#held].every(
+      ([key, held]) => !held.hasPending || canCarry(partitions, key, held),
+    )
   }
 
   /** Whether the leader has all of these partitions in the session. */
@@ -380,7 +382,9 @@ export class ShareSession {
     )
     const resultsByKey = Map.groupBy(results, ({ key }) => key)
     const errors = new Map<ShareRecord, ClientError>()
-    for (const [key, sent] of Map.groupBy(records, (it) => partitionKey(it.topicId, it.partition))) {
+    for (const [key, sent] of Map.groupBy(records, (it) =>
+      partitionKey(it.topicId, it.partition),
+    )) {
       const codes = resultsByKey.get(key)?.map(({ errorCode }) => errorCode) ?? []
       // One success for several entries does not say which record it is about.
       const commonCode = codes[0] || ErrorCode.INVALID_REQUEST
