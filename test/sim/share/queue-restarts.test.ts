@@ -145,7 +145,7 @@ test(
     await waitForNoLag()
     await Promise.all(workers.map(({ queue }) => queue.close()))
     admin.close()
-    const aborted = jobs.filter(({ signal }) => signal.aborted)
+    const aborted = jobs.filter(({ signal }) => signal.aborted).map(({ id }) => id)
     expect([jobs.length, new Set(jobs.map(({ id }) => id)).size, aborted]).toEqual([100, 100, []])
     expect(workers.flatMap(({ errors }) => errors)).toEqual([])
   }),
