@@ -24,6 +24,8 @@ import {
  * a broker that has stopped responding would stop the consumer until the request times out.
  */
 const OVERDUE_MS = 1000
+/** A request that is not repeated in this time is no stall: the application has stopped polling. */
+const RETRY_PAUSE_MS_MAX = 3000
 /** How long the acknowledgements of gaps wait for those of the records around them. */
 const GAP_DELAY_MS = 100
 /** The backoff of a partition without share state grows by this much with each attempt. */
@@ -76,6 +78,7 @@ export class ShareLeader {
   #acknowledgeAtMs = Infinity
   #acknowledgeTimer: Timer | undefined = undefined
   #progress: ProgressTracker | undefined = undefined
+  #retryTimeout: Timer | undefined = undefined
 
   constructor(
     cluster: Cluster,
@@ -216,8 +219,9 @@ export class ShareLeader {
     request: () => Promise<SessionResponse | undefined>,
     onFailure: (error: ClientError) => void = (error) => this.#listener.onFailure(error),
   ): Promise<ClientError | undefined> {
-    const { clock, stallMonitor, throttle } = this.#cluster.settings
+    const { clock, stallMonitor, throttle, timers } = this.#cluster.settings
     this.#isInFlight = true
+    this.#retryTimeout?.cancel()
     this.#acknowledgeAtMs = Infinity
     this.#acknowledgeTimer?.cancel()
     this.#progress ??= stallMonitor.begin(apiName, () => this.#addresses(), waitMs)
@@ -238,6 +242,8 @@ export class ShareLeader {
     this.#isInFlight = false
     this.#isOverdue = false
     this.#reservedRecords = 0
+    if (this.#progress !== undefined)
+      this.#retryTimeout = timers.after(RETRY_PAUSE_MS_MAX, () => this.#endProgress())
     this.#listener.onChange()
     return failure
   }
