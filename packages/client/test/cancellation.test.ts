@@ -43,7 +43,8 @@ test('an ID with one wrong character has no due time', () => {
 
 test.each(['', '0', '00-1', '0-01', '-1-1', '0-1 ', '0-1e3', `0-${'9'.repeat(20)}`])(
   '%j is no ID',
-  (id) => expect([parsePosition(id), parseDelayedJobId('jobs', id)]).toEqual([undefined, undefined]),
+  (id) =>
+    expect([parsePosition(id), parseDelayedJobId('jobs', id)]).toEqual([undefined, undefined]),
 )
 
 test('a position cancels only the job with its timestamp, and a UUID every copy of its job', () => {

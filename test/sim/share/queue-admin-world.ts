@@ -1,11 +1,11 @@
 import type { Job } from '@samsa/client/queue'
-import { QueueAdmin } from '@samsa/client/queue-admin'
+import { QueueAdmin, type QueueRef } from '@samsa/client/queue-admin'
 import { expect } from 'vitest'
 import { TamperingNet, type TamperingRules } from '../support/tampering-net.ts'
 import { inQueueWorld, type Opened } from './queue-world.ts'
 import { GROUP, type ShareSetUp, type ShareWorld, TOPIC } from './share-world.ts'
 
-export const REF = { topic: TOPIC, groupId: GROUP } as const
+export const REF: QueueRef = { topic: TOPIC, groupId: GROUP }
 const NO_JOBS = { waiting: 0, delayed: 0, done: 0, failed: 0, cancelled: 0, expired: 0, dropped: 0 }
 const SETTLE_MS_MAX = 120_000
 

@@ -28,7 +28,8 @@ test(
     expect(await account()).toEqual({ delayed: 1, cancelled: 1 })
 
     const runs: number[] = []
-    for (const it of [group, 'audit']) await queue.work(({ data }) => runs.push(data), { group: it })
+    for (const it of [group, 'audit'])
+      await queue.work(({ data }) => runs.push(data), { group: it })
     for (const it of [group, 'audit']) await untilAccounted({ done: 1, cancelled: 1 }, it)
     await send(3, HOUR_MS)
     expect(await account()).toEqual({ delayed: 1, done: 1, cancelled: 1 })
@@ -234,7 +235,11 @@ test(
     await send(0)
     await queue.work(() => Promise.reject(new RejectError()), { group })
     await untilAccounted({ failed: 1 })
-    const resource = { resourceType: 'topic', resourceName: CANCELLED, patternType: 'literal' } as const
+    const resource = {
+      resourceType: 'topic',
+      resourceName: CANCELLED,
+      patternType: 'literal',
+    } as const
     await allow(world, resource, ['all'], 'User:admin')
     expect(await admin.describe(REF)).toMatchObject({ failed: 1, totals: null })
     expect(await admin.discard(await admin.selectFailed(REF, 'all'))).toEqual({ count: 1 })

@@ -7,6 +7,7 @@ import { GROUP, TOPIC } from './share-world.ts'
 
 const group = GROUP
 const HOUR_MS = 3_600_000
+const deadLetters = { 'errors.deadletterqueue.group.enable': 'true' }
 
 /** Job 0 is done, 1 after a retry, 2 is rejected, and 3 fails every attempt. */
 function handle({ data, deliveryCount }: Job<number>): void {
@@ -63,7 +64,7 @@ test(
 
 test(
   'a failed job that also has a dead letter counts once, before and after it is discarded',
-  withQueueAdmin({ deadLetters: {} }, async ({ world, admin, queue, send, untilAccounted }) => {
+  withQueueAdmin({ deadLetters }, async ({ world, admin, queue, send, untilAccounted }) => {
     for (const data of [2, 2, 3]) await send(data)
     await queue.work(handle, options)
     await world.until('each has a letter', async () => (await world.deadLetters()).length === 3)
@@ -74,11 +75,11 @@ test(
 )
 
 test.for([
-  ['dropped', {}],
-  ['failed', { deadLetters: {} }],
+  ['dropped', 'without a dead-letter topic', {}],
+  ['failed', 'with one', { deadLetters }],
 ] as const)(
-  "without the queue's topics, a job that is given up counts as %s if the setup is %j",
-  ([total, setUp]) =>
+  "without the queue's topics, a job that is given up counts as %s %s",
+  ([total, , setUp]) =>
     withQueueAdmin({ ...setUp, node: AUTHORIZER }, async (parts) => {
       const { world, queue, send, untilAccounted } = parts
       await denyQueueTopics(world)

@@ -8,7 +8,13 @@ import {
   textOf,
 } from '../queue/job-record.ts'
 import { PROBE_HEADER } from '../queue/job.ts'
-import { type Backlog, countCancelled, countJobs, type JobRange, type PendingJobs } from './backlog.ts'
+import {
+  type Backlog,
+  countCancelled,
+  countJobs,
+  type JobRange,
+  type PendingJobs,
+} from './backlog.ts'
 import type { Cancellations } from './cancelled-index.ts'
 import type { FailedIndex } from './failed-index.ts'
 import type { QueueReader } from './queue-reader.ts'

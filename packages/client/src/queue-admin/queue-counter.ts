@@ -77,10 +77,7 @@ export class QueueCounter {
   }
 }
 
-export function toCounts(
-  pending: PendingJobs,
-  failed: FailedIndex,
-): QueueCounts {
+export function toCounts(pending: PendingJobs, failed: FailedIndex): QueueCounts {
   const { main, retry, delayed, backoff } = pending.backlog
   return {
     waiting: countJobs(main, retry),

@@ -13,7 +13,12 @@ import {
   TIMEOUT_MS_MAX,
   type Worker,
 } from '@samsa/client/queue'
-import { defaultGroupOf, JobCanceller, QueueCounter, type QueueRef } from '@samsa/client/queue-admin'
+import {
+  defaultGroupOf,
+  JobCanceller,
+  QueueCounter,
+  type QueueRef,
+} from '@samsa/client/queue-admin'
 import type * as api from '../../types/queue.d.ts'
 import { checkFunction, checkInteger, checkText, rejectUnknownOptions } from '../options.ts'
 import { readSecurity } from './security.ts'
