@@ -55,7 +55,7 @@ export class BrokerConnections {
         if (!connection.isOpen) return this.#forget(name, pooled)
         const { observer, idleConnections } = this.#settings
         observer?.onConnection(1)
-        // A share session and its locks end with their connection.
+        // A fetch may wait for longer than the idle time, and a share session ends with its connection.
         if (purpose !== 'fetch') idleConnections?.add(connection)
         connection.onClosed = () => {
           observer?.onConnection(-1)

@@ -118,7 +118,10 @@ export class CancellationReader {
 
   async #catchUp(topic: DelayTopic): Promise<void> {
     if (await this.#hasLastRecord(topic)) return this.#readToEnd(topic, (it) => this.#apply(it))
-    const [start] = await this.#options.reader.offsets([{ topic: topic.name, partition }], 'earliest')
+    const [start] = await this.#options.reader.offsets(
+      [{ topic: topic.name, partition }],
+      'earliest',
+    )
     this.#position = { offset: start!, lastEpoch: -1 }
     this.#last = undefined
     if (this.cancelled.size === 0) return this.#readToEnd(topic, (it) => this.#apply(it))

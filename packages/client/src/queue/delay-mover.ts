@@ -15,7 +15,12 @@ import type { ProducerRecord } from '../producer/producer-record.ts'
 import type { Producer } from '../producer/producer.ts'
 import { type DelayedJob, DelayLevel } from './delay-level.ts'
 import { DelayProgress, MOVE_LOCK_MS } from './delay-progress.ts'
-import { LEVEL_WAITS_MS, PROGRESS_PARTITION, toDelayedRecord, truncatedError } from './delay-topic.ts'
+import {
+  LEVEL_WAITS_MS,
+  PROGRESS_PARTITION,
+  toDelayedRecord,
+  truncatedError,
+} from './delay-topic.ts'
 import { QueueError } from './errors.ts'
 import { readJob, STATE_HEADER, toJobRecord } from './job-record.ts'
 import { checkDelayTopic, ifExists } from './queue-topics.ts'

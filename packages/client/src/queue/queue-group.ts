@@ -81,12 +81,7 @@ export class QueueGroup {
   #isClosed = false
 
   constructor(options: ClusterOptions, topic: string, groupId: string) {
-    // Its connection is idle between two refreshes, and would be opened again for each.
-    this.#cluster = new Cluster({
-      ...options,
-      allowsTopicCreation: false,
-      idleConnections: undefined,
-    })
+    this.#cluster = new Cluster({ ...options, allowsTopicCreation: false })
     this.#topic = topic
     this.groupId = groupId
     this.topics = new QueueTopics(this.#cluster, topic, groupId)

@@ -42,6 +42,7 @@ export class Queue<Data> {
   /** The options of all clients of the queue. */
   readonly #client: ProducerOptions
   readonly #report: (error: BrokerError) => void
+  /** Leaves out a worker's group and consumer, which would reconnect for each refresh of their metadata. */
   readonly #idleConnections: IdleConnections
   readonly #sender: JobSender
   /** The groups of the workers that are still starting. */
@@ -54,15 +55,14 @@ export class Queue<Data> {
     const { clock, onError } = options
     this.#report = limitRepeats(clock, (error) => onError(error, undefined))
     this.#options = options
-    this.#idleConnections = new IdleConnections(clock)
+    const idleConnections = (this.#idleConnections = new IdleConnections(clock))
     this.#client = {
       ...options,
       codec: 'none',
       followsRestores: true,
-      idleConnections: this.#idleConnections,
       onStall: (stall) => this.#onStall(stall),
     }
-    this.#sender = new JobSender(this.#client, options.topic)
+    this.#sender = new JobSender({ ...this.#client, idleConnections }, options.topic)
   }
 
   /** Checks the connection, the credentials and the topic, which the broker may create. */
@@ -117,7 +117,7 @@ export class Queue<Data> {
     })
     consumer.subscribe([topic])
     const store = new JobStore({
-      client: this.#client,
+      client: { ...this.#client, idleConnections: this.#idleConnections },
       group,
       consumer,
       report: this.#report,
