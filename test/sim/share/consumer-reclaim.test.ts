@@ -83,7 +83,7 @@ describe('reclaim', () => {
         { partition: 0, offset: 7 },
         { partition: 0, offset: 300 },
       ])
-      expect(sent.filter((name) => /Fetch|Acknowledge/.test(name)).length).toBeLessThanOrEqual(6)
+      expect(sent.filter((name) => /Fetch|Acknowledge/.test(name)).length).toBeLessThanOrEqual(10)
       const held = records.filter((_, index) => results[index])
       expect(await acknowledge(consumer, held, 'accept')).toBe('ok')
     }))

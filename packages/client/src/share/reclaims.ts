@@ -27,6 +27,8 @@ import { isPartitionLost } from './share-session.ts'
 
 /** A new leader keeps records for their holders only for a few seconds, so retries do not slow down. */
 const RETRY_MS = 250
+/** The time that Apache Kafka needs for a request grows with the square of its entries for one partition. */
+const REQUEST_RECORDS_MAX = 250
 const TIMER_MS_MAX = 0x7fffffff
 
 export interface ReclaimsOwner {
@@ -127,7 +129,7 @@ export class Reclaims {
       // The leader would renew the lock of a later delivery to this member.
       if (leader.session.heldIn(reclaim.record)?.mayReclaim(reclaim.record) === false)
         this.#end(reclaim, false)
-      else if (!leader.isInFlight) started.push(reclaim)
+      else if (!leader.isInFlight && started.length < REQUEST_RECORDS_MAX) started.push(reclaim)
     }
     for (const reclaim of started) reclaim.attempt = attempt
     started.sort((one, other) => one.record.offset - other.record.offset)
