@@ -336,7 +336,7 @@ test("failed jobs need Read on the queue's topics, and a retry or discard Write"
   for (const name of ['jobs.retry', 'jobs.discard'] as const)
     await expect(api.call(name, { ...queue, ...limits! })).rejects.toThrow(/403.*need Write/)
   await expect(api.call('jobs.cancel', { topic: queue.topic, id: '0-0' })).rejects.toThrow(
-    /403.*the ACL Read on topic secret-topic/,
+    /403.*may not cancel jobs.*needs the ACL/,
   )
   expect((await listFailed()).rows).toMatchObject([{ data: { text: 'secret-job' } }])
 })

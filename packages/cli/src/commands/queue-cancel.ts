@@ -25,8 +25,8 @@ const json = object('', {
 export const queueCancelCommand: Command = command({
   words: { topic: queueWord, ids: words('ID', 'IDs of jobs') },
   options: { ...requiredConfirmationOptions, ...outputOption, ...brokerOptions },
-  notes: `Within a second, no group starts the job, and a running job's signal is aborted. A done or failed job stays so. An unknown
-ID is an error. Workers of 0.3.0, or without Read on TOPIC.queue.cancelled, ignore this.`,
+  notes: `Within a second, all groups skip or abort the job. A done or failed job stays so. An unknown ID is an error.
+Workers of 0.3.0, or without Read on TOPIC.queue.cancelled, ignore cancellations.`,
   examples: [{ line: 'samsa queue cancel emails 0-17 --yes' }],
   json,
 

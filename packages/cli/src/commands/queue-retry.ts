@@ -31,8 +31,9 @@ const json = object('', {
 const CONFIRMATION_NOTE = 'The command asks first. Without a terminal it needs --yes.'
 
 export const queueRetryCommand: Command = defineCommand('retry', {
-  notes: `A job gets all its attempts again, in this group only. A cancelled job does not run. Ctrl-C is safe. After a kill or a timeout, the next run may
-repeat up to 500 jobs. ${CONFIRMATION_NOTE}`,
+  notes: `A job gets all its attempts again, in this group only. A cancelled job does not run. Ctrl-C is safe. After a
+kill or a timeout, the next run may repeat up to 500 jobs.
+${CONFIRMATION_NOTE}`,
   examples: [{ line: 'samsa queue retry emails --all --yes' }],
 })
 
