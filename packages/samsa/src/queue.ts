@@ -9,3 +9,4 @@ const RejectError: typeof api.RejectError = InternalRejectError
 const RetryLaterError: typeof api.RetryLaterError = InternalRetryLaterError
 
 export { openQueue, RejectError, RetryLaterError }
+export type { JobTotals } from '../types/queue.d.ts'
