@@ -5,7 +5,7 @@ import { createShareCluster, runSeed, startShareCluster } from './campaign.ts'
 import { ShareHistory } from './share-history.ts'
 import { GROUP, pollRecords, TOPIC } from './share-world.ts'
 
-for (const seed of [1, 2, 3, 4, 5, 6, 714]) {
+for (const seed of [1, 2, 3, 4, 5, 6, 7, 714]) {
   test(
     `seed ${seed}: a share group keeps its guarantees while workers, leaders and coordinators fail`,
     { tags: seed === 1 ? [] : ['slow'] },

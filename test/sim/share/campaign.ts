@@ -5,6 +5,7 @@ import {
   type IsolationLevel,
   type KnownTopic,
   Producer,
+  type ShareGroupOffset,
   valueOf,
 } from '@samsa/client'
 import type { ClusterClient } from '../cluster/cluster-client.ts'
@@ -26,6 +27,11 @@ const PROGRESS_MS_MAX = 120_000
 const DELIVERY_MS_MAX = 30_000
 const RUN_MS_MAX = 1_800_000
 const VIOLATIONS_SHOWN_MAX = 5
+/** Samsa's own group configs, which `samsa/queue` sets. */
+const QUEUE_CONFIGS = {
+  'samsa.share.leader.grace.ms': '5000',
+  'samsa.share.skip.finished.records': 'true',
+}
 
 export function createShareCluster(seed: number, say?: (line: string) => void): ClusterWorld {
   const properties = [
@@ -66,6 +72,7 @@ class ShareCampaign {
   readonly #isolationLevel: IsolationLevel
   readonly #deliveryLimit: number
   readonly #locksMax: number
+  readonly #hasQueueConfigs: boolean
   readonly #faultsMs: number
   readonly #log: WorkerLog
   #watch: NodeWatch | undefined
@@ -76,6 +83,7 @@ class ShareCampaign {
     this.#isolationLevel = seed % 3 === 0 ? 'read_uncommitted' : 'read_committed'
     this.#deliveryLimit = world.random.pick([2, 3, 5, 10])
     this.#locksMax = world.random.pick([100, 2000])
+    this.#hasQueueConfigs = seed % 11 >= 7 && seed % 11 < 10
     // The first seeds only kill a coordinator, which keeps them cheap enough for `pnpm test`.
     this.#faultsMs = seed <= 2 ? 0 : 25_000
     this.#log = {
@@ -106,6 +114,7 @@ class ShareCampaign {
       'share.partition.max.record.locks': String(this.#locksMax),
       'errors.deadletterqueue.topic.name': DEAD_LETTERS,
       'errors.deadletterqueue.copy.record.enable': 'true',
+      ...(this.#hasQueueConfigs && QUEUE_CONFIGS),
     })
     const configs = { 'errors.deadletterqueue.group.enable': 'true' }
     await world.admin.createTopic({
@@ -134,9 +143,27 @@ class ShareCampaign {
     const log = await this.#read(TOPIC)
     const deadLetters = await this.#read(DEAD_LETTERS)
     world.seen.set('a dead letter is written', deadLetters.length)
+    const wrongTotals = await this.#checkTotals(log)
     world.close()
     for (const node of world.nodes) await node.stop()
-    return checkOutcomes(this.recorded, log, deadLetters)
+    return [...checkOutcomes(this.recorded, log, deadLetters), ...wrongTotals]
+  }
+
+  /** Every record must be counted once, as accepted or as dead-lettered. */
+  async #checkTotals(log: readonly ConsumedRecord[]): Promise<string[]> {
+    const { world } = this
+    let offsets: readonly ShareGroupOffset[] = []
+    await world.eventually('the totals can be read', PROGRESS_MS_MAX, async () => {
+      const outcomes = await world.admin.listShareGroupOffsets([GROUP], { withTotals: true })
+      offsets = valueOf(outcomes.get(GROUP)!)
+      return offsets.every(({ totals }) => totals !== undefined) ? undefined : 'some are missing'
+    })
+    return offsets.flatMap(({ partition, totals }) => {
+      const { accepted, deadLettered, dropped, expired } = totals!
+      const count = log.filter((record) => record.partition === partition).length
+      if (accepted + deadLettered === count && dropped + expired === 0) return []
+      return `partition ${partition} has ${count} records, but the totals ${JSON.stringify(totals)}`
+    })
   }
 
   async #injectFaults(

@@ -84,6 +84,18 @@ test('unclaimed records that are deleted expire at once', () =>
     expect(offsets.get(GROUP)).toMatchObject([{ startOffset: 1, totals: { expired: 4 } }])
   }))
 
+test('the status counts unclaimed records neither as acquired nor as a stall', () =>
+  inShareWorld({ node, group }, async (world) => {
+    const describe = async () =>
+      JSON.stringify([...(await world.client.admin.describeSharePartitions([GROUP]))])
+    await holdTwo(world, 300)
+    await world.restart('stop')
+    await (await reopen(world, 'holder')).acknowledge([1, 1, 'RENEW'])
+    expect(await describe()).toMatch(/"acquiredRecords":1,.*"state":"available","deliveryCount":0/)
+    await world.sleep(GRACE_MS + 1000)
+    expect(await describe()).toContain('"acquiredRecords":1,"isAtLockLimit":false')
+  }))
+
 test('the renewal of a record that was deleted before the restart succeeds', () =>
   inShareWorld({ node, group }, async (world) => {
     await holdTwo(world, 4)
