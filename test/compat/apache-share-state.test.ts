@@ -40,7 +40,9 @@ class Clients {
   }
 
   async produce(count: number): Promise<void> {
-    await this.producer.sendAll(Array.from({ length: count }, () => ({ topic: TOPIC, value: 'job' })))
+    await this.producer.sendAll(
+      Array.from({ length: count }, () => ({ topic: TOPIC, value: 'job' })),
+    )
   }
 
   async next(): Promise<ShareRecord> {

@@ -28,9 +28,14 @@ async function readBatches(world: ShareWorld): Promise<string> {
 
 /** Acquires 50 records, and finishes them so that neighbours differ in their state or delivery count. */
 async function finishFifty(session: RawShareSession, first: number): Promise<void> {
-  expect(await session.fetch({ maxRecords: 50, maxWaitMs: 10_000 })).toBe(`${first}-${first + 49}x1`)
+  expect(await session.fetch({ maxRecords: 50, maxWaitMs: 10_000 })).toBe(
+    `${first}-${first + 49}x1`,
+  )
   const types = ['ACCEPT', 'GAP', 'RELEASE', 'REJECT', 'ACCEPT'] as const
-  const all = Array.from({ length: 50 }, (_, at) => [first + at, first + at, types[at % 5]!] as const)
+  const all = Array.from(
+    { length: 50 },
+    (_, at) => [first + at, first + at, types[at % 5]!] as const,
+  )
   expect(await session.acknowledge(...all)).toBe('NONE')
   await session.fetch({ maxRecords: 10 })
   const released = all.filter(([, , type]) => type === 'RELEASE')

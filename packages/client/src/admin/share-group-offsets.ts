@@ -112,7 +112,13 @@ export async function listShareGroupOffsetsAt(
       options.hasDetails || options.withTotals ? detailsRequestTag.encode(true) : null,
   })
   const { groups } = await connection.call(describeShareGroupOffsetsApi, request)
-  return matchByName(DESCRIBE, groupIds, groups, ({ groupId }) => groupId, (group) => offsetsIn(group, options))
+  return matchByName(
+    DESCRIBE,
+    groupIds,
+    groups,
+    ({ groupId }) => groupId,
+    (group) => offsetsIn(group, options),
+  )
 }
 
 function offsetsIn(

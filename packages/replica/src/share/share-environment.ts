@@ -29,4 +29,6 @@ export interface ShareEnvironment {
 
 /** The configs of a share group that its partition leaders apply. */
 export interface GroupRules
-  extends DeliveryRules, Pick<ShareGroupConfig, 'isReadCommitted' | 'leaderGraceMs' | 'offsetReset'> {}
+  extends
+    DeliveryRules,
+    Pick<ShareGroupConfig, 'isReadCommitted' | 'leaderGraceMs' | 'offsetReset'> {}

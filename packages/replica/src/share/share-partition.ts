@@ -10,12 +10,26 @@ import { acquire, type AcquireParams, type Acquisition, isAtLockLimit } from './
 import { graceLeftMs, holdUnclaimed, releaseUnclaimed } from './leader-grace.ts'
 import { clientErrorOf, isTemporary, loadState } from './load-state.ts'
 import { listBatches, type ReadBatch } from './read-batches.ts'
-import { acknowledge, archive, cancelAcquisition, releaseLocks, restoreChanges } from './record-states.ts'
+import {
+  acknowledge,
+  archive,
+  cancelAcquisition,
+  releaseLocks,
+  restoreChanges,
+} from './record-states.ts'
 import type { GroupRules, ShareEnvironment } from './share-environment.ts'
 import type { SharePartitionKey, ShareResult, StoredShareState } from './share-services.ts'
 import type { ShareSession } from './share-session.ts'
 import type { OldestRecord, SharePartitionStatus } from './share-status.ts'
-import { ACQUIRED, ARCHIVING, AVAILABLE, type Lock, sizeOf, StateRanges, UNCLAIMED } from './state-ranges.ts'
+import {
+  ACQUIRED,
+  ARCHIVING,
+  AVAILABLE,
+  type Lock,
+  sizeOf,
+  StateRanges,
+  UNCLAIMED,
+} from './state-ranges.ts'
 import { type OnStored, StateWriter } from './state-writer.ts'
 
 const LOAD_RETRY_MS_MIN = 50
@@ -508,8 +522,10 @@ export class SharePartition extends Watcher {
       ...this.key,
       topic: this.replica.topic,
       startOffset: ranges.startOffset,
-      acquiredRecords: acquired.reduce((sum, range) => sum + sizeOf(range), 0) - ranges.unclaimedCount,
-      isAtLockLimit: !hasNewRecords && isAtLockLimit(ranges, this.rules, this.replica.log.logStartOffset),
+      acquiredRecords:
+        acquired.reduce((sum, range) => sum + sizeOf(range), 0) - ranges.unclaimedCount,
+      isAtLockLimit:
+        !hasNewRecords && isAtLockLimit(ranges, this.rules, this.replica.log.logStartOffset),
       oldest: this.#describeOldest(ranges),
       deadLetterFailure: writer.deadLetterFailure,
     }
