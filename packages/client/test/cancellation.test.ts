@@ -34,9 +34,9 @@ test("a delayed job's ID is a UUID of version 7 with its due time, and only its 
 
 test('an ID with one wrong character has no due time', () => {
   const id = createDelayedJobId('emails', DUE_MS, random)
-  const mistyped = [...id].flatMap((_, at) =>
-    [...BASE64URL].map((it) => id.slice(0, at) + it + id.slice(at + 1)),
-  )
+  const mistyped = id
+    .split('')
+    .flatMap((_, at) => BASE64URL.split('').map((it) => id.slice(0, at) + it + id.slice(at + 1)))
   const accepted = mistyped.filter((it) => parseDelayedJobId('emails', it)?.dueMs !== undefined)
   expect([...new Set(accepted)]).toEqual([id])
 })
@@ -64,7 +64,7 @@ test('a position cancels only the job with its timestamp, and a UUID every copy 
   expect(jobs.has({ id: uuid })).toBe(false)
 })
 
-test('the end of a job has one key for each group, whoever writes it and when', () => {
+test('the end of a job has one key for each group, whenever it is written', () => {
   const toEnd = (groupId: string, id: string, timestamp: number, nowMs: number) =>
     toCancelledEndRecord(TOPIC, groupId, jobAt(id, timestamp), nowMs)
   const uuid = random.uuid()
