@@ -234,7 +234,12 @@ describe('a holder learns of a new leader', () => {
       const [running, finished] = records as [ShareRecord, ShareRecord]
       if (fault === 'frozen') world.nodeOf(1)!.host.freeze(20_000)
       else if (fault === 'cut off from all hosts') network.isolate('n1')
-      else for (const name of ['n2', 'n3']) (network.cut('n1', name), network.cut(name, 'n1'))
+      else {
+        for (const name of ['n2', 'n3']) {
+          network.cut('n1', name)
+          network.cut(name, 'n1')
+        }
+      }
       const pending =
         requests === 'no request'
           ? []

@@ -5,6 +5,7 @@ import {
   openRecords,
   RecordCursor,
   type RecordHeader,
+  type Records,
   type ShareFetchResponseTopicPartition,
 } from '@samsa/protocol'
 import type { ConsumedRecord } from '../consumer/fetched-records.ts'
@@ -49,7 +50,7 @@ export const partitionKey = (topicId: Uuid, partition: number): string => `${top
 /** Decodes the acquired records. The batches may also contain records that other members hold. */
 export function readAcquiredRecords(
   { topic, topicId, partition }: SharePartitionId,
-  result: Pick<ShareFetchResponseTopicPartition, 'records' | 'acquiredRecords'>,
+  result: { readonly records: Records | null; readonly acquiredRecords: readonly AcquiredRange[] },
   lockMs: number,
   { tools, checksCrcs }: Pick<ShareConsumerSettings, 'tools' | 'checksCrcs'>,
 ): AcquiredRecords {
