@@ -2,7 +2,6 @@ import { type Clock, sleep } from '@samsa/base'
 import type { ClientConnection } from '../connection/client-connection.ts'
 
 const IDLE_MS_MAX = 20_000
-const CHECK_MS = 5000
 
 /**
  * Closes the connections that several clients no longer use. A client reconnects with its next request. Timers keep the
@@ -31,10 +30,13 @@ export class IdleConnections {
 
   async closeUntil(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const sinceMs = this.#clock.monotonicMs() - IDLE_MS_MAX
-      for (const [connection, usedAtMs] of this.#usedAtMs)
-        if (usedAtMs <= sinceMs && connection.inFlight === 0) connection.close()
-      await sleep(this.#clock, CHECK_MS, signal)
+      let waitMs = IDLE_MS_MAX
+      for (const [connection, usedAtMs] of this.#usedAtMs) {
+        const leftMs = usedAtMs + IDLE_MS_MAX - this.#clock.monotonicMs()
+        if (leftMs > 0) waitMs = Math.min(waitMs, leftMs)
+        else if (connection.inFlight === 0) connection.close()
+      }
+      await sleep(this.#clock, waitMs, signal)
     }
   }
 }

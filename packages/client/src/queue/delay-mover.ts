@@ -34,8 +34,8 @@ const MOVE_INTERVAL_MS = 50
 const CLOCK_CHECK_MS = 500
 /** How soon a mover without ready jobs reads the entries of other workers. */
 const REFRESH_MS = 5000
-/** The watcher ends this wait when the topic is created or allowed. */
-const NO_TOPIC_MS = 3_600_000
+/** The wait without a topic or without jobs, which the watcher ends. */
+const IDLE_MS = 3_600_000
 const TRIM_INTERVAL_MS = 30_000
 /** The pause after an error that needs an administrator, and the time after which any other error is reported. */
 const BLOCKED_MS = 30_000
@@ -125,9 +125,12 @@ export class DelayMover {
     while (!this.#isStopped) {
       try {
         const progress = (this.#progress ??= await this.#open())
-        const waitMs = progress ? await this.#step(progress) : NO_TOPIC_MS
+        const waitMs = progress ? await this.#step(progress) : IDLE_MS
         this.isDenied = false
-        if (waitMs > 0) await this.#wakeup.wait(waitMs)
+        // A failure is over only once the watcher's Fetch has also had time to fail.
+        const isRecovering = progress !== undefined && failingSinceMs !== undefined
+        if (waitMs > 0)
+          await this.#wakeup.wait(isRecovering ? Math.min(waitMs, REFRESH_MS) : waitMs)
         if (progress !== undefined && this.#watchError !== undefined) throw this.#watchError
         failingSinceMs = undefined
       } catch (error) {
@@ -226,7 +229,7 @@ export class DelayMover {
     }
     if (levels.some((level) => level.needsFetch)) return 0
     const moveInMs = this.#moveInMs(progress)
-    const waitMsMax = moveInMs === Infinity ? REFRESH_MS : CLOCK_CHECK_MS
+    const waitMsMax = moveInMs === Infinity ? IDLE_MS : CLOCK_CHECK_MS
     return Math.min(moveInMs, this.#refreshInMs, waitMsMax)
   }
 

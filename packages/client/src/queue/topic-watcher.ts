@@ -92,7 +92,8 @@ export class TopicWatcher {
 
   async #pollMetadata(): Promise<void> {
     for (let round = 1; !this.#stopping.aborted; round++) {
-      await sleep(this.#clock, ROUND_MS, this.#stopping)
+      // All workers of a process poll at the same moment, because waking the process costs more than a request.
+      await sleep(this.#clock, ROUND_MS - (this.#clock.monotonicMs() % ROUND_MS), this.#stopping)
       const due = [...this.#watches.values()].filter((it) => round % countRounds(it) === 0)
       if (due.length === 0) continue
       try {
