@@ -151,13 +151,15 @@ export class Worker<Data> {
   }
 
   async #work(): Promise<void> {
-    const { consumer, store, report } = this.#environment
+    const { consumer, store, clock, report } = this.#environment
     await store.movers.loaded
     while (this.#state !== 'closed') {
       const wanted = this.#countWanted()
       let records: readonly ShareRecord[] = []
+      // The polls of a process's idle workers end together, so that it wakes once for all of them.
+      const pollMs = POLL_MS - (clock.monotonicMs() % POLL_MS)
       try {
-        records = await (wanted > 0 ? consumer.poll(POLL_MS, wanted) : consumer.pollPending())
+        records = await (wanted > 0 ? consumer.poll(pollMs, wanted) : consumer.pollPending())
       } catch (error) {
         if (!(error instanceof ClientError)) throw error
         if (error.code === 'CLIENT_CLOSED') return
