@@ -70,7 +70,7 @@ test(
     await world.until('each has a letter', async () => (await world.deadLetters()).length === 3)
     await untilAccounted({ failed: 3 })
     await admin.discard(await admin.selectFailed(REF, 'all'))
-    await untilAccounted({ dropped: 3 })
+    expect(await admin.totals(REF)).toMatchObject({ failed: 0, dropped: 3 })
   }),
 )
 
@@ -87,6 +87,7 @@ test.for([
       for (const data of [0, 1, 2, 3]) await send(data)
       await queue.work(handle, options)
       await untilAccounted({ done: 2, [total]: 2 })
+      expect(await parts.admin.count(REF)).toMatchObject({ failed: 0 })
     })(),
 )
 
@@ -99,8 +100,10 @@ test(
       TOPIC,
       ids.filter((_, data) => data % 4 === 0),
     )
+    const kinds = new Set<number>()
     // No job is retried, because a crash between storing a retry and acknowledging its job copies that job.
     const handler = async ({ data }: Job<number>): Promise<void> => {
+      kinds.add(data % 4)
       await world.sleep(50)
       if (data % 4 === 1) throw new RejectError('invalid')
     }
@@ -113,5 +116,6 @@ test(
     }
     await queue.work(handler, { group, concurrency: 5 })
     await untilAccounted({ done: 200, failed: 100, cancelled: 100 })
+    expect(kinds).toEqual(new Set([1, 2, 3]))
   }),
 )

@@ -23,15 +23,13 @@ const CELL_LENGTH_MAX = 240
 /** Without a job, the action applies to all failed jobs. */
 type OnAction = (action: JobAction | 'cancel', job?: JobRow) => void
 
-export function Jobs({
-  queue,
-  status,
-  hasWorkers,
-}: {
+interface JobsProps {
   queue: QueueName
   status: JobStatus
   hasWorkers: boolean
-}) {
+}
+
+export function Jobs({ queue, status, hasWorkers }: JobsProps) {
   const [before, id] = [queryParam('before'), queryParam('job')]
   const query = useQuery(
     'jobs.list',
@@ -60,11 +58,7 @@ export function Jobs({
                 rows={list.rows}
                 keyOf={({ record }) => `${record.topic} ${record.partition} ${record.offset}`}
                 isLoading={query.isLoading}
-                empty={
-                  <EmptyState icon="check" title={`No ${before ? 'older ' : ''}${status} jobs`}>
-                    <p>{statusTexts[status].empty}</p>
-                  </EmptyState>
-                }
+                empty={<NoJobs status={status} isOlder={Boolean(before)} />}
               />
             </div>
             <Foot {...list} status={status} />
@@ -103,6 +97,14 @@ export function Jobs({
   )
 }
 
+function NoJobs({ status, isOlder }: { status: JobStatus; isOlder: boolean }) {
+  return (
+    <EmptyState icon="check" title={`No ${isOlder ? 'older ' : ''}${status} jobs`}>
+      <p>{statusTexts[status].empty}</p>
+    </EmptyState>
+  )
+}
+
 /** The search waits for Enter, because it may read every failed job. The field reports its text only after a pause. */
 function openTypedJob(event: Event): void {
   event.preventDefault()
@@ -128,12 +130,8 @@ function Toolbar({ onAction }: { onAction: OnAction }) {
   )
 }
 
-function listColumns(
-  status: JobStatus,
-  onOpen: (job: JobRow) => void,
-  onAction: OnAction,
-): readonly Column<JobRow>[] {
-  const actions: Column<JobRow> = {
+function createActionsColumn(status: JobStatus, onAction: OnAction): Column<JobRow> {
+  return {
     label: 'Actions',
     isNumeric: true,
     cell: (job) =>
@@ -148,6 +146,13 @@ function listColumns(
         )
       ),
   }
+}
+
+function listColumns(
+  status: JobStatus,
+  onOpen: (job: JobRow) => void,
+  onAction: OnAction,
+): readonly Column<JobRow>[] {
   return [
     {
       label: 'Job',
@@ -196,7 +201,7 @@ function listColumns(
       isNumeric: true,
       cell: ({ timeMs }) => <Time ms={timeMs} isRelative />,
     },
-    ...(access.value.isReadOnly ? [] : [actions]),
+    ...(access.value.isReadOnly ? [] : [createActionsColumn(status, onAction)]),
   ]
 }
 
