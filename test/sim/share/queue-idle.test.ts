@@ -311,7 +311,9 @@ describe('a running mover', () => {
       await queue.send(4, inMs(world, 100))
       await world.until('the last job has run', () => runs.includes(3))
       // Only a mover that has not been watching the level still moves the job that the broker has lost.
-      expect(runs.toSorted()).toEqual(delayMs === 21_000 ? [0, 2, 3, 4] : [0, 1, 2, 3, 4])
+      expect(runs.toSorted((one, other) => one - other)).toEqual(
+        delayMs === 21_000 ? [0, 2, 3, 4] : [0, 1, 2, 3, 4],
+      )
       await worker.queue.close()
     })(),
   )
