@@ -2,6 +2,8 @@ import type { BrokerError } from '@samsa/base'
 import { valueOf } from '@samsa/client'
 import { type Job, RejectError, RetryLaterError } from '@samsa/client/queue'
 import {
+  describeConfigsApi,
+  type DescribeConfigsResponse,
   describeShareGroupOffsetsApi,
   type DescribeShareGroupOffsetsResponse,
 } from '@samsa/protocol'
@@ -193,6 +195,28 @@ describe('a worker with only Read on its topic and group reports each job that i
     }),
   )
 })
+
+test.each([
+  ['as a gap if the broker has totals', true, 0],
+  ['as accepted on other brokers', false, 1],
+])('the record of a failed job is acknowledged %s', (_, hasTotals, accepted) =>
+  inQueueWorld({}, async (world) => {
+    const net = new TamperingNet(world.client.options(), {
+      onResponse: ({ api }, response) => {
+        if (api !== describeConfigsApi || hasTotals) return
+        for (const result of (response as DescribeConfigsResponse).results)
+          result.configs = result.configs.filter(({ name }) => !name.startsWith('samsa.'))
+      },
+    })
+    const { queue } = await open(world.client.options(net))
+    await queue.send(0)
+    await queue.work(() => Promise.reject(new RejectError('invalid')), { group })
+    await world.untilOffsets('1+0')
+    const listed = await world.client.admin.listShareGroupOffsets([GROUP], { withTotals: true })
+    expect(valueOf(listed.get(GROUP)!)[0]!.totals).toMatchObject({ accepted, dropped: 0 })
+    await queue.close()
+  })(),
+)
 
 describe('stopping', () => {
   test(

@@ -111,8 +111,11 @@ export class JobStore {
       await this.#producer.send(toCancelledEndRecord(topic, group.groupId, write.job.state, nowMs))
       return 'gap'
     }
-    if (write.action === 'postpone') await group.topics.ensure('retry')
-    const { name } = await group.topics.ensure(kind)
+    // A worker that stops has only seconds, so the first retry creates both of its topics at once.
+    const [{ name }] = await Promise.all([
+      group.topics.ensure(kind),
+      write.action === 'postpone' && group.topics.ensure('retry'),
+    ])
     await this.#checkRetention(kind)
     if (write.action === 'fail') {
       await this.#producer.send(toFailedRecord(name, write.job, record))

@@ -72,6 +72,8 @@ export class QueueGroup {
   readonly readConfigs: () => Promise<GroupConfigs | undefined>
   /** Whether the retry topic existed when the worker started. */
   hadRetryTopic = false
+  /** Whether the brokers count accepted records. Samsa 0.3.0 does not, and would log each gap as a lost record. */
+  countsAccepted = false
   /** Returns the job that has been running longest in the worker. */
   findOldestJob: () => DeliveredJob | undefined = () => undefined
   readonly #cluster: Cluster
@@ -121,6 +123,7 @@ export class QueueGroup {
     await this.#setDefaults((configs) => listKafkaDefaults(configs, isNew))
     // During an upgrade, the controller may refuse configs that a broker has listed.
     await this.#setDefaults((configs) => configs.unsetDefaults)
+    await this.#checkForTotals()
     void this.#watch(topic, report)
     void this.#watchForStalls(report)
   }
@@ -139,6 +142,14 @@ export class QueueGroup {
   /** For a worker that may not read the group's configs. Resolves with undefined on Apache Kafka. */
   async hasDeadLetterTopic(): Promise<boolean | undefined> {
     return (await this.#listTotals()).find((it) => it.totals)?.totals?.hasDeadLetterTopic
+  }
+
+  /** The configs in `samsaDefaults` came with the totals, and cost no request. */
+  async #checkForTotals(): Promise<void> {
+    this.countsAccepted ||=
+      this.configs === undefined
+        ? (await this.#listTotals()).some(({ totals }) => totals !== undefined)
+        : this.configs.skipsFinished !== undefined
   }
 
   #pause(pauseMs: number): Promise<void> {
@@ -280,6 +291,7 @@ export class QueueGroup {
       try {
         const wasEarliest = this.configs?.offsetReset === 'earliest'
         await this.readConfigs()
+        await this.#checkForTotals()
         const outcome = (await describeTopics(this.#cluster, [name])).get(name)!
         if (!outcome.ok && outcome.failure.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
           report(new QueueError('QUEUE_NO_TOPIC', `topic ${name} was deleted.`))

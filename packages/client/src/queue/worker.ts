@@ -335,14 +335,14 @@ export class Worker<Data> {
 
   /** Writes the job if the decision needs that, acknowledges its record, and removes the entry. */
   async #settle(entry: Entry, first: Decision, job: Job<Data> | undefined): Promise<void> {
-    const { clock, reportJob } = this.#environment
+    const { clock, group, reportJob } = this.#environment
     entry.phase = 'settling'
     entry.timer?.cancel()
     const decision = 'job' in first ? await this.#write(entry, first) : first
-    const { action, report } = decision
-    if (report !== undefined) reportJob(report, job)
+    const action = decision.action === 'gap' && !group.countsAccepted ? 'accept' : decision.action
+    if (decision.report !== undefined) reportJob(decision.report, job)
     if (action === 'wait') entry.phase = 'waiting'
-    else if (action === 'delay') {
+    else if (decision.action === 'delay') {
       entry.phase = 'delayed'
       const delayMs = Math.min(decision.delayMs, TIMEOUT_MS_MAX)
       entry.timer = clock.setTimer(delayMs, () => this.#on(entry, { type: 'due' }))
