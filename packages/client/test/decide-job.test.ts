@@ -72,7 +72,7 @@ const events = {
   noSlot: { type: 'noSlot' },
   stopped: { type: 'stopped' },
   due: { type: 'due' },
-  lockLost: { type: 'lockLost' },
+  lockNotHeld: { type: 'lockNotHeld' },
   lockExpired: { type: 'lockExpired' },
   redelivered: { type: 'redelivered' },
 } satisfies Record<string, JobEvent>
@@ -112,7 +112,7 @@ describe('decide', () => {
     ['waiting', 'undecodable', {}, 'fail, after 1 attempts, report QUEUE_JOB_REJECTED, given up'],
     ['waiting', 'cancelled', {}, 'cancel, after 0 attempts'],
     ['waiting', 'stopped', {}, 'postpone, 0 ms, after 0 attempts'],
-    ['waiting', 'lockLost', {}, 'forget'],
+    ['waiting', 'lockNotHeld', {}, 'forget'],
     ['waiting', 'lockExpired', {}, 'forget'],
     ['running', 'returned', {}, 'accept'],
     ['running', 'threw', {}, 'postpone, 900 ms, after 1 attempts, report QUEUE_JOB_FAILED'],
@@ -132,7 +132,7 @@ describe('decide', () => {
       {},
       'postpone, 0 ms, after 0 attempts, abort QUEUE_STOPPED, report QUEUE_STOPPED',
     ],
-    ['running', 'lockLost', {}, 'none'],
+    ['running', 'lockNotHeld', {}, 'none'],
     ['running', 'lockExpired', {}, 'forget, abort QUEUE_LOCK_LOST, report QUEUE_LOCK_LOST'],
     ['running', 'redelivered', { deliveryCount: 4 }, 'none'],
     [
@@ -144,7 +144,7 @@ describe('decide', () => {
     ['delayed', 'noSlot', {}, 'none'],
     ['delayed', 'due', {}, 'release'],
     ['delayed', 'stopped', {}, 'release'],
-    ['delayed', 'lockLost', {}, 'forget'],
+    ['delayed', 'lockNotHeld', {}, 'forget'],
   ])('%s, %s, %j', (phase, event, given, expected) => {
     expect(summarize(decide(entryIn(phase, given), events[event], limits))).toBe(expected)
   })

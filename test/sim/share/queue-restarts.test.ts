@@ -38,7 +38,7 @@ describe.each(gracePeriods)('after a restart of the broker, a worker that %s', (
     'does not run a job again that has ended during the restart',
     inQueueWorld({ group: configs }, async (world, { queue }) => {
       await queue.send(0)
-      let [runs, restarted]: [number, Promise<void>?] = [0]
+      let [runs, restarted] = [0, Promise.resolve()]
       await queue.work(() => ++runs === 1 && void (restarted = world.restart('kill')), { group })
       await world.until('the job has run', () => runs > 0)
       await restarted

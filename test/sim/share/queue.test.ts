@@ -162,39 +162,30 @@ describe('a worker', () => {
   )
 })
 
-describe('a worker with only Read on its topic and group reports each job that it drops', () => {
-  const withReadOnly = (body: Parameters<typeof inQueueWorld>[1]) =>
-    inQueueWorld({ node }, async (world, opened) => {
-      await allow(world, { resourceType: 'group', resourceName: GROUP, patternType: 'literal' }, [
-        'read',
-      ])
-      await denyQueueTopics(world)
-      await opened.queue.send(0)
-      await body(world, opened)
-      await world.untilOffsets('1+0')
-      expect(opened.errors.filter((it) => Reflect.get(it, 'isGivenUp') === true)).toEqual([
-        opened.errors.at(-1),
-      ])
-    })
-
-  test.each([new Error('busy'), new RetryLaterError(100)])('after five times %s', (error) =>
-    withReadOnly(async (_, { queue }) => {
-      await queue.work(() => Promise.reject(error), { group, attempts: 10, retryDelayMs: 100 })
-    })(),
-  )
-
-  test(
-    'after five clean stops',
-    withReadOnly(async (world, { queue }) => {
-      let runs = 0
-      for (let count = 1; count <= 5; count++) {
-        const worker = await queue.work(() => ++runs && never(), { group })
-        await world.until('the job runs', () => runs === count)
-        await worker.stop(0)
-      }
-    }),
-  )
-})
+test.each([
+  ['fails', () => Promise.reject(new Error('busy'))],
+  ['asks for a later retry', () => Promise.reject(new RetryLaterError(100))],
+  ['outlasts a clean stop', never],
+])('a worker with only Read ACLs reports that it drops a job that %s five times', (_, end) =>
+  inQueueWorld({ node }, async (world, { queue, errors }) => {
+    await allow(world, { resourceType: 'group', resourceName: GROUP, patternType: 'literal' }, [
+      'read',
+    ])
+    await denyQueueTopics(world)
+    await queue.send(0)
+    let runs = 0
+    const work = () => queue.work(() => ++runs && end(), { group, attempts: 10, retryDelayMs: 100 })
+    for (let count = 1; count <= 5 && end === never; count++) {
+      const worker = await work()
+      await world.until('the job runs', () => runs === count)
+      await worker.stop(0)
+    }
+    await work()
+    await world.untilOffsets('1+0')
+    const givenUp = errors.filter((it) => Reflect.get(it, 'isGivenUp') === true)
+    expect([runs, givenUp]).toEqual([5, [errors.at(-1)]])
+  })(),
+)
 
 test.each([
   ['as a gap if the broker has totals', true, 0],

@@ -33,7 +33,7 @@ export type JobEvent =
   | { readonly type: 'undecodable'; readonly cause: unknown }
   | { readonly type: 'notAJob' | 'returned' | 'cancelled' | 'noSlot' | 'stopped' | 'due' }
   /** A lock is expired once a lock's duration has passed since the last delivery or renewal. */
-  | { readonly type: 'lockLost' | 'lockExpired' | 'redelivered' }
+  | { readonly type: 'lockNotHeld' | 'lockExpired' | 'redelivered' }
 
 export type FailureKind = 'rejected' | 'delivery-limit'
 
@@ -68,6 +68,7 @@ const NONE: Decision = { action: 'none' }
 
 export function decide(entry: Entry, event: JobEvent, limits: Limits): Decision {
   const { phase, canStore, delivered, lock } = entry
+  // The job has ended. If its lock is lost, the worker skips a write that is left, or repeats the acknowledgement.
   if (phase === 'settling') return NONE
   const abort = (code: QueueError['code'], problem: string, cause?: unknown) =>
     phase === 'running'
@@ -101,7 +102,7 @@ export function decide(entry: Entry, event: JobEvent, limits: Limits): Decision 
       const reason = abort('QUEUE_STOPPED', problem)
       return { ...putBack(entry, 0), canWait: false, abort: reason, report: reason }
     }
-    case 'lockLost':
+    case 'lockNotHeld':
       return phase === 'running' ? NONE : { action: 'forget' }
     case 'lockExpired': {
       const detail =

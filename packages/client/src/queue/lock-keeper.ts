@@ -27,7 +27,7 @@ const RENEWALS_FORBIDDEN = /locks is not enabled|does not allow renewals/
 
 export interface LockListener {
   /** Called at every check of an entry whose lock is not held. */
-  onLost(entry: Entry, isExpired: boolean): void
+  onNotHeld(entry: Entry, isExpired: boolean): void
   onChange(): void
   report(error: QueueError): void
 }
@@ -87,13 +87,13 @@ export class LockKeeper {
   }
 
   /**
-   * Resolves when the leader has confirmed the acknowledgement. If the lock is lost, this calls `onLost` once, and waits
+   * Resolves when the leader has confirmed the acknowledgement. If the lock is lost, this calls `onUnconfirmed` once, and waits
    * for the record's redelivery, so that the job does not run again in this worker.
    */
   async acknowledge(
     entry: Entry,
     type: 'accept' | 'gap' | 'reject',
-    onLost: ((cause: ClientError | undefined) => void) | undefined,
+    onUnconfirmed: ((cause: ClientError | undefined) => void) | undefined,
   ): Promise<void> {
     this.#lowered.recordsMax += 0.5
     for (;;) {
@@ -107,8 +107,8 @@ export class LockKeeper {
         void this.#reclaim(lock)
       }
       if (lock.state === 'lost') {
-        onLost?.(lock.error)
-        onLost = undefined
+        onUnconfirmed?.(lock.error)
+        onUnconfirmed = undefined
         if (this.#isClosed || this.#clock.monotonicMs() > lock.endMs + REDELIVERY_MS_MAX) return
       }
       await this.#change.promise
@@ -160,7 +160,7 @@ export class LockKeeper {
       }
       if (isHeld(entry) && (entry.phase === 'running' || entry.phase === 'settling'))
         void this.#reclaim(lock)
-      this.#listener.onLost(entry, nowMs >= lock.endMs)
+      this.#listener.onNotHeld(entry, nowMs >= lock.endMs)
       if (nowMs > lock.endMs + REDELIVERY_MS_MAX) this.#notify()
     }
     // Locks that are nearly due share the request of one that is due.

@@ -100,8 +100,8 @@ export class Worker<Data> {
     this.#limiter = options.rateLimit && new RateLimiter(clock, options.rateLimit)
     this.#wakeup = new Wakeup(clock)
     this.#locks = new LockKeeper(this.#table, consumer, clock, {
-      onLost: (entry, isExpired) =>
-        this.#on(entry, { type: isExpired ? 'lockExpired' : 'lockLost' }),
+      onNotHeld: (entry, isExpired) =>
+        this.#on(entry, { type: isExpired ? 'lockExpired' : 'lockNotHeld' }),
       onChange: () => this.#wakeup.wake(),
       report,
     })
@@ -214,7 +214,7 @@ export class Worker<Data> {
         this.#on(known, { type: 'redelivered' })
         continue
       }
-      if (known !== undefined) this.#on(known, { type: 'lockLost' })
+      if (known !== undefined) this.#on(known, { type: 'lockNotHeld' })
       const delivered = readDelivery(record, group.topics.main)
       const entry: Entry = {
         key,
