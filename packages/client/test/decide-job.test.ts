@@ -163,7 +163,12 @@ const casesWithoutTopics: (readonly [...Case, change?: Partial<Limits>])[] = [
   ['running', 'stopped', { deliveryCount: 5 }, 'release, report QUEUE_STOPPED, given up'],
   ['running', 'redelivered', { deliveryCount: 5 }, 'wait, report QUEUE_LOCK_LOST'],
   ['running', 'threw', { deliveryCount: 4 }, 'delay, 900 ms, report QUEUE_JOB_FAILED'],
-  ['running', 'threw', { deliveryCount: 5 }, 'delay, 0 ms, report QUEUE_JOB_FAILED, given up'],
+  [
+    'running',
+    'threw',
+    { deliveryCount: 5 },
+    'fail, after 5 attempts, report QUEUE_JOB_FAILED, given up',
+  ],
   [
     'running',
     'retryLater',
@@ -199,7 +204,8 @@ test.for(casesWithoutTopics)(
 
 test.each<readonly [Entry['phase'], Given, boolean]>([
   ['waiting', { stored: { crashes: 4 } }, false],
-  ['running', { stored: { crashes: 4 } }, true],
+  ['running', { stored: { crashes: 4 } }, false],
+  ['running', { deliveryCount: 5, canStore: false }, true],
   ['settling', { stored: { crashes: 4 } }, true],
   ['settling', { stored: { crashes: 4 }, lock: 'lost' }, false],
   ['running', { deliveryCount: 3 }, false],

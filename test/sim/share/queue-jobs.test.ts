@@ -293,6 +293,38 @@ describe('a failing job', () => {
   )
 
   test(
+    'that one more crash would give up holds up no other job while it runs',
+    inQueueWorld({ group: { 'share.auto.offset.reset': 'earliest' } }, async (world, { queue }) => {
+      const name = 'jobs.queue.workers.retry'
+      await world.client.admin.createTopic({ name })
+      const retries = (await open(world.client.options(), name)).queue
+      await retries.send(-1, { headers: [{ key: 'samsa.job', value: '{"id":"a","crashes":4}' }] })
+      const runs: number[] = []
+      const options = { group, concurrency: 2 }
+      const worker = await queue.work(({ data }) => runs.push(data) && data < 0 && never(), options)
+      await world.until('the job runs', () => runs.length === 1)
+      await world.produce(3)
+      await world.until('the other jobs have run', () => runs.length === 4)
+      expect(runs).toEqual([-1, 0, 1, 2])
+      await Promise.all([worker.stop(0), retries.close()])
+    }),
+  )
+
+  test(
+    'is kept after its last delivery by a worker that may write failed jobs, but not read retries',
+    inQueueWorld({ node: AUTHORIZER }, async (world, { queue, errors }) => {
+      await denyQueueTopics(world)
+      const failed = { ...QUEUE_TOPICS, resourceName: 'jobs.queue.workers.failed' }
+      await allow(world, failed, ['create', 'read', 'write'])
+      await queue.send(0)
+      await queue.work(() => Promise.reject(new Error('busy')), { group })
+      await world.untilOffsets('1+0')
+      expect(errors.at(-1)).toMatchObject({ isGivenUp: true })
+      expect((await readFailedJobs(world)).map(({ state }) => state.attempts)).toEqual([5])
+    }),
+  )
+
+  test(
     'loses no attempt to clean stops or RetryLaterError, but one to its timeout, which frees its slot',
     inQueueWorld({}, async (world, { queue }) => {
       await queue.send(0)

@@ -4,7 +4,15 @@ import type { Job } from '@samsa/client/queue'
 import { describe, expect, test } from 'vitest'
 import { inCluster, type RoleCluster, STATIC_VOTERS } from '../support/role-cluster.ts'
 import { simulatedTools } from '../support/simulated-node.ts'
-import { inQueueWorld, nameOf, open, readFailedJobs } from './queue-world.ts'
+import {
+  AUTHORIZER,
+  denyQueueTopics,
+  inQueueWorld,
+  nameOf,
+  never,
+  open,
+  readFailedJobs,
+} from './queue-world.ts'
 import { GROUP as group, LOCK_MS, TOPIC } from './share-world.ts'
 
 /** Without a grace period, a leader behaves like Apache Kafka's. */
@@ -91,6 +99,45 @@ test(
     await world.until('the job has run again', () => events.length === 5)
     expect(events).toEqual(['start', 'abort after 30 s', 'end', 'start', 'end'])
     expect(opened.codes()).toContain('QUEUE_LOCK_LOST')
+  }),
+)
+
+test(
+  'a worker that waits for redeliveries finds them among the new jobs of other partitions, and hands those back',
+  inQueueWorld({ partitions: 3, group: gracePeriods[1][1] }, async (world, { queue, errors }) => {
+    const jobs: Job<number>[] = []
+    const worker = await queue.work((job) => jobs.push(job) && never(), { group, concurrency: 6 })
+    for (const partition of [0, 1, 2]) await world.produce(2, partition)
+    await world.until('the jobs run', () => jobs.length === 6)
+    for (const partition of [0, 1, 2]) await world.produce(50, partition)
+    await world.restart('stop')
+    await world.sleep(2 * LOCK_MS)
+    expect([jobs.length, errors]).toEqual([6, []])
+    let others = 0
+    await queue.work(() => others++, { group, concurrency: 10 })
+    await world.until('another worker has run all other jobs', () => others === 150)
+    await worker.stop(0)
+  }),
+)
+
+test(
+  'a worker without the topics runs other jobs while a redelivery waits for its aborted handler',
+  inQueueWorld({ node: AUTHORIZER }, async (world, { queue }) => {
+    await denyQueueTopics(world)
+    await queue.send(-1)
+    const runs: number[] = []
+    const options = { group, concurrency: 10 }
+    const worker = await queue.work(({ data }) => runs.push(data) && data < 0 && never(), options)
+    await world.until('the job runs', () => runs.length === 1)
+    world.client.host.kill('process')
+    await world.sleep(LOCK_MS + 10_000)
+    world.client.host.restart()
+    await world.restart('kill')
+    await world.sleep(10_000)
+    await world.produce(50)
+    await world.until('the other jobs have run', () => runs.length === 51)
+    expect(runs.lastIndexOf(-1)).toBe(0)
+    await worker.stop(0)
   }),
 )
 

@@ -4,7 +4,7 @@
  *
  * The broker drops a record that is unfinished after its last delivery, and a job that crashes its worker costs all jobs
  * beside it a delivery. So a record that has been delivered a few times is postponed, which makes it a new record that
- * counts its own crashes. A job that one more crash would give up is a *suspect*, and no other job starts beside it.
+ * counts its own crashes. A job that one more crash would give up is a *suspect*, and a worker has one at a time.
  */
 import { describeThrown, QueueError } from './errors.ts'
 import { isRejectError, isRetryLaterError } from './handler-errors.ts'
@@ -127,8 +127,10 @@ export function isSuspect({ delivered }: Entry, { deliveryLimit }: Limits): bool
 export function blocksStarts(entry: Entry, limits: Limits): boolean {
   const { phase, canStore, lock } = entry
   if (phase === 'waiting' || phase === 'delayed' || !isHeld(entry)) return false
-  const isWornOut = canStore && lock.record.deliveryCount >= POSTPONED_FROM_DELIVERY
-  return isSuspect(entry, limits) || (phase === 'settling' && isWornOut)
+  const { deliveryCount } = lock.record
+  if (deliveryCount >= limits.deliveryLimit) return true
+  const isPutBack = canStore && deliveryCount >= POSTPONED_FROM_DELIVERY
+  return phase === 'settling' && (isPutBack || isSuspect(entry, limits))
 }
 
 export function reportFailure(
@@ -186,7 +188,7 @@ function reject(entry: Entry, problem: string, cause: unknown): Decision {
   return { ...fail(entry, 'rejected', cause, entry.delivered.stored.state.attempts + 1), report }
 }
 
-function fail(entry: Entry, kind: FailureKind, cause: unknown, attempts: number): Write {
+export function fail(entry: Entry, kind: FailureKind, cause: unknown, attempts: number): Write {
   const job = withState(entry, { attempts, dueMs: undefined, error: toJobError(cause) })
   return { action: 'fail', kind, job }
 }

@@ -80,6 +80,7 @@ export class QueueGroup {
   readonly #topic: string
   readonly #listTotals: () => Promise<readonly ShareGroupOffset[]>
   #mayDescribeConfigs = true
+  #mayAlterConfigs = true
   #isClosed = false
 
   constructor(options: ClusterOptions, topic: string, groupId: string) {
@@ -227,12 +228,15 @@ export class QueueGroup {
   /** A worker may lack the right to set configs, and then does without them. */
   async #setDefaults(list: (configs: GroupConfigs) => readonly [string, string][]): Promise<void> {
     const listMissing = () => (this.configs === undefined ? [] : list(this.configs))
-    if (listMissing().length === 0) return
+    if (!this.#mayAlterConfigs || listMissing().length === 0) return
     const set = Object.fromEntries(listMissing())
     const [outcome] = await alterConfigs(this.#cluster, [
       { type: 'group', name: this.groupId, set },
     ])
-    if (!outcome!.ok) return
+    if (!outcome!.ok) {
+      this.#mayAlterConfigs = outcome!.failure.errorCode !== ErrorCode.GROUP_AUTHORIZATION_FAILED
+      return
+    }
     // The controller responds before the brokers have the change.
     for (let attempt = 1; attempt <= START_ATTEMPTS_MAX; attempt++) {
       this.configs = await this.#describeConfigs()
@@ -291,6 +295,8 @@ export class QueueGroup {
       try {
         const wasEarliest = this.configs?.offsetReset === 'earliest'
         await this.readConfigs()
+        // The cluster may have been upgraded since the worker started.
+        await this.#setDefaults((configs) => configs.unsetDefaults)
         await this.#checkForTotals()
         const outcome = (await describeTopics(this.#cluster, [name])).get(name)!
         if (!outcome.ok && outcome.failure.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {

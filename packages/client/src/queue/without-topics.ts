@@ -1,4 +1,4 @@
-import { type Decision, type Limits, reportFailure, type Write } from './decide.ts'
+import { type Decision, fail, type Limits, reportFailure, type Write } from './decide.ts'
 import { QueueError } from './errors.ts'
 import type { Entry } from './job-table.ts'
 import { describeJob } from './job.ts'
@@ -26,11 +26,10 @@ export function decideWithoutTopics(
   if (canWait) return { action: 'wait', report }
   if (failure !== undefined) {
     const failed = reportFailure(entry, failure.cause, Math.min(deliveryLimit, attemptsMax), isLast)
-    return {
-      action: 'delay',
-      delayMs: isLast && isDeliveryLimitKnown ? 0 : delayMs,
-      report: failed,
-    }
+    if (!isLast || !isDeliveryLimitKnown) return { action: 'delay', delayMs, report: failed }
+    // The topic of failed jobs may take a job that the topics for retries have refused.
+    const attempts = entry.delivered.stored.state.attempts + 1
+    return { ...fail(entry, 'delivery-limit', failure.cause, attempts), report: failed }
   }
   if (!isLast) return { action: 'release', report }
   const message = `${describeJob(entry.delivered)} is given up, because its worker has stopped during the last of its ${deliveryLimit} deliveries.`

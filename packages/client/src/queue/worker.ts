@@ -138,6 +138,10 @@ export class Worker<Data> {
     return this.#state === 'closing' || this.#state === 'closed'
   }
 
+  get #concurrency(): number {
+    return this.#options.concurrency ?? 1
+  }
+
   get #limits(): Limits {
     return findLimits(this.#options, this.#environment.group)
   }
@@ -180,22 +184,29 @@ export class Worker<Data> {
 
   #countFreeSlots(): number {
     if (this.#state === 'paused' || this.#isClosing) return 0
-    const slots = Math.min(this.#options.concurrency ?? 1, this.#locks.recordsMax)
+    const slots = Math.min(this.#concurrency, this.#locks.recordsMax)
     const free = slots - this.#attempts.size - this.#writesCount
     return Math.max(0, Math.min(free, this.#limiter?.countAvailable() ?? Infinity))
   }
 
-  /** A running job whose lock is lost needs its redelivery, which takes no slot. */
   #countWanted(): number {
     if (this.#state !== 'working') return 0
     const limits = this.#limits
     let [waiting, lost] = [0, 0]
     for (const entry of this.#table.values()) {
       if (blocksStarts(entry, limits)) return 0
-      if (entry.phase === 'waiting') waiting++
-      else if (entry.phase === 'running' && entry.lock.state === 'lost') lost++
+      if (this.#awaitsSlot(entry)) waiting++
+      else if (awaitsRedelivery(entry)) lost++
     }
-    return waiting > 0 ? lost - waiting : lost + this.#countFreeSlots()
+    if (lost === 0) return waiting > 0 ? 0 : this.#countFreeSlots()
+    // A redelivery takes no slot, but it may come only after the new jobs of all other partitions.
+    const waitingMax = this.#concurrency * this.#environment.consumer.assignment.length
+    return waiting < waitingMax ? lost + this.#countFreeSlots() : 0
+  }
+
+  /** False for a job that cannot be handed back, and waits for its own aborted handler. */
+  #awaitsSlot({ phase, canStore, delivered }: Entry): boolean {
+    return phase === 'waiting' && (canStore || !this.#attempts.has(delivered.stored.state.id))
   }
 
   #hasFinished(): boolean {
@@ -237,26 +248,30 @@ export class Worker<Data> {
     const { store, clock } = this.#environment
     const [entries, limits] = [[...this.#table.values()], this.#limits]
     if (entries.some((it) => blocksStarts(it, limits))) return
-    let waiting = entries.filter(({ phase }) => phase === 'waiting')
+    let waiting = entries.filter((it) => this.#awaitsSlot(it))
     const suspect = waiting.find((it) => isSuspect(it, limits))
-    if (suspect !== undefined) waiting = mayFetch ? [] : [suspect]
+    if (suspect !== undefined) waiting = mayFetch ? [] : [suspect, ...waiting]
     // A job that crashed its worker before its own move had ended would be moved, and so copied, again and again.
     if (waiting.some(({ delivered }) => delivered.stored.state.dueMs !== undefined))
       await waitAtMost(clock, YIELD_MS_MAX, store.movers.awaitMoves(), () => {})
     let sinceMs = clock.monotonicMs()
     for (const entry of waiting) {
-      if (this.#countFreeSlots() === 0) return
+      if (this.#countFreeSlots() === 0) break
       if (entry.phase !== 'waiting' || !this.#locks.allowsStart(entry)) continue
       if (this.#cancelIfWanted(entry)) continue
       const isRunning = this.#attempts.has(entry.delivered.stored.state.id)
       this.#on(entry, { type: 'slotFree', isRunning })
-      if (entry === suspect) this.#onAll('noSlot')
+      if (blocksStarts(entry, limits)) return
       // This also measures a handler that blocks just after its first `await`.
       await Promise.resolve()
       if (clock.monotonicMs() - sinceMs < BLOCKED_MS_MAX) continue
       await this.#waitForAcknowledgements()
       sinceMs = clock.monotonicMs()
     }
+    // Jobs that were acquired together with redeliveries must not wait behind long jobs.
+    const isFull = this.#attempts.size >= this.#concurrency
+    if (isFull && waiting.at(-1)?.phase === 'waiting' && !entries.some(awaitsRedelivery))
+      this.#onAll('noSlot')
   }
 
   async #waitForAcknowledgements(): Promise<void> {
@@ -285,8 +300,6 @@ export class Worker<Data> {
     const attempt = entry.phase === 'running' ? this.#attempts.get(id) : undefined
     if (decision.abort !== undefined) attempt!.controller.abort(decision.abort)
     void this.#settle(entry, decision, attempt?.job)
-    // Jobs that were acquired in the hope of this job's redelivery would wait for a handler that may ignore its signal.
-    if (event.type === 'lockExpired' && attempt !== undefined) this.#onAll('noSlot')
   }
 
   async #run(entry: Entry): Promise<void> {
@@ -334,11 +347,11 @@ export class Worker<Data> {
   }
 
   /** Writes the job if the decision needs that, acknowledges its record, and removes the entry. */
-  async #settle(entry: Entry, first: Decision, job: Job<Data> | undefined): Promise<void> {
+  async #settle(entry: Entry, decision: Decision, job: Job<Data> | undefined): Promise<void> {
     const { clock, group, reportJob } = this.#environment
     entry.phase = 'settling'
     entry.timer?.cancel()
-    const decision = 'job' in first ? await this.#write(entry, first) : first
+    while ('job' in decision) decision = await this.#write(entry, decision)
     const action = decision.action === 'gap' && !group.countsAccepted ? 'accept' : decision.action
     if (decision.report !== undefined) reportJob(decision.report, job)
     if (action === 'wait') entry.phase = 'waiting'
@@ -395,6 +408,10 @@ export class Worker<Data> {
     onStopped()
     this.#stopped.resolve()
   }
+}
+
+function awaitsRedelivery({ phase, lock }: Entry): boolean {
+  return phase === 'running' && lock.state === 'lost'
 }
 
 function mayRunAgain({ delivered }: Entry, cause: Error | undefined): QueueError {
