@@ -485,7 +485,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy: 'Let the error leave the handler.',
   },
   QUEUE_STALLED: {
-    meaning: 'A long or hung job holds up the later jobs of its partition.',
+    meaning:
+      'A long or hung job holds up the later jobs of its partition, or an aborted one keeps its slot.',
     remedy: "Set the worker's `timeoutMs`, or give long jobs their own topic.",
   },
   QUEUE_STOPPED: {

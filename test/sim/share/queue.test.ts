@@ -117,7 +117,11 @@ describe('a worker', () => {
 
   test.each([
     ['true', ['0x1 done'], []],
-    ['false', ['0x1 aborted at 30', '0x2 done'], ['QUEUE_RENEWAL_FAILED', 'QUEUE_LOCK_LOST']],
+    [
+      'false',
+      ['0x1 aborted at 30', '0x2 done'],
+      ['QUEUE_RENEWAL_FAILED', 'QUEUE_LOCK_LOST', 'QUEUE_STALLED'],
+    ],
   ])('runs a long job with share.renew.acknowledge.enable=%s', (isEnabled, expected, errorCodes) =>
     inQueueWorld(
       { group: { 'share.renew.acknowledge.enable': isEnabled } },

@@ -14,7 +14,7 @@ import { JobMovers } from './job-movers.ts'
 import { type StoredJob, toFailedRecord } from './job-record.ts'
 import { createJobProducer } from './job-sender.ts'
 import type { QueueGroup } from './queue-group.ts'
-import { type QueueTopicKind, queueTopicPrefix } from './queue-topics.ts'
+import { defaultGroupOf, type QueueTopicKind, queueTopicPrefix } from './queue-topics.ts'
 
 /** How long a worker does without a topic that the broker has refused, before it tries again. */
 const REFUSED_MS = 30_000
@@ -206,9 +206,11 @@ export class JobStore {
     const { main } = this.#options.group.topics
     const problem = `the worker cannot use the topics for delayed and failed jobs, so retries wait in memory, and jobs that are given up are dropped unless the group has a dead-letter topic.`
     const acls = describeQueueAcls('Create, Read, Write and Delete', queueTopicPrefix(main))
+    const { groupId } = this.#options.group
+    const groupOption = groupId === defaultGroupOf(main) ? '' : ` --group ${groupId}`
     const isDenied = cause.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
     const detail = isDenied
-      ? `${acls}, and for delayed jobs Write on topic ${main}.`
+      ? `${acls}, and for delayed jobs Write on topic ${main}. Instead of granting Create, run "samsa queue create ${main}${groupOption}".`
       : cause.message
     this.#options.reportAlways(
       new QueueError('QUEUE_NOT_DURABLE', `${problem} ${detail}`, { cause }),

@@ -37,6 +37,8 @@ const POLL_MS = 1000
 const BLOCKED_MS_MAX = 200
 /** The longest wait before the next job starts, for those acknowledgements or for a move. */
 const YIELD_MS_MAX = 500
+/** A handler that still runs this long after its abort is reported, unless its timeout will free its slot. */
+const ABORTED_MS_MAX = 10_000
 /** The longest delay that a timer supports. */
 export const TIMEOUT_MS_MAX: number = 2 ** 31 - 1
 
@@ -298,8 +300,17 @@ export class Worker<Data> {
     if (decision.action === 'run') return void this.#run(entry)
     const { id } = entry.delivered.stored.state
     const attempt = entry.phase === 'running' ? this.#attempts.get(id) : undefined
-    if (decision.abort !== undefined) attempt!.controller.abort(decision.abort)
+    if (decision.abort !== undefined) this.#abort(attempt!, decision.abort)
     void this.#settle(entry, decision, attempt?.job)
+  }
+
+  #abort(attempt: Attempt<Data>, reason: QueueError): void {
+    const { clock, reportJob } = this.#environment
+    attempt.timeout ??= clock.setTimer(ABORTED_MS_MAX, () => {
+      const message = `${describeJob(attempt.entry.delivered)} was aborted, but its handler has not returned, and keeps its slot. Let the handler end on job.signal, or set the worker's timeoutMs.`
+      reportJob(new QueueError('QUEUE_STALLED', message), attempt.job)
+    })
+    attempt.controller.abort(reason)
   }
 
   async #run(entry: Entry): Promise<void> {
