@@ -140,7 +140,7 @@ export class QueueGroup {
     return partitions.map(({ partition }) => partition).filter((it) => !numbers.has(it))
   }
 
-  /** For a worker that may not read the group's configs. Resolves with undefined on Apache Kafka. */
+  /** For a worker that may not read the group's configs. Resolves with undefined if the brokers have no totals. */
   async hasDeadLetterTopic(): Promise<boolean | undefined> {
     return (await this.#listTotals()).find((it) => it.totals)?.totals?.hasDeadLetterTopic
   }
@@ -149,7 +149,7 @@ export class QueueGroup {
   async #checkForTotals(): Promise<void> {
     this.countsAccepted ||=
       this.configs === undefined
-        ? (await this.#listTotals()).some(({ totals }) => totals !== undefined)
+        ? (await this.hasDeadLetterTopic()) !== undefined
         : this.configs.skipsFinished !== undefined
   }
 
