@@ -1,4 +1,4 @@
-// docs/internals/workspace-packages.md shows this test as an example.
+// docs/internals/workspace-packages.md links to this test as an example.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

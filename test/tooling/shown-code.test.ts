@@ -5,8 +5,6 @@ const read = (path: string): string =>
   readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
 
 test.each([
-  ['docs/internals/workspace-packages.md', 'ts', 'test/e2e/embedding.test.ts'],
-  ['docs/internals/workspace-packages.md', 'ts', 'test/sim/node/embedding.test.ts'],
   ['docs/testing.md', 'js', 'examples/node-test/test/fail-over.test.js'],
 ])('%s has a %s code block that matches %s', (page, language, path) => {
   const [, ...lines] = read(path).split('\n')

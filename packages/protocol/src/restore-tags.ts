@@ -1,4 +1,8 @@
-/** The tagged fields with which a client restores topics. Their layouts are in docs/protocol.md. */
+/**
+ * The tagged fields with which a client restores topics. A restoring topic has the ConfigRecords `samsa.restoring.from`,
+ * which DescribeConfigs shows as read-only, and `samsa.restoring.principal`. Changing that state needs ALTER and
+ * ALTER_CONFIGS.
+ */
 import type { Uuid } from '@samsa/base'
 import { samsaListTag, type SamsaTag, samsaTag } from './samsa-tags.ts'
 
@@ -82,7 +86,7 @@ export const restoreResultsTag: SamsaTag<readonly RestoreResult[]> = samsaListTa
   RESTORE_TAG,
 )
 
-/** At the top level of a Fetch or ListOffsets request that restoring topics should serve too. */
+/** At the top level of a Fetch or ListOffsets request that restoring topics should serve too. Fetch needs ALTER. */
 export const includesRestoringTag: SamsaTag<true> = emptyTag(RESTORE_TAG)
 
 export interface RestoringLog {
@@ -99,7 +103,7 @@ export const restoringLogTag: SamsaTag<RestoringLog> = samsaTag<RestoringLog>(
 
 /** Marks a partition's data in a Produce request as part of a restore. */
 export interface RestoredBatch {
-  /** The batch is appended only if the log ends exactly here. */
+  /** The batch is appended only if the log ends exactly here. A mismatch returns OFFSET_OUT_OF_RANGE. */
   readonly baseOffset: number
   /** If above 0, the request has no records, and the broker skips this many offsets with an empty batch. */
   readonly gapOffsets: number
@@ -107,7 +111,11 @@ export interface RestoredBatch {
   readonly logAppendTimeMs: number
 }
 
-/** Tagged field in each partition of a Produce request. It needs ALTER on the topic, which must be restoring. */
+/**
+ * Tagged field in each partition of a Produce request. It needs ALTER on the topic, which must be restoring, and bypasses
+ * the topic's codec and its checks of size, keys and timestamps. A batch may have offsets without records, as after
+ * compaction, and a request for one topic may repeat a partition.
+ */
 export const restoredBatchTag: SamsaTag<RestoredBatch> = samsaTag<RestoredBatch>(
   (writer, batch) => {
     writer.int64(batch.baseOffset)

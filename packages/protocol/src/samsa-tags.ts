@@ -8,8 +8,8 @@ import type { ReplicaLogEnd } from './replica-log-end.ts'
 
 /**
  * Tagged fields (KIP-482) that Samsa adds to Kafka's messages. Apache Kafka skips unknown tags, so the schemas and
- * versions stay Kafka's. A response carries one only if the request opted in. The byte layout is in
- * docs/protocol.md; a new layout needs a new tag.
+ * versions stay Kafka's. A response carries one only if the request opted in. Released versions read these layouts,
+ * so a new layout needs a new tag.
  */
 
 /** The tag number for Samsa's extensions. It is far above Kafka's own tags, which count up from 0. */
@@ -259,7 +259,8 @@ export const tieredReplicaTag: SamsaTag<TieredReplicaReport> = samsaTag<TieredRe
 
 /**
  * Tagged field in a DescribeLogDirs request that asks for the broker's share partitions instead of its log directories.
- * It lists the group IDs to report; an empty list selects all groups.
+ * It lists the group IDs to report; an empty list selects all groups. The caller needs DESCRIBE on each group and
+ * topic, not on the cluster.
  */
 export const sharePartitionsRequestTag: SamsaTag<readonly string[]> = samsaListTag<string>(
   1,
@@ -297,7 +298,8 @@ const shareLogEpochTag: SamsaTag<number> = samsaTag<number>(
 /**
  * Tagged field beside `shareLogEpochTag`: the epochs that precede the log epoch in its leader's log, newest first. A
  * leader that never saw the log epoch finds from them where its own log diverges. In a WriteShareGroupState request,
- * the field also says that the write is its leader's first and holds the whole state.
+ * the field also says that the write is its leader's first and holds the whole state, which replaces the stored one
+ * once for each log epoch.
  */
 const shareEarlierEpochsTag: SamsaTag<readonly EpochEndOffset[]> = samsaListTag<EpochEndOffset>(
   EPOCH_END_BYTES,

@@ -1,4 +1,4 @@
-// docs/internals/workspace-packages.md quotes this code.
+// docs/internals/workspace-packages.md links to this test as an example.
 import { silentLogger } from '@samsa/base'
 import { formatNode, loneNodeConfig, startNode } from '@samsa/broker'
 import { createBatchTools } from '@samsa/broker/server'
