@@ -39,9 +39,7 @@ This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 | [Dynamic quorum](operations.md) | Adding, removing and replacing voters at runtime (KIP-853) |
 | [Reassignment](operations.md) | Reassigning partitions between brokers, and changing the replication factor |
 | [Tiered storage](tiered-storage.md) | In an object store (KIP-405), with disabling, quotas and delayed copies; restoring a topic from the store, which Apache Kafka does not have |
-| [Backups](backups.md) | Copying a running cluster, and restoring it with the same offsets, which Apache Kafka does not have |
 | [Client metrics](monitoring.md) | Subscriptions and pushes (KIP-714), served in Prometheus' format |
-| [Schema registry](registry.md) | Confluent's REST API for Avro, JSON Schema and Protobuf, which Apache Kafka does not have |
 | [Security](security.md) | TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas |
 
 ## Not supported

@@ -9,7 +9,7 @@ import { consoleKeys } from '@samsa/console'
 import { exporter } from '@samsa/exporter'
 import { mirrorConnectors } from '@samsa/mirror'
 import { registryKeys } from '@samsa/registry'
-import type { ServiceKey } from '@samsa/service'
+import { allowedHostsKey, type ServiceKey } from '@samsa/service'
 import {
   code,
   codeList,
@@ -34,9 +34,13 @@ const keyTable = (rows: readonly KeyRow[]): string => table(COLUMNS, mergeEqualR
 
 const formatDefault = (text: string): string => (text === '' ? '' : code(text))
 
+/** Nearly every service has the key for allowed hosts, so its rows link to one explanation. */
+const linkSharedText = (about: string): string =>
+  about === allowedHostsKey.about ? 'See [HTTP ports](../security.md#http-ports).' : about
+
 function serviceKeyTable(keys: readonly ServiceKey[]): string {
   const rows = keys.flatMap(({ name, defaultText, about }): KeyRow[] =>
-    about === null ? [] : [[code(name), formatDefault(defaultText ?? ''), about]],
+    about === null ? [] : [[code(name), formatDefault(defaultText ?? ''), linkSharedText(about)]],
   )
   const unused = keys.filter(({ about }) => about === null).map(({ name }) => name)
   const note = unused.length === 0 ? '' : `Accepted without effect: ${codeList(unused)}.`
