@@ -20,7 +20,17 @@ const groups: readonly (readonly [page: string, title: string, firstWords: reado
   [
     'development',
     'Development',
-    ['dev', 'fault-test', 'produce', 'consume', 'docs', 'profile', 'completion', 'version'],
+    [
+      'dev',
+      'fault-test',
+      'test-cluster',
+      'produce',
+      'consume',
+      'docs',
+      'profile',
+      'completion',
+      'version',
+    ],
   ],
   ['topics', 'Topics and configs', ['topic', 'config']],
   ['groups', 'Groups, queues and transactions', ['group', 'queue', 'transaction']],

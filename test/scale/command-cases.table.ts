@@ -99,7 +99,7 @@ export const commandsWithoutCase: Readonly<Record<string, readonly string[]>> = 
     'completion',
     'version',
   ],
-  'starts a node': ['dev', 'fault-test', 'broker start', 'container'],
+  'starts a node': ['dev', 'fault-test', 'test-cluster', 'broker start', 'container'],
   'runs or calls a service, whose requests the API cases cover': [
     'bridge',
     'exporter',

@@ -631,6 +631,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
       'A fault test has no result, because the application did not start or stop, or no fault hit it.',
     remedy: 'The message says which. Fix that first, and run the test again.',
   },
+  TESTING_INVALID_REQUEST: {
+    meaning: 'A request to `samsa test-cluster` is invalid.',
+    remedy: 'The message says what to change.',
+  },
   TESTING_NO_TOPIC: {
     meaning: 'Your test tried to read a topic or partition that does not exist.',
     remedy:

@@ -145,7 +145,7 @@ export function prepare(needs = forSources) {
     command,
   )
   const isServer = (isBroker && !isRegistry) || (command === 'operator' && word === 'start-node')
-  loadBuiltinModules(isServer || command === 'dev')
+  loadBuiltinModules(isServer || command === 'dev' || command === 'test-cluster')
   disableParallelScavenge()
   keepClassFieldsFast()
   if (command === 'exporter' || command === 'backup' || isRegistry) keepHeapSmall()

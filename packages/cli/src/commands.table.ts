@@ -20,6 +20,12 @@ export const commands: readonly CommandEntry[] = [
     module: '../../samsa/src/fault-test-command.ts',
   },
   {
+    words: ['test-cluster'],
+    summary: 'run a cluster for a test in any language',
+    script: 'node',
+    module: '../../samsa/src/test-cluster-command.ts',
+  },
+  {
     words: ['produce'],
     summary: 'write records to a topic, one per line of stdin',
     elsewhere: ['topic produce', 'console-producer', 'kafka-console-producer'],

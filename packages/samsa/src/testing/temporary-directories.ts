@@ -45,7 +45,8 @@ export class TemporaryDirectories {
   readonly #removeAll = (): void => {
     for (const path of this.#directories) {
       try {
-        rmSync(path, { recursive: true, force: true })
+        // Retry, because a node that still runs may create a file meanwhile.
+        rmSync(path, { recursive: true, force: true, maxRetries: 2 })
       } catch {
         // Windows cannot delete the lock file of a running node. Leave the directory for a later test process to
         // remove.
@@ -73,7 +74,7 @@ async function removeIfUnused(path: string): Promise<void> {
   await rm(path, { recursive: true, force: true })
 }
 
-function isAlive(pid: number): boolean {
+export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0)
     return true

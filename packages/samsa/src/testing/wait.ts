@@ -3,7 +3,7 @@ import { TestingError } from './testing-error.ts'
 
 const PAUSE_MS = 10
 /** The longest delay that a timer supports. */
-const TIMEOUT_MS_MAX = 2 ** 31 - 1
+export const TIMEOUT_MS_MAX: number = 2 ** 31 - 1
 
 /** Validates a timeout, which may be any positive number, including Infinity. Throws a `TypeError` otherwise. */
 export function validateTimeout(called: string, timeoutMs: number): number {

@@ -10,6 +10,7 @@ import { brokerHandlers, type InterceptedRequest, type Interceptor } from '@sams
 import { ErrorCode, isNodeClientId, produceApi, type ProduceRequest } from '@samsa/protocol'
 import type * as api from '../../../types/testing.d.ts'
 import { checkInteger, rejectUnknownOptions } from '../../options.ts'
+import { TIMEOUT_MS_MAX } from '../wait.ts'
 import { OWN_CLIENT_ID } from './client-ids.ts'
 import { buildErrorResponse } from './error-response.ts'
 import { TopicNames } from './topics.ts'
@@ -57,7 +58,7 @@ export class Faults {
 
   delay(apiName: string, delayMs: number, options: api.FaultOptions = {}): api.Fault {
     rejectUnknownOptions('delay', options, optionNames)
-    checkInteger('delay', 'delayMs', delayMs)
+    checkInteger('delay', 'delayMs', delayMs, 0, TIMEOUT_MS_MAX)
     return this.#add(apiName, { kind: 'delay', delayMs }, options)
   }
 
