@@ -65,7 +65,7 @@ export const importRows: readonly ImportRow[] = [
   { files: /^examples\//, may: anything },
   // The build imports the CLI's tables by path, because an install from git has no links between the packages.
   {
-    files: /^scripts\/(bundle(\/[^/]+)?|package\/build-package)\.ts$/,
+    files: /^scripts\/(bundle(\/[^/]+)?|package\/build-package|archive\/build-tree)\.ts$/,
     may: anythingButThirdPartyClients,
     within:
       /^(scripts\/|packages\/cli\/src\/\w+\.table\.ts$|packages\/console\/src\/node\/(build-ui|ui-archive)\.ts$|packages\/manual\/src\/node\/)/,

@@ -1,31 +1,46 @@
 import { gzipSync } from 'node:zlib'
 
 const BLOCK_BYTES = 512
+const NAME_BYTES_MAX = 100
+const PREFIX_BYTES_MAX = 155
 /** The fixed mtime that npm gives every file (1985-10-26T08:15:00Z), which makes the tarball reproducible. */
 const modifiedSeconds = 499_162_500
 
-/** Builds a gzipped ustar archive with the files in one directory, as `npm pack` does. Scripts are made executable. */
+export interface TarballOptions {
+  /** By default, scripts are executable. */
+  readonly isExecutable?: (path: string) => boolean
+  /** gzip's level, by default the highest. */
+  readonly level?: number
+}
+
+/** Builds a gzipped ustar archive with the files in one directory, as `npm pack` does. */
 export function createTarball(
   directory: string,
   files: ReadonlyMap<string, string | Uint8Array>,
+  { isExecutable, level = 9 }: TarballOptions = {},
 ): Uint8Array {
   const pieces: Uint8Array[] = []
   for (const [path, contents] of [...files].toSorted(([one], [other]) => (one < other ? -1 : 1))) {
     const bytes = Buffer.from(contents)
-    const mode = bytes.toString('latin1', 0, 2) === '#!' ? 0o755 : 0o644
+    const mode = (isExecutable?.(path) ?? bytes.toString('latin1', 0, 2) === '#!') ? 0o755 : 0o644
     pieces.push(createHeader(`${directory}/${path}`, mode, bytes.length), bytes)
     pieces.push(Buffer.alloc((BLOCK_BYTES - (bytes.length % BLOCK_BYTES)) % BLOCK_BYTES))
   }
   pieces.push(Buffer.alloc(2 * BLOCK_BYTES))
-  return gzipSync(Buffer.concat(pieces), { level: 9 })
+  return gzipSync(Buffer.concat(pieces), { level })
 }
 
-/** Builds a ustar header block. `path` must be shorter than 100 bytes. */
+/** Builds a ustar header block. The directory of a long path goes into the prefix field. */
 function createHeader(path: string, mode: number, sizeBytes: number): Uint8Array {
   const block = Buffer.alloc(BLOCK_BYTES)
   const octal = (value: number, at: number, digits: number): void =>
     void block.write(value.toString(8).padStart(digits, '0'), at)
-  block.write(path, 0)
+  const slash = Buffer.byteLength(path) > NAME_BYTES_MAX ? path.lastIndexOf('/') : -1
+  const [prefix, name] = [path.slice(0, Math.max(slash, 0)), path.slice(slash + 1)]
+  if (Buffer.byteLength(name) > NAME_BYTES_MAX || Buffer.byteLength(prefix) > PREFIX_BYTES_MAX)
+    throw new RangeError(`the path ${path} is too long for a tar archive`)
+  block.write(name, 0)
+  block.write(prefix, 345)
   octal(mode, 100, 7)
   octal(0, 108, 7)
   octal(0, 116, 7)
