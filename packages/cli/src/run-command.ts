@@ -19,6 +19,7 @@ export async function runCommand(argv: readonly string[], terminal: Terminal): P
     const { complete } = await import('./completion/complete.ts')
     return complete(others, terminal)
   }
+  if (first === '__daemon') return runDaemon(others, terminal)
   if (first === undefined) return showHelp(terminal, overview(commands, terminal.columns), first)
   if (isHelp(first)) {
     const topic = others.filter((word) => !isHelp(word))
@@ -33,6 +34,18 @@ export async function runCommand(argv: readonly string[], terminal: Terminal): P
   const found = findCommand(isVersion(first) ? ['version', ...others] : argv)
   if (found === undefined) return reportUnknownCommand(argv, terminal)
   return runEntry(found.entry, await loadCommand(found.entry), found.rest, terminal)
+}
+
+/** `samsa __daemon LOG_NAME COMMAND…` is `-daemon` of the archive's scripts that start Kafka Connect or a mirror. */
+async function runDaemon(
+  [logName = '', ...argv]: readonly string[],
+  terminal: Terminal,
+): Promise<number> {
+  const { startDaemon } = await import('./frame/start-daemon.ts')
+  return startDaemon(terminal, logName, argv).catch((error: Error) => {
+    terminal.printMessage(error.message)
+    return ExitCode.failed
+  })
 }
 
 /**

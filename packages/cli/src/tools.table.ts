@@ -30,6 +30,7 @@ export const tools: readonly ToolEntry[] = [
   { name: 'kafka-producer-perf-test', module: './kafka-tools/tools/producer-perf-test.ts' },
   { name: 'kafka-reassign-partitions', module: './kafka-tools/tools/reassign-partitions.ts' },
   { name: 'kafka-server-start', script: 'node', module: './kafka-tools/tools/server-start.ts' },
+  { name: 'kafka-server-stop', script: 'node', module: './kafka-tools/tools/server-stop.ts' },
   { name: 'kafka-share-groups', module: './kafka-tools/tools/share-groups.ts' },
   { name: 'kafka-storage', script: 'node', module: './kafka-tools/tools/storage.ts' },
   { name: 'kafka-streams-groups', module: './kafka-tools/tools/streams-groups.ts' },

@@ -28,6 +28,14 @@ test('in a checkout the invocation goes through pnpm only if pnpm started the co
   expect(called(program, {})).toBe('samsa')
 })
 
+test('an archive is invoked by the path of its launcher, unless that is on the PATH', () => {
+  const program = 'my samsa/libexec/samsa/node.cjs'
+  const launcher = put('my samsa/bin/samsa', '')
+  expect(called(program, { npm_lifecycle_event: 'start' })).toBe(`'${launcher}'`)
+  expect(called(program, { PATH: dirname(launcher) })).toBe('samsa')
+  expect(detectInvocation(join(process.cwd(), 'libexec/samsa/node.cjs'), {})).toBe('bin/samsa')
+})
+
 test('with npx or pnpm dlx, the invocation repeats the package as it was typed', () => {
   put('_npx/1f/package.json', '{"_npx": {"packages": ["file:samsa-1.2.3.tgz"]}}')
   put('dlx/1f/2e/package.json', '{"dependencies": {"samsa": "file:/a/samsa-1.2.3.tgz"}}')

@@ -11,8 +11,9 @@ const recorded = readFileSync(recording, 'utf8')
   .trimEnd()
   .split('\n')
   .map((line) => line.split(' '))
-// The flags of this one are in a shell script, which is not among Apache Kafka's Maven artifacts.
+// The flags of these two are in shell scripts, which are not among Apache Kafka's Maven artifacts.
 recorded.push(['kafka-server-start', '-daemon', '--override'])
+recorded.push(['kafka-server-stop', '--node-id', '--process-role'])
 
 test.for(tools)('$name rejects only flags for a Java class or its metrics', async (entry) => {
   const tool = await loadTool(entry)

@@ -67,6 +67,6 @@ export {
   resolvePlaceholders,
 } from './providers/placeholders.ts'
 export { readSecretFile, type SecretSources } from './providers/secret-sources.ts'
-export { javaSystemProperties } from './java-options.ts'
+export { javaSystemProperties, pickJavaVariables } from './java-options.ts'
 export { JAAS_FILE_PROPERTY, loadJaasFile } from './sasl/jaas/jaas-file.ts'
 export { type OutOfDateIssuer, outOfDateIssuers } from './tls/identity.ts'

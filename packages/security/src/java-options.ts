@@ -13,6 +13,12 @@ const OPTION_VARIABLES = [
   '_JAVA_OPTIONS',
 ] as const
 
+/** Returns only the variables that `javaSystemProperties` reads. */
+export function pickJavaVariables(environment: Environment): Environment {
+  const names = [...OPTION_VARIABLES, 'PWD', 'HOME']
+  return Object.fromEntries(names.map((name) => [name, environment[name]]))
+}
+
 export interface JavaProperty {
   /** The environment variable that sets this Java system property. */
   readonly variable: string

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import { delimiter, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { quoteShellWord } from './text.ts'
 
 /** The package.json that `npx` and `pnpm dlx` write for a package that they install temporarily. */
 interface TemporaryManifest {
@@ -16,6 +17,13 @@ export function detectInvocation(
   program: string = fileURLToPath(import.meta.url),
   environment: NodeJS.ProcessEnv = process.env,
 ): string {
+  const home = findArchiveHome(program)
+  if (home !== undefined) {
+    if (isOnPath(environment['PATH'] ?? '')) return 'samsa'
+    const launcher = join(home, 'bin/samsa')
+    const nearby = relative('.', launcher)
+    return quoteShellWord(nearby.startsWith('..') ? launcher : nearby.replace(/^samsa$/, './samsa'))
+  }
   // In a git checkout of Samsa, `samsa` is not on the PATH, so it is run through pnpm.
   if (!/[\\/]node_modules[\\/]/.test(program)) {
     return environment['npm_lifecycle_event'] === undefined ? 'samsa' : 'npx -y pnpm@12 samsa'
@@ -26,6 +34,11 @@ export function detectInvocation(
   if (dlx !== undefined) return `pnpm dlx ${readManifest(dlx).dependencies?.['samsa'] ?? 'samsa'}`
   if (isOnPath(environment['PATH'] ?? '')) return 'samsa'
   return environment['npm_config_user_agent']?.startsWith('pnpm/') ? 'pnpm samsa' : 'npx samsa'
+}
+
+/** Returns the directory of the unpacked archive or wheel that a script belongs to, if any. */
+export function findArchiveHome(script: string): string | undefined {
+  return /^(.+)\/libexec\/samsa\/[^/]+$/.exec(script)?.[1]
 }
 
 function readManifest(directory: string): TemporaryManifest {

@@ -35,7 +35,7 @@ export async function runTool(
     const parsed = acceptsOld ? parseKafka3Args(name, tool, words, parse) : parse(tool, words)
     const args = new ToolArgs(parsed)
     // Apache Kafka's jopt-simple tools treat a request for help as a usage error.
-    if (isJopt && (args.isEmpty || args.has('help'))) {
+    if (isJopt && ((args.isEmpty && tool.runsWithoutArguments !== true) || args.has('help'))) {
       warn(help())
       return ExitCode.failed
     }

@@ -28,6 +28,8 @@ export interface Tool {
   readonly allowsAbbreviations?: boolean
   /** For argparse4j only: whether an argument `@FILE` stands for the lines of that file. */
   readonly readsArgumentFiles?: boolean
+  /** For jopt-simple only: whether the tool runs without arguments, instead of printing its help. */
+  readonly runsWithoutArguments?: boolean
   readonly options: ToolOptions
   /** For argparse4j only. The tool's own options go before the subcommand, and the subcommand's after it. */
   readonly subcommands?: Readonly<Record<string, Subcommand>>

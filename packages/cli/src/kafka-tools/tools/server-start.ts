@@ -1,14 +1,14 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdir, open, realpath } from 'node:fs/promises'
-import { dirname, resolve } from 'node:path'
+import { resolve } from 'node:path'
+import { BrokerError, type Logger } from '@samsa/base'
 import { runBroker } from '../../commands/broker-start.ts'
 import { CommandError } from '../../frame/command-error.ts'
 import { createLogger } from '../../frame/create-logger.ts'
-import { ExitCode } from '../../frame/exit-code.ts'
+import { startDaemon } from '../../frame/start-daemon.ts'
+import type { Terminal } from '../../frame/terminal.ts'
+import { quoteShellWord } from '../../frame/text.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import { loadConfigAndWarn } from '../../node/load-config.ts'
-import type { Tool, ToolContext } from '../tool.ts'
+import type { Tool } from '../tool.ts'
 import { readServerProperties } from './server-properties.ts'
 
 export const serverStartTool: Tool = {
@@ -19,46 +19,43 @@ export const serverStartTool: Tool = {
     daemon: { about: 'run in the background, and log to $LOG_DIR/kafkaServer.out' },
   },
 
-  async run(context) {
-    const { args } = context
+  async run({ args, terminal }) {
     const [path, ...others] = args.words
     if (path === undefined) throw new UsageError("Specify the node's server.properties file.")
     if (others.length > 0)
       throw new UsageError(`Found non argument parameters: ${others.join(',')}`)
     const overrides = args.all('override').map((text) => (text.includes('=') ? text : `${text}=`))
     const logger = createLogger('info')
-    const sources = { ...(await readServerProperties(path)), overrides }
+    const sources = { ...(await readServerProperties(path, terminal.environment)), overrides }
     const config = loadConfigAndWarn(sources, path, logger)
-    if (!args.has('daemon')) return runBroker(config, logger)
-    return startDaemon(context, [...overrides.map((it) => `--override=${it}`), resolve(path)])
+    if (args.has('daemon')) {
+      const argv = [...overrides.map((it) => `--override=${it}`), resolve(path)]
+      return startDaemon(terminal, 'kafkaServer.out', ['kafka-server-start', ...argv])
+    }
+    warnAboutJmx(terminal, logger)
+    return runBroker(config, logger).catch((error: unknown) => {
+      throw adviseStorageTool(error, path)
+    })
   },
 }
 
-/** Runs this tool again in a process of its own. Like Apache Kafka's script, it does not wait until the node is ready. */
-async function startDaemon(
-  { terminal, warn }: ToolContext,
-  argv: readonly string[],
-): Promise<number> {
-  const path = resolve(terminal.environment['LOG_DIR'] || 'logs', 'kafkaServer.out')
-  const log = await mkdir(dirname(path), { recursive: true })
-    .then(() => open(path, 'a'))
-    .catch((cause: Error) => {
-      const message = `Cannot write the node's log: ${cause.message}. Set LOG_DIR to a writable directory.`
-      throw new CommandError(message, { cause })
-    })
-  try {
-    // A link with the tool's name would select the tool a second time.
-    const script = await realpath(process.argv[1]!)
-    const words = [...process.execArgv, script, 'kafka-server-start', ...argv]
-    const child = spawn(process.execPath, words, {
-      detached: true,
-      stdio: ['ignore', log.fd, log.fd],
-    })
-    await once(child, 'spawn')
-    child.unref()
-    warn(`The node runs as process ${child.pid} and logs to ${path}.`)
-    return ExitCode.done
-  } finally {
-    await log.close()
-  }
+/** Without this warning, a node that replaces Apache Kafka's would silently disappear from the monitoring. */
+function warnAboutJmx({ environment }: Terminal, logger: Logger): void {
+  const ignored = ['JMX_PORT', 'KAFKA_OPTS', 'KAFKA_JMX_OPTS', 'EXTRA_ARGS'].find((name) =>
+    (name === 'JMX_PORT' ? /./ : /-javaagent:|jmxremote\.port=/).test(environment[name] ?? ''),
+  )
+  if (ignored === undefined) return
+  const message = `Samsa has no JMX port and no Java agents. For metrics, set samsa.http.address: see "samsa docs monitoring".`
+  logger.log('warn', message, { variable: ignored })
+}
+
+/** The usual advice for an unformatted directory is `--format`, which this tool does not have. */
+function adviseStorageTool(error: unknown, path: string): unknown {
+  const cause = error instanceof CommandError ? error.cause : undefined
+  if (!(cause instanceof BrokerError) || cause.code !== 'LOG_DIRECTORY_UNFORMATTED') return error
+  const advice = `run kafka-storage.sh format -c ${quoteShellWord(path)} with the cluster's ID`
+  return new CommandError(
+    (error as Error).message.replace('add --format', () => advice),
+    { cause },
+  )
 }

@@ -1,0 +1,35 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdir, open, realpath } from 'node:fs/promises'
+import { dirname, resolve } from 'node:path'
+import { CommandError } from './command-error.ts'
+import { ExitCode } from './exit-code.ts'
+import type { Terminal } from './terminal.ts'
+
+/**
+ * Runs `samsa` with `argv` in the background, and appends its output to the file `logName` in `$LOG_DIR`. Like
+ * `-daemon` of Apache Kafka's scripts, it does not wait until the process is ready. Resolves with the exit code.
+ */
+export async function startDaemon(
+  terminal: Terminal,
+  logName: string,
+  argv: readonly string[],
+): Promise<number> {
+  const path = resolve(terminal.environment['LOG_DIR'] || 'logs', logName)
+  await using log = await mkdir(dirname(path), { recursive: true })
+    .then(() => open(path, 'a'))
+    .catch((cause: Error) => {
+      const message = `Cannot write the log: ${cause.message}. Set LOG_DIR to a writable directory.`
+      throw new CommandError(message, { cause })
+    })
+  // A link with a tool's name would select the tool a second time.
+  const script = await realpath(process.argv[1]!)
+  const child = spawn(process.execPath, [...process.execArgv, script, ...argv], {
+    detached: true,
+    stdio: ['ignore', log.fd, log.fd],
+  })
+  await once(child, 'spawn')
+  child.unref()
+  terminal.printMessage(`Samsa runs as process ${child.pid} and logs to ${path}.`)
+  return ExitCode.done
+}
