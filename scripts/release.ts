@@ -1,26 +1,32 @@
 /**
- * `pnpm release`: builds the npm package, the Helm chart and the container image of the current version, and checks
- * them. It publishes nothing.
+ * `pnpm release`: builds the npm package, the Helm chart, the archives, the wheels and the container image of the
+ * current version, and checks them. It publishes nothing.
  */
+import { createHash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { type Download, releaseDownloads } from './archive/release-downloads.ts'
 import { runCommand } from './test/run-command.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
 const { version } = JSON.parse(read('package.json')) as { version: string }
 
-const USAGE = `usage: pnpm release [--out DIR] [--image NAME]   (needs npm, helm and Docker Compose)
-Builds and checks the npm package, the Helm chart and the container image of Samsa ${version}. Publishes nothing.
-  --out DIR      where to write the package and the chart (dist/release)
+const USAGE = `usage: pnpm release [--out DIR] [--image NAME] [--only PART]   (needs npm, Python, Helm and Docker Compose)
+Builds and checks the npm package, the Helm chart, the archives, the wheels and the container image of Samsa ${version}.
+Publishes nothing.
+  --out DIR      where to write the files and their SHA256SUMS (dist/release)
+  --only PART    build only the package (with the chart), the downloads (archives and wheels) or the image
   --image NAME   the image's name, without a tag; the chart refers to it (samsa)`
 
 /** Only a release needs these linters, so npx fetches them and the workspace does not install them. */
 const PUBLINT = 'publint@0.3.25'
 const ARE_THE_TYPES_WRONG = '@arethetypeswrong/cli@0.18.5'
+
+const PARTS: readonly string[] = ['package', 'downloads', 'image']
 
 const COMMAND_MINUTES_MAX = 20
 const RECORD = 'a record of the release check'
@@ -54,15 +60,16 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-async function checkPrerequisites(release: Release): Promise<void> {
+async function checkPrerequisites(release: Release, parts: readonly string[]): Promise<void> {
   if (/^## (\S+)/m.exec(read('CHANGELOG.md'))?.[1] !== version)
     throw new Error(`CHANGELOG.md must begin with the section "## ${version}".`)
-  const tools: readonly (readonly [Command, string])[] = [
-    [['helm', 'version'], 'Install Helm'],
-    [['docker', 'info'], 'Install Docker and start its daemon'],
-    [['docker', 'compose', 'version'], "Install Docker's Compose plug-in"],
+  const tools: readonly (readonly [part: string, Command, advice: string])[] = [
+    ['package', ['helm', 'version'], 'Install Helm'],
+    ['downloads', ['python3', '-c', 'import ensurepip, venv'], 'Install Python 3 with venv'],
+    ['image', ['docker', 'info'], 'Install Docker and start its daemon'],
+    ['image', ['docker', 'compose', 'version'], "Install Docker's Compose plug-in"],
   ]
-  for (const [command, advice] of tools) {
+  for (const [, command, advice] of tools.filter(([part]) => parts.includes(part))) {
     await run(release, command).catch((error: Error) => {
       throw new Error(`${error.message}${advice}, and run pnpm release again.`)
     })
@@ -126,30 +133,72 @@ async function releaseImage(release: Release): Promise<void> {
   }
 }
 
+/** Writes the checksums in the format that `sha256sum --check` reads. */
+function writeChecksums({ directory }: Release, paths: readonly string[]): string {
+  const lines = paths
+    .toSorted()
+    .map(
+      (path) =>
+        `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${basename(path)}\n`,
+    )
+  const path = join(directory, 'SHA256SUMS')
+  writeFileSync(path, lines.join(''))
+  return path
+}
+
+function describeDownload({ kind, path, sizeBytes, wasRun }: Download): string {
+  const size = `${(sizeBytes / 1e6).toFixed(1)} MB`
+  return `${kind.padEnd(8)} ${path} (${size}, ${wasRun ? 'built and run' : 'only built'})`
+}
+
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
       out: { type: 'string', default: join(root, 'dist/release') },
       image: { type: 'string', default: 'samsa' },
+      only: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   })
   if (values.help) return print(USAGE)
   if (/[:@][^/]*$/.test(values.image))
     throw new Error(`--image ${values.image}: leave out the tag, which is always ${version}.`)
+  const parts = PARTS.filter((part) => part === (values.only ?? part))
+  if (parts.length === 0)
+    throw new Error(`--only ${values.only}: choose one of ${PARTS.join(', ')}.`)
   const release = {
     directory: resolve(process.env['INIT_CWD'] ?? '.', values.out),
     image: `${values.image}:${version}`,
     project: mkdtempSync(join(tmpdir(), 'samsa-release-')),
   }
   process.once('exit', () => rmSync(release.project, { recursive: true, force: true }))
-  await checkPrerequisites(release)
+  await checkPrerequisites(release, parts)
   mkdirSync(release.directory, { recursive: true })
-  const tarball = await releasePackage(release)
-  const chart = await releaseChart(release)
-  await releaseImage(release)
-  print(`\nSamsa ${version} is built and checked. Nothing was published.`)
-  print(`  package  ${tarball}\n  chart    ${chart}\n  image    ${release.image}`)
+  const [paths, summary]: [string[], string[]] = [[], []]
+  if (parts.includes('package')) {
+    const tarball = await releasePackage(release)
+    const chart = await releaseChart(release)
+    paths.push(tarball, chart)
+    summary.push(`package  ${tarball}`, `chart    ${chart}`)
+  }
+  if (parts.includes('downloads')) {
+    const downloads = await releaseDownloads({
+      ...release,
+      root,
+      print,
+      run: (command, expected) => run(release, command, expected),
+    })
+    paths.push(...downloads.map(({ path }) => path))
+    summary.push(...downloads.map(describeDownload))
+  }
+  if (paths.length > 0) summary.push(`sums     ${writeChecksums(release, paths)}`)
+  if (parts.includes('image')) {
+    await releaseImage(release)
+    summary.push(`image    ${release.image}`)
+  }
+  const subject = values.only === undefined ? 'Samsa' : 'A part of Samsa'
+  print(`\n${subject} ${version} is built and checked. Nothing was published.`)
+  for (const line of summary) print(`  ${line}`)
 }
 
 await main().catch((error: Error) => {
