@@ -517,6 +517,16 @@ export const suites: readonly Suite[] = [
     paths: ['test/install/', 'scripts/package/', 'scripts/bundle', 'examples/', 'package.json'],
   },
   {
+    name: 'archive',
+    description: "The archive without Node.js: Apache Kafka's quickstart, and its server scripts",
+    ...vitest('archive'),
+    always: true,
+    kind: 'real',
+    requires: [packageRegistry, namespaces],
+    packages: ['cli'],
+    paths: ['test/archive/', 'archive/', 'scripts/archive/', 'scripts/pack-archive.ts'],
+  },
+  {
     name: 'chaos-kill',
     description: 'A broker that is killed while it writes',
     command: 'node test/chaos/kill.ts',
