@@ -244,6 +244,8 @@ test(
     expect(await admin.describe(REF)).toMatchObject({ failed: 1, totals: null })
     expect(await admin.discard(await admin.selectFailed(REF, 'all'))).toEqual({ count: 1 })
     expect(await admin.count(REF)).toEqual({ waiting: 0, delayed: 0, failed: 0 })
-    await expect(admin.totals(REF)).rejects.toThrow(/jobs.queue.cancelled.*AUTHORIZATION_FAILED/)
+    await expect(admin.totals(REF)).rejects.toThrow(
+      /ACLs Read on topics with the prefix "jobs.queue.".*jobs.queue.cancelled.*AUTHORIZATION_FAILED/,
+    )
   }),
 )

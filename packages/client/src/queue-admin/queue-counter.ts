@@ -1,4 +1,7 @@
-import { nameQueueTopics } from '../queue/queue-topics.ts'
+import { ErrorCode } from '@samsa/protocol'
+import { ClientError } from '../errors.ts'
+import { describeQueueAcls } from '../queue/errors.ts'
+import { nameQueueTopics, queueTopicPrefix } from '../queue/queue-topics.ts'
 import { countCancelled, countJobs, type PendingJobs, readBacklog } from './backlog.ts'
 import { CancelledIndex } from './cancelled-index.ts'
 import { FailedIndex } from './failed-index.ts'
@@ -23,12 +26,21 @@ export class QueueCounter {
   }
 
   async count(queue: QueueRef): Promise<QueueCounts> {
-    // The failed jobs are read last, so that a job that fails during the call is not missed.
-    return toCounts(await this.readPending(queue), await this.readFailed(queue))
+    try {
+      // The failed jobs are read last, so that a job that fails during the call is not missed.
+      return toCounts(await this.readPending(queue), await this.readFailed(queue))
+    } catch (error) {
+      throw nameMissingAcls(queue, error)
+    }
   }
 
   async totals(queue: QueueRef): Promise<QueueTotals> {
-    return this.readTotals(queue, await this.readPending(queue), await this.readFailed(queue))
+    try {
+      const pending = await this.readPending(queue)
+      return await this.readTotals(queue, pending, await this.readFailed(queue))
+    } catch (error) {
+      throw nameMissingAcls(queue, error)
+    }
   }
 
   /** Counts the jobs that have reached the main topic, and are neither done nor given up. */
@@ -75,6 +87,17 @@ export class QueueCounter {
     }
     return index
   }
+}
+
+function nameMissingAcls({ topic, groupId }: QueueRef, cause: unknown): unknown {
+  const denials: readonly number[] = [
+    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+    ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ]
+  if (!(cause instanceof ClientError) || !denials.includes(cause.errorCode)) return cause
+  const acls = `${describeQueueAcls('Read', queueTopicPrefix(topic))}, on topic ${topic} and on group ${groupId}`
+  const message = `the client may not count jobs. ${acls}; ${cause.message}`
+  return new ClientError(cause.code, message, cause.errorCode, { cause })
 }
 
 export function toCounts(pending: PendingJobs, failed: FailedIndex): QueueCounts {
