@@ -75,6 +75,21 @@ describe('a record filter', () => {
     ...['key ~ /^A/', 'zzz and (zzz or abc)', 'not abc or zzz', 'timestamp > 2026-05-01T09:30Z'],
   ])('%s does not match', (filter) => expect(matches(filter, order)).toBe(false))
 
+  test.each([
+    ['2026-04-21T23:30:00.120Z', '>', '2026-04-21T23:30Z'],
+    ['2026-04-21T23:30:00.000000001Z', '>', '2026-04-21T23:30:00Z'],
+    ['2026-04-21T22:00:00Z', '>', '2026-04-21T23:30+02:00'],
+    ['2026-04-21T23:00:00+0200', '<', '2026-04-21T22:00Z'],
+    ['2026-04-21T23:00:00+02:00', '>', '2026-04-21T22:00'],
+    ['2026-04-21 10:00:00', '>', '2026-04-21T09:00'],
+    ['2026-04-21T08:00:00', '<', '"2026-04-21 09:00"'],
+    ['2026-04-22', '>', '2026-04-21T09:00'],
+  ])('orders times, and not their texts: %s %s %s', (time, operator, literal) => {
+    const record = createRecord(JSON.stringify({ time }))
+    const holding = ['<', '>'].filter((it) => matches(`value.time ${it} ${literal}`, record))
+    expect(holding).toEqual([operator])
+  })
+
   test('keeps null, empty and the text null apart', () => {
     const records = [null, '', 'null'].map((value) => createRecord(value))
     const select = (filter: string): boolean[] => records.map((record) => matches(filter, record))

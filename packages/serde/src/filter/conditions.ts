@@ -14,6 +14,7 @@ import {
 } from './bytes.ts'
 import { PathScanner, testWholeString, type ValueTest } from './json-path.ts'
 import { type FilterCondition, type FilterLiteral, FilterSyntaxError } from './syntax.ts'
+import { createTimeOrder } from './time-order.ts'
 
 /** The client's `ConsumedRecord` has this shape. */
 export interface FilteredRecord {
@@ -175,12 +176,14 @@ function compileValue({ operator, literal }: FilterCondition): ValueTest {
   const isNumber = !literal.isQuoted && isDecimal(literal.text)
   const orderNumber = isNumber ? createNumberOrder(literal.text) : undefined
   const isEquality = operator === '='
+  const orderTime = isEquality ? undefined : createTimeOrder(literal.text)
   return (kind, bytes, start, end) => {
     if (kind === 'null' || kind === 'container') return false
     // Text equals a number only if it is written alike, because the IDs 7 and 007 differ.
     if (orderNumber !== undefined && (kind === 'word' || !isEquality))
       return accepts(orderNumber(bytes, start, end))
-    return (kind === 'text' || isEquality) && accepts(compareRange(bytes, start, end, wanted))
+    if (kind !== 'text' && !isEquality) return false
+    return accepts(orderTime?.(bytes, start, end) ?? compareRange(bytes, start, end, wanted))
   }
 }
 
