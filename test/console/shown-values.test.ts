@@ -235,6 +235,20 @@ test("a record of a Long's size is decoded in a dead-letter topic, and an unknow
   expect(await search('parcels.dlq', 'value.id = 8192')).toEqual(['0'])
 })
 
+test("a key of a Long's size is decoded in a copy of its topic, but not beside a topic's own values", async () => {
+  const keyId = await register('shipments-key', record('ShipmentKey', { id: 'long' }))
+  const valueId = await register('shipments-value', 'string')
+  await register('tallies-value', 'string')
+  const key = Buffer.of(0, 0, 0, 0, keyId, 0x80, 0x80, 1)
+  const value = Buffer.of(0, 0, 0, 0, valueId, 2, 0x61)
+  for (const topic of ['dlq-sink', 'tallies']) {
+    await kafka.createTopic(topic, 1)
+    await kafka.produce(topic, [{ key, value }])
+  }
+  expect(await search('dlq-sink', 'key.id = 8192')).toEqual(['0'])
+  expect((await get('tallies', 0)).key).toMatchObject({ encoding: 'base64' })
+})
+
 test('without a registry, only a record that cannot be a Long gets the advice to configure one', async () => {
   await kafka.createTopic('plain', 1)
   await kafka.produce('plain', [{ value: toLong(1.78e12) }, { value: Buffer.of(0, 0, 0, 0, 1, 2) }])

@@ -27,13 +27,16 @@ export function createSchemaChecks(context: OperationContext): SchemaChecks {
 
 async function classifyPrefix(
   context: OperationContext,
-  { name, subject, sizeBytes }: PrefixLookup,
+  { name, subject, sizeBytes, hasValueSchema }: PrefixLookup,
 ): Promise<PrefixMeaning> {
   if (await hasSubject(context, subject)) return 'schema'
   const owners = await listVisibleSubjects(context, name, subject)
   // A UUID hardly ever starts with a registered ID, but every Long from 2^24 to 2^25 starts with the ID 1.
   const isKnown = owners.some((owner) => sizeBytes !== LONG_BYTES || mayBeUsedIn(owner, subject))
-  return isKnown ? 'either' : 'binary'
+  if (isKnown) return 'either'
+  // Values with a schema in a topic without a subject were copied from another topic, together with their keys.
+  if (!hasValueSchema || !owners.some((owner) => owner.endsWith('-key'))) return 'binary'
+  return (await hasSubject(context, `${topicOfSubject(subject)}-value`)) ? 'binary' : 'either'
 }
 
 function hasSubject(context: OperationContext, subject: string): Promise<boolean> {

@@ -23,6 +23,8 @@ export interface SchemaLookup {
 /** The ID at the start of a key or a value that has the size of a Long or a UUID. */
 export interface PrefixLookup extends SchemaLookup {
   readonly sizeBytes: number
+  /** Whether this is a key, and its record's value names a schema. */
+  readonly hasValueSchema: boolean
 }
 
 /**
@@ -88,6 +90,15 @@ const UUID_BYTES = 16
 const prefixIdOf = (name: SchemaName, header: Uint8Array | undefined): number | undefined =>
   header === undefined ? (name as number) : undefined
 
+const isAmbiguous = ({ length }: Uint8Array, header: Uint8Array | undefined): boolean =>
+  header === undefined && (length === LONG_BYTES || length === UUID_BYTES)
+
+function namesValueSchema({ value, headers }: RecordParts): boolean {
+  if (value === null) return false
+  const header = findSchemaHeader(headers, 'value')
+  return !isAmbiguous(value, header) && findSchemaName(value, header) !== undefined
+}
+
 const describeTooLarge = (part: Part): string => `The ${part} is too large to decode in this view.`
 
 /** Takes a `ProblemError`, a `SerdeError` or a `ClientError`. */
@@ -107,7 +118,7 @@ export class SchemaDecoder {
     key: new Map(),
     value: new Map(),
   }
-  /** By part, size and ID. */
+  /** By part and lookup. */
   readonly #meanings = new Map<string, PrefixMeaning>()
   readonly #binaryPrefixes: Record<Part, number> = { key: 0, value: 0 }
   /** Set once no further schema is requested. */
@@ -153,8 +164,8 @@ export class SchemaDecoder {
         schemaId: prefixIdOf(name, header),
         problem: describeTooLarge(part),
       }
-    return header === undefined && (bytes.length === LONG_BYTES || bytes.length === UUID_BYTES)
-      ? this.#decodeAmbiguous(name, part, bytes)
+    return isAmbiguous(bytes, header)
+      ? this.#decodeAmbiguous(name, part, bytes, part === 'key' && namesValueSchema(record))
       : this.#decodeWith(name, part, bytes, header)
   }
 
@@ -171,8 +182,10 @@ export class SchemaDecoder {
     name: SchemaName,
     part: Part,
     bytes: Uint8Array,
+    hasValueSchema: boolean,
   ): Awaitable<Decoded | undefined> {
-    return whenReady(this.#classify(name, part, bytes.length), (meaning) => {
+    const lookup = { name, subject: this.#subjects[part], sizeBytes: bytes.length, hasValueSchema }
+    return whenReady(this.#classify(part, lookup), (meaning) => {
       if (meaning === 'binary') return undefined
       return whenReady(this.#decodeWith(name, part, bytes, undefined), (decoded) =>
         meaning === 'schema' || (decoded.problem ?? decoded.warning) === undefined
@@ -182,20 +195,18 @@ export class SchemaDecoder {
     })
   }
 
-  #classify(name: SchemaName, part: Part, sizeBytes: number): Awaitable<PrefixMeaning> {
+  #classify(part: Part, lookup: PrefixLookup): Awaitable<PrefixMeaning> {
     if (this.#registry === undefined) return 'binary'
-    const key = `${part} ${sizeBytes} ${name}`
+    const key = `${part} ${lookup.sizeBytes} ${lookup.name} ${lookup.hasValueSchema}`
     const known = this.#meanings.get(key)
     if (known !== undefined) return known
     if (this.#binaryPrefixes[part] >= FAILED_SCHEMAS_MAX) return 'binary'
     if (this.#outage !== undefined) return 'schema'
-    return this.#registry
-      .classify({ name, subject: this.#subjects[part], sizeBytes })
-      .then((meaning) => {
-        this.#meanings.set(key, meaning)
-        if (meaning === 'binary') this.#binaryPrefixes[part]++
-        return meaning
-      })
+    return this.#registry.classify(lookup).then((meaning) => {
+      this.#meanings.set(key, meaning)
+      if (meaning === 'binary') this.#binaryPrefixes[part]++
+      return meaning
+    })
   }
 
   #decodeWith(
