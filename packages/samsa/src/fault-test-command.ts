@@ -140,7 +140,8 @@ The exit code is 0 if the guarantee held, 1 if it was broken, and 2 or 3 if the 
     const script = await import('./fault-test/index.ts')
     const stopping = new AbortController()
     const log = (line: string): void => terminal.printMessage(line)
-    const shell = { environment: terminal.environment, timeoutMs: given.timeout }
+    const { environment, isInteractive } = terminal
+    const shell = { environment, isInteractive, timeoutMs: given.timeout }
     const settings = asUsage(() =>
       script.resolveSettings({
         ...toTestOptions(given, script),

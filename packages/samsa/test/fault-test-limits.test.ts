@@ -99,9 +99,20 @@ test('a listing that hangs is killed with the programs of its pipeline', async (
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   const command = `"${process.execPath}" -e "net.connect(${port}, '127.0.0.1')" | cat`
-  const list = listWithShell(command, { environment: process.env, timeoutMs: 5000 })!
+  const options = { environment: process.env, timeoutMs: 5000, isInteractive: false }
+  const list = listWithShell(command, options)!
   const outcome = Promise.resolve(list({ run: 'a' })).catch(String)
   const [socket] = (await once(server, 'connection')) as [Socket]
   await once(socket.resume(), 'close')
   expect(await outcome).toContain('The command did not end in 5000 ms')
+})
+
+test("on a terminal, a listing stays in the test's session, in which it can ask for a password", async ({
+  skip,
+}) => {
+  skip(process.platform !== 'linux', 'reads /proc')
+  const options = { environment: process.env, timeoutMs: 5000, isInteractive: true }
+  const list = listWithShell(`cut -d ' ' -f 6 /proc/$$/stat /proc/${process.pid}/stat`, options)!
+  const [shellSession, testSession] = await list({ run: 'a' })
+  expect([shellSession, testSession]).toEqual([expect.stringMatching(/^\d+$/), shellSession])
 })

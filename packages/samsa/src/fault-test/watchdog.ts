@@ -21,12 +21,13 @@ const THREAD_SOURCE = `
 const { parentPort, workerData: { blockedMsMax, readsStack } } = require('node:worker_threads')
 let seed
 let ticks = 0
-parentPort.on('message', (current) => {
-  seed = current
+let isDebugged = false
+parentPort.on('message', (beat) => {
+  ;({ seed, isDebugged } = beat)
   ticks = 0
 })
 const ticking = setInterval(() => {
-  if (++ticks * ${BEAT_MS} <= blockedMsMax) return
+  if (isDebugged || ++ticks * ${BEAT_MS} <= blockedMsMax) return
   clearInterval(ticking)
   setTimeout(report, readsStack ? ${STACK_MS_MAX} : 0)
   if (!readsStack) return
@@ -47,6 +48,7 @@ function report(stack = '') {
     'Seed ' + seed + ': the test cannot continue, and kills its process.',
     '  The event loop has been blocked for ' + blockedMsMax + ' ms, by synchronous code or by promises that never wait',
     '  for I/O or a timer. Run the application as a command to give it a process of its own.',
+    '  If a step needs that long, raise the option timeoutMs.',
     ...(frames.length === 0 ? [] : ['', 'The running code', ...frames]),
     ...(/kafkajs.src.consumer/.test(stack) ? ['', 'Likely cause', '  ' + ${JSON.stringify(KAFKAJS_CAUSE)}] : []),
     '',
@@ -62,20 +64,24 @@ export interface Watchdog {
 }
 
 export function startWatchdog(clock: Clock, blockedMsMax: number, firstSeed: number): Watchdog {
-  // A breakpoint blocks the event loop too.
-  if (inspectorUrl() !== undefined) return { beginSeed() {}, stop() {} }
   const workerData = { blockedMsMax, readsStack: isMainThread }
   const worker = new Worker(THREAD_SOURCE, { eval: true, execArgv: [], workerData })
   // The test works without its watchdog.
   worker.on('error', () => {}).unref()
   let seed = firstSeed
+  // A breakpoint blocks the event loop too, and a debugger can attach at any time.
+  const sendBeat = (): void => worker.postMessage({ seed, isDebugged: inspectorUrl() !== undefined })
   const beat = (): void => {
-    worker.postMessage(seed)
+    sendBeat()
     timer = clock.setTimer(BEAT_MS, beat)
   }
   let timer = clock.setTimer(0, beat)
+  sendBeat()
   return {
-    beginSeed: (next) => worker.postMessage((seed = next)),
+    beginSeed(next) {
+      seed = next
+      sendBeat()
+    },
     stop() {
       timer.cancel()
       void worker.terminate()

@@ -11,6 +11,8 @@ const OUTPUT_BYTES_MAX = 64 * 1024 * 1024
 export interface ShellOptions {
   readonly environment: Readonly<Record<string, string | undefined>>
   readonly timeoutMs: number
+  /** Whether the test runs on a terminal, which sudo, ssh and psql may need. */
+  readonly isInteractive: boolean
 }
 
 export function listWithShell(command: string, options: ShellOptions): SharedOptions['stored'] {
@@ -45,17 +47,21 @@ export function submitWithShell(command: string, options: ShellOptions): SharedO
   }
 }
 
-/** Killing only the shell of a command that hangs would leave its programs running, so its whole group is killed. */
+/**
+ * Killing only the shell of a command that hangs would leave its programs running, so it gets a process group to kill.
+ * Node.js creates a group only together with a session, which has no terminal, so an interactive test does without.
+ */
 async function runShell(
   command: string,
   run: string,
   input: string,
-  { environment, timeoutMs }: ShellOptions,
+  { environment, timeoutMs, isInteractive }: ShellOptions,
 ): Promise<string> {
   const env = { ...environment, SAMSA_RUN: run }
-  const child = spawn(command, { env, shell: true, detached: HAS_PROCESS_GROUPS })
+  const hasGroup = HAS_PROCESS_GROUPS && !isInteractive
+  const child = spawn(command, { env, shell: true, detached: hasGroup })
   await once(child, 'spawn')
-  const endWatch = killWhenOrphaned(child.pid!)
+  const endWatch = hasGroup ? killWhenOrphaned(child.pid!) : undefined
   const signal = AbortSignal.timeout(timeoutMs)
   // A command may exit without reading its input.
   child.stdin.on('error', () => {}).end(input)
@@ -65,7 +71,8 @@ async function runShell(
     once(child, 'close', { signal }),
   ])
     .catch((error: Error) => {
-      signalGroup(child, 'SIGKILL')
+      if (hasGroup) signalGroup(child, 'SIGKILL')
+      else child.kill('SIGKILL')
       child.stdout.destroy()
       child.stderr.destroy()
       const problem = signal.aborted ? `did not end in ${timeoutMs} ms` : error.message
