@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import {
   blocksStarts,
+  conflictsWith,
   decide,
   type Decision,
   type JobEvent,
@@ -58,8 +59,8 @@ function summarize(decision: Decision): string {
 
 const threw = (cause: unknown): JobEvent => ({ type: 'threw', cause, chooseDelayMs: () => 900 })
 const events = {
-  delivered: { type: 'delivered', hasOtherSuspect: false },
-  'delivered beside a suspect': { type: 'delivered', hasOtherSuspect: true },
+  delivered: { type: 'delivered', hasConflict: false },
+  'delivered with a conflict': { type: 'delivered', hasConflict: true },
   slotFree: { type: 'slotFree', isRunning: false },
   'slotFree while its duplicate runs': { type: 'slotFree', isRunning: true },
   undecodable: { type: 'undecodable', cause: new SyntaxError('not JSON') },
@@ -90,10 +91,9 @@ describe('decide', () => {
     ['waiting', 'delivered', { deliveryCount: 2 }, 'none'],
     ['waiting', 'delivered', { deliveryCount: 3 }, 'postpone, 0 ms, after 2 attempts'],
     ['waiting', 'delivered', { stored: { crashes: 4 } }, 'none'],
-    ['waiting', 'delivered beside a suspect', { stored: { crashes: 3 } }, 'none'],
     [
       'waiting',
-      'delivered beside a suspect',
+      'delivered with a conflict',
       { stored: { crashes: 4 } },
       'postpone, 250 ms, after 0 attempts',
     ],
@@ -214,4 +214,17 @@ test.each<readonly [Entry['phase'], Given, boolean]>([
   ['settling', { deliveryCount: 3, canStore: false }, false],
 ])('a %s job with %j blocks other starts: %s', (phase, given, expected) => {
   expect(blocksStarts(entryIn(phase, given), limits)).toBe(expected)
+})
+
+test.each<readonly [number, number, Entry['phase'], boolean]>([
+  [4, 4, 'waiting', true],
+  [4, 1, 'running', true],
+  [1, 4, 'running', true],
+  [4, 4, 'settling', false],
+  [4, 0, 'running', false],
+  [0, 4, 'running', false],
+  [3, 3, 'running', false],
+])('a new job after %i crashes conflicts with one after %i that is %s: %s', (crashes, others, phase, expected) => {
+  const table = new Map([['other', entryIn(phase, { stored: { crashes: others } })]])
+  expect(conflictsWith(entryIn('waiting', { stored: { crashes } }), table, limits)).toBe(expected)
 })

@@ -4,12 +4,13 @@
  *
  * The broker drops a record that is unfinished after its last delivery, and a job that crashes its worker costs all jobs
  * beside it a delivery. So a record that has been delivered a few times is postponed, which makes it a new record that
- * counts its own crashes. A job that one more crash would give up is a *suspect*, and a worker has one at a time.
+ * counts its own crashes. A job that one more crash would give up is a *suspect*. A worker that has one takes no other
+ * job that has been in a crash.
  */
 import { describeThrown, QueueError } from './errors.ts'
 import { isRejectError, isRetryLaterError } from './handler-errors.ts'
 import { type JobState, type StoredJob, toJobError } from './job-record.ts'
-import { type Entry, isHeld } from './job-table.ts'
+import { type Entry, isHeld, type JobTable } from './job-table.ts'
 import { describeJob } from './job.ts'
 
 /** A second delivery is normal after a failover. */
@@ -25,7 +26,7 @@ export interface Limits {
 }
 
 export type JobEvent =
-  | { readonly type: 'delivered'; readonly hasOtherSuspect: boolean }
+  | { readonly type: 'delivered'; readonly hasConflict: boolean }
   /** `isRunning`: a handler in this worker, which may have been aborted, still has a job with the same ID. */
   | { readonly type: 'slotFree'; readonly isRunning: boolean }
   /** A timeout counts as an exception. */
@@ -78,7 +79,7 @@ export function decide(entry: Entry, event: JobEvent, limits: Limits): Decision 
     case 'notAJob':
       return { action: 'gap' }
     case 'delivered':
-      return decideDelivered(entry, event.hasOtherSuspect, limits)
+      return decideDelivered(entry, event.hasConflict, limits)
     case 'slotFree':
       if (!event.isRunning) return { action: 'run' }
       return canStore ? putBack(entry, DUPLICATE_DELAY_MS) : NONE
@@ -123,6 +124,14 @@ export function isSuspect({ delivered }: Entry, { deliveryLimit }: Limits): bool
   return delivered.stored.state.crashes >= deliveryLimit - 1
 }
 
+/** Whether a new job would bring a suspect together with another job that may have caused a crash. */
+export function conflictsWith(entry: Entry, table: JobTable, limits: Limits): boolean {
+  const hasCrashed = ({ delivered }: Entry): boolean => delivered.stored.state.crashes > 0
+  if (!hasCrashed(entry)) return false
+  const conflicts = isSuspect(entry, limits) ? hasCrashed : (it: Entry) => isSuspect(it, limits)
+  return table.values().some((it) => it.phase !== 'settling' && conflicts(it))
+}
+
 /** Whether no handler may start, because its crash could give up this job. */
 export function blocksStarts(entry: Entry, limits: Limits): boolean {
   const { phase, canStore, lock } = entry
@@ -145,7 +154,7 @@ export function reportFailure(
   return new QueueError('QUEUE_JOB_FAILED', message, { cause, isGivenUp })
 }
 
-function decideDelivered(entry: Entry, hasOtherSuspect: boolean, limits: Limits): Decision {
+function decideDelivered(entry: Entry, hasConflict: boolean, limits: Limits): Decision {
   const { record, stored } = entry.delivered
   const { attempts, crashes } = stored.state
   // A record with more deliveries than the limit shows that the group's real limit is higher.
@@ -156,7 +165,7 @@ function decideDelivered(entry: Entry, hasOtherSuspect: boolean, limits: Limits)
   }
   if (record.deliveryCount >= Math.min(POSTPONED_FROM_DELIVERY, limits.deliveryLimit))
     return putBack(entry, 0)
-  return hasOtherSuspect && isSuspect(entry, limits) ? putBack(entry, SUSPECT_DELAY_MS) : NONE
+  return hasConflict ? putBack(entry, SUSPECT_DELAY_MS) : NONE
 }
 
 function decideThrown(

@@ -8,6 +8,7 @@ import type { ShareRecord } from '../share/acquired-records.ts'
 import type { ShareConsumer } from '../share/share-consumer.ts'
 import {
   blocksStarts,
+  conflictsWith,
   decide,
   type Decision,
   isSuspect,
@@ -237,11 +238,10 @@ export class Worker<Data> {
         canStore: true,
         timer: undefined,
       }
-      const isStillHere = (it: Entry): boolean => it.phase !== 'settling' && isSuspect(it, limits)
-      const hasOtherSuspect = isSuspect(entry, limits) && this.#table.values().some(isStillHere)
+      const hasConflict = conflictsWith(entry, this.#table, limits)
       this.#table.set(key, entry)
       if (!isJobFor(group.groupId, record)) this.#on(entry, { type: 'notAJob' })
-      else if (!this.#cancelIfWanted(entry)) this.#on(entry, { type: 'delivered', hasOtherSuspect })
+      else if (!this.#cancelIfWanted(entry)) this.#on(entry, { type: 'delivered', hasConflict })
     }
   }
 
