@@ -6,6 +6,7 @@ import {
   type DescribeConfigsResponse,
   describeShareGroupOffsetsApi,
   type DescribeShareGroupOffsetsResponse,
+  ErrorCode,
 } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
 import { TamperingNet } from '../support/tampering-net.ts'
@@ -211,6 +212,31 @@ test.each([
     expect(valueOf(listed.get(GROUP)!)[0]!.totals).toMatchObject({ accepted, dropped: 0 })
     await queue.close()
   })(),
+)
+
+test(
+  'a worker without DescribeConfigs that starts while the totals are unreadable counts no failed job as done',
+  inQueueWorld({}, async (world) => {
+    const net = new TamperingNet(world.client.options(), {
+      onResponse: ({ api }, response) => {
+        if (api === describeConfigsApi)
+          for (const result of (response as DescribeConfigsResponse).results)
+            if (result.resourceName === GROUP)
+              result.errorCode = ErrorCode.GROUP_AUTHORIZATION_FAILED
+        if (api !== describeShareGroupOffsetsApi) return
+        for (const { topics } of (response as DescribeShareGroupOffsetsResponse).groups)
+          for (const it of topics.flatMap(({ partitions }) => partitions))
+            it.unknownTaggedFields = null
+      },
+    })
+    const { queue } = await open(world.client.options(net))
+    await queue.send(0)
+    await queue.work(() => Promise.reject(new RejectError('invalid')), { group })
+    await world.untilOffsets('1+0')
+    const listed = await world.client.admin.listShareGroupOffsets([GROUP], { withTotals: true })
+    expect(valueOf(listed.get(GROUP)!)[0]!.totals).toMatchObject({ accepted: 0, dropped: 0 })
+    await queue.close()
+  }),
 )
 
 describe('stopping', () => {

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { GROUP, inShareWorld, type ShareWorld, TOPIC } from './share-world.ts'
 
 const node = ['offsets.topic.num.partitions=1', 'share.coordinator.state.topic.num.partitions=1']
-const NONE = { accepted: 0, dropped: 0, deadLettered: 0, expired: 0, hasDeadLetterTopic: false }
+const NONE = { accepted: 0, dropped: 0, deadLettered: 0, expired: 0 }
 
 async function readOffset({ client }: ShareWorld) {
   const options = { withTotals: true }
@@ -70,9 +70,8 @@ test('a gap on a record gets no dead letter, no warning and no count', () =>
       await a.acknowledge([2, 2, 'REJECT'])
       await world.untilOffsets('3+0')
       expect(await world.deadLetters()).toHaveLength(1)
-      expect(await readTotals(world)).toEqual({
-        ...NONE,
-        deadLettered: 1,
+      expect(await readOffset(world)).toMatchObject({
+        totals: { ...NONE, deadLettered: 1 },
         hasDeadLetterTopic: true,
       })
     },

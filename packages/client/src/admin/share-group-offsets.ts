@@ -42,8 +42,6 @@ export interface ShareTotals {
   readonly deadLettered: number
   /** Removed from the log before they finished. Offsets that were never read may have been transaction markers. */
   readonly expired: number
-  /** Whether records that the group gives up from now on get dead letters. */
-  readonly hasDeadLetterTopic: boolean
 }
 
 const totalByReason: Readonly<Record<UnfinishedReason, 'dropped' | 'deadLettered' | 'expired'>> = {
@@ -78,6 +76,11 @@ export interface ShareGroupOffset extends TopicPartition {
   readonly isStateLost?: true
   /** With `withTotals`; absent if the state cannot be read, and with Apache Kafka or Samsa 0.3.0 and earlier. */
   readonly totals?: ShareTotals
+  /**
+   * With `withTotals`: whether records that the group gives up from now on get dead letters. A broker that has totals
+   * sends this even if it cannot read them.
+   */
+  readonly hasDeadLetterTopic?: boolean
 }
 
 export interface ShareOffsetsOptions {
@@ -126,12 +129,13 @@ function offsetsIn(
   { hasDetails, withTotals }: ShareOffsetsOptions,
 ): readonly ShareGroupOffset[] {
   const hasDeadLetterTopic = deadLetterTopicTag.decode(unknownTaggedFields)
+  const hasTotals = withTotals && hasDeadLetterTopic !== undefined
   const orNull = (value: number): number | null => (value < 0 ? null : value)
   const offsets = topics.flatMap(({ topicName: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, errorCode, errorMessage, ...found }) => {
       const counts = decodeShareCounts(found.unknownTaggedFields)
       const { unfinished } = counts
-      const totals = withTotals && computeTotals(counts, hasDeadLetterTopic)
+      const totals = hasTotals && computeTotals(counts)
       // The coordinator lists only the partitions whose state it has initialized.
       const isStateLost = shareStateMissingTag.decode(found.unknownTaggedFields)
       const common = {
@@ -139,6 +143,7 @@ function offsetsIn(
         partition,
         ...(hasDetails && unfinished && { unfinished }),
         ...(hasDetails && isStateLost && { isStateLost }),
+        ...(hasTotals && { hasDeadLetterTopic }),
         ...(totals && { totals }),
       }
       if (errorCode !== ErrorCode.NONE) {
@@ -155,16 +160,13 @@ function offsetsIn(
   return offsets.sort(comparePartitions)
 }
 
-function computeTotals(
-  { acceptedCount, unfinished }: ShareCounts,
-  hasDeadLetterTopic: boolean | undefined,
-): ShareTotals | undefined {
-  if (acceptedCount === undefined || hasDeadLetterTopic === undefined) return undefined
+function computeTotals({ acceptedCount, unfinished }: ShareCounts): ShareTotals | undefined {
+  if (acceptedCount === undefined) return undefined
   const totals = { accepted: acceptedCount, dropped: 0, deadLettered: 0, expired: 0 }
   // A later broker may have further reasons.
   for (const { reason, count } of unfinished?.counts ?? [])
     totals[totalByReason[reason] ?? 'dropped'] += count
-  return { ...totals, hasDeadLetterTopic }
+  return totals
 }
 
 /**

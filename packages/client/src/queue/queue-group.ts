@@ -142,7 +142,7 @@ export class QueueGroup {
 
   /** For a worker that may not read the group's configs. Resolves with undefined if the brokers have no totals. */
   async hasDeadLetterTopic(): Promise<boolean | undefined> {
-    return (await this.#listTotals()).find((it) => it.totals)?.totals?.hasDeadLetterTopic
+    return (await this.#listTotals())[0]?.hasDeadLetterTopic
   }
 
   /** The configs in `samsaDefaults` came with the totals, and cost no request. */
