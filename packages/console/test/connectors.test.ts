@@ -98,6 +98,21 @@ test('an edit sends only its changes, or the stored secrets too if the worker ha
   ])
 })
 
+test('an edit that replaces a plug-in must also remove the secrets that only it declares', async () => {
+  const { context, changes } = fakeWorker({
+    'GET http://a/connector-plugins/Other/config': [200, []],
+  })
+  const alter = (others: object) =>
+    alterConnectorConfig.run(
+      { connector: 'z', changes: { 'connector.class': 'Other', ...others } },
+      context,
+    )
+  await expect(alter({})).rejects.toThrow('pin is a secret of a plug-in')
+  expect(changes).toEqual([])
+  await alter({ pin: null })
+  expect(changes).toHaveLength(1)
+})
+
 test('a mask is never stored, and a validation error shows no secret', async () => {
   const { context, changes } = fakeWorker({
     'PATCH http://a/connectors/z/config': [

@@ -62,6 +62,16 @@ export const alterConnectorConfig: Operation<ConnectorContract['connectors.alter
     const stored = await connect.getConfig(connector)
     const before = await findSecrets(context, stored)
     const after = await findSecrets(context, { ...stored, ...changes })
+    const exposed = after.maskedConfig.find(
+      ({ key, value }) =>
+        value !== null && !(key in changes) && before.declaredKeys.has(key) && !after.declaredKeys.has(key),
+    )
+    if (exposed !== undefined)
+      throw new ProblemError(
+        'invalid',
+        `${exposed.key} is a secret of a plug-in that this edit removes, so everyone could read it. Remove that key too.`,
+        exposed.key,
+      )
     await sendChanges(connect, connector, stored, changes).catch(
       explainRejection((message) => before.hide(after.hide(message))),
     )

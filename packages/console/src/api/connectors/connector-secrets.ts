@@ -16,6 +16,8 @@ const PLUGIN_KEY = /^(key|value|header)\.converter$|^(transforms|predicates)\..+
 
 export interface ConnectorSecrets {
   readonly maskedConfig: readonly ConfigProperty[]
+  /** The keys that a plug-in declares as passwords. */
+  readonly declaredKeys: ReadonlySet<string>
   /** Why more than the secrets is hidden; null if it is not. */
   readonly maskingNote: string | null
   readonly hide: (text: string) => string
@@ -59,6 +61,7 @@ export async function findSecrets(
     .map(({ name }) => name)
   return {
     maskedConfig: maskedConfig.sort((one, other) => (one.key < other.key ? -1 : 1)),
+    declaredKeys: declared,
     maskingNote:
       undescribed.length === 0
         ? null

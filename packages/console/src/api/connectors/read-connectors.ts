@@ -120,7 +120,7 @@ async function describeInstances(
   status: ConnectorStatus,
   config: ConnectorConfig,
 ) {
-  const { hide, ...masked } = await findSecrets(context, config)
+  const { hide, maskedConfig, maskingNote } = await findSecrets(context, config)
   const instances = [status.connector, ...status.tasks].map((instance): InstanceStatus => {
     const trace = instance.trace ? hide(instance.trace) : null
     const { activity, done, total } = instance.progress ?? {}
@@ -138,7 +138,8 @@ async function describeInstances(
   })
   const rankOf = ({ state, trace }: InstanceStatus): number =>
     state === 'FAILED' ? 0 : trace === null ? 2 : 1
-  return { instances: instances.sort((one, other) => rankOf(one) - rankOf(other)), ...masked }
+  instances.sort((one, other) => rankOf(one) - rankOf(other))
+  return { instances, maskedConfig, maskingNote }
 }
 
 /** Returns the messages of a Java or JavaScript stack trace, without its frames and the packages of its classes. */
