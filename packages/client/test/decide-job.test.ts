@@ -224,7 +224,10 @@ test.each<readonly [number, number, Entry['phase'], boolean]>([
   [4, 0, 'running', false],
   [0, 4, 'running', false],
   [3, 3, 'running', false],
-])('a new job after %i crashes conflicts with one after %i that is %s: %s', (crashes, others, phase, expected) => {
-  const table = new Map([['other', entryIn(phase, { stored: { crashes: others } })]])
-  expect(conflictsWith(entryIn('waiting', { stored: { crashes } }), table, limits)).toBe(expected)
-})
+])(
+  'a new job after %i crashes conflicts with one after %i that is %s: %s',
+  (crashes, others, phase, expected) => {
+    const table = new Map([['other', entryIn(phase, { stored: { crashes: others } })]])
+    expect(conflictsWith(entryIn('waiting', { stored: { crashes } }), table, limits)).toBe(expected)
+  },
+)

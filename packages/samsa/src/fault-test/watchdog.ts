@@ -70,7 +70,8 @@ export function startWatchdog(clock: Clock, blockedMsMax: number, firstSeed: num
   worker.on('error', () => {}).unref()
   let seed = firstSeed
   // A breakpoint blocks the event loop too, and a debugger can attach at any time.
-  const sendBeat = (): void => worker.postMessage({ seed, isDebugged: inspectorUrl() !== undefined })
+  const sendBeat = (): void =>
+    worker.postMessage({ seed, isDebugged: inspectorUrl() !== undefined })
   const beat = (): void => {
     sendBeat()
     timer = clock.setTimer(BEAT_MS, beat)

@@ -64,7 +64,10 @@ export const alterConnectorConfig: Operation<ConnectorContract['connectors.alter
     const after = await findSecrets(context, { ...stored, ...changes })
     const exposed = after.maskedConfig.find(
       ({ key, value }) =>
-        value !== null && !(key in changes) && before.declaredKeys.has(key) && !after.declaredKeys.has(key),
+        value !== null &&
+        !(key in changes) &&
+        before.declaredKeys.has(key) &&
+        !after.declaredKeys.has(key),
     )
     if (exposed !== undefined)
       throw new ProblemError(
