@@ -16,7 +16,7 @@ import type { Awaitable } from '@samsa/serde'
 import type { FilteredRecord } from '@samsa/serde/filter'
 import type { TextSerde } from '@samsa/serde/text'
 import { type MutableRecord, RecordMatcher } from './record-matcher.ts'
-import { type Decoded, type SchemaChecks, SchemaDecoder } from './schema-decoder.ts'
+import { type Decoded, LONG_BYTES, type SchemaChecks, SchemaDecoder } from './schema-decoder.ts'
 import type { Search } from './types.ts'
 
 /** A task returns what it has after this long, so that progress is shown and other searches get the thread. */
@@ -235,11 +235,12 @@ export class Searcher {
       record.timestamp = cursor.timestamp
       record.exactTimestamp = cursor.exactTimestamp
       record.key = readsKey ? cursor.key : null
-      record.value = readsValue ? cursor.value : null
+      // The value helps to decide whether such a key is a Long.
+      record.value = readsValue || record.key?.length === LONG_BYTES ? cursor.value : null
       record.headers = cursor.headersCount === 0 ? NO_HEADERS : cursor.headers
       this.#records++
       const key = isControl ? undefined : decoder.decode(record, 'key')
-      const value = isControl ? undefined : decoder.decode(record, 'value')
+      const value = isControl || !readsValue ? undefined : decoder.decode(record, 'value')
       if (key instanceof Promise || value instanceof Promise)
         return this.#compareLater(matcher, key, value, offsets)
       if (this.#matches(matcher, key, value)) offsets.push(offset)
