@@ -28,6 +28,7 @@ export type ReleaseName =
   | 'registry'
   | 'prometheus'
   | 'python'
+  | 'pytest'
   | 'protobuf'
   | 'jsonschema'
   | 'avro'
@@ -38,6 +39,17 @@ interface Release {
   readonly version: string
   install(directory: string, version: string): Promise<void>
 }
+
+/** The tools and clients with which the `python` suite checks python/. */
+const PYTEST_PACKAGES = [
+  'pytest==9.2.0',
+  'pytest-xdist==3.8.0',
+  'ruff==0.17.5',
+  'mypy==2.4.1',
+  'confluent-kafka==2.16.1',
+  'kafka-python==3.0.12',
+  'aiokafka==0.14.0',
+]
 
 export const releases: Readonly<Record<ReleaseName, Release>> = {
   flink: {
@@ -146,6 +158,10 @@ export const releases: Readonly<Record<ReleaseName, Release>> = {
         `confluent-kafka[avro,json,protobuf]==${version}`,
         'cruise-control-client==1.1.3',
       ]),
+  },
+  pytest: {
+    version: PYTEST_PACKAGES.map((name) => name.split('==')[1]).join('-'),
+    install: (directory) => createPythonEnvironment(directory, PYTEST_PACKAGES),
   },
   avro: {
     version: '1.12.1',
