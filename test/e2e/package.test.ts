@@ -36,6 +36,7 @@ import { copyExample } from '../install/examples.ts'
 import { runSmokeTest } from '../install/smoke-test.ts'
 import { run, shellIn, type Shell } from '../install/shell.ts'
 import { findTypeErrors } from '../install/types.ts'
+import { ControlProcess } from './support/control-process.ts'
 
 const repository = fileURLToPath(new URL('../..', import.meta.url))
 const MIB = 1_048_576
@@ -486,6 +487,17 @@ test(
     expect([stdout, stderr]).toEqual(['200 refused true 200\n', ''])
   },
 )
+
+test('samsa test-cluster runs a service, and leaves a code cache', async () => {
+  const control = new ControlProcess({ program: installed('samsa.mjs') })
+  onTestFinished(() => control.close())
+  await control.startKafka({ topics: { orders: 1 }, with: ['bridge'] })
+  const url = await control.call<string>('urlOf', { service: 'bridge' })
+  expect(await (await fetch(`${url}/topics`)).json()).toContain('orders')
+  control.child.stdin.end()
+  expect([await control.exited, control.stderr, control.listFiles()]).toEqual([0, '', []])
+  expect(globSync(installed('code/*/test-cluster.node'))).toHaveLength(1)
+})
 
 test(
   'samsa dev runs the console, with its page and its search, and the balancer',
