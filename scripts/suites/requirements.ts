@@ -42,6 +42,19 @@ export const chromium: Requirement = requireSuccess(
   () => 'Chromium is not installed',
 )
 export const go: Requirement = requireSuccess('go version', () => 'Go is not installed')
+/** Downloads the modules of another program than the example, so that a broken example fails instead of being skipped. */
+export const goModules: Requirement = requireSuccess(
+  'go -C test/compat/judges/go mod download',
+  (output) => `Go cannot download modules: ${takeLastLines(output, 1)}`,
+)
+export const maven: Requirement = requireSuccess(
+  'mvn --version && javac -version',
+  () => 'Maven or a JDK is not installed',
+)
+export const mavenRegistry: Requirement = requireSuccess(
+  'mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.6.1:get -Dartifact=org.junit.jupiter:junit-jupiter:5.13.4',
+  () => 'Maven cannot download JUnit',
+)
 export const namespaces: Requirement = requireSuccess(
   'unshare --user --map-root-user --mount --net ip link',
   () => 'unshare cannot create user, mount and network namespaces, or ip is not installed',
