@@ -8,6 +8,7 @@ import { endProcess } from '../support/end-process.ts'
 import { ControlProcess, type ControlProcessOptions } from './support/control-process.ts'
 
 const endlessWait = { groupId: 'none', timeoutMs: 1e9 }
+const cleanEnd = { exitCode: 0, files: [] }
 
 function newProcess(options?: ControlProcessOptions): ControlProcess {
   const control = new ControlProcess(options)
@@ -20,9 +21,8 @@ function closePipes({ child }: ControlProcess): void {
   for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy()
 }
 
-async function expectEnd(control: ControlProcess): Promise<void> {
-  expect(await control.exited, control.stderr).toBe(0)
-  expect(control.listFiles()).toEqual([])
+async function waitForEnd(control: ControlProcess): Promise<object> {
+  return { exitCode: await control.exited, files: control.listFiles() }
 }
 
 test.for(['stdin', 'SIGTERM', 'SIGINT', 'SIGHUP'] as const)(
@@ -39,7 +39,7 @@ test.for(['stdin', 'SIGTERM', 'SIGINT', 'SIGHUP'] as const)(
       code: 'TESTING_STOPPED',
       message: expect.stringContaining(cause),
     })
-    await expectEnd(control)
+    expect(await waitForEnd(control)).toEqual(cleanEnd)
     expect(control.stderr).toBe('')
   },
 )
@@ -49,7 +49,7 @@ test('the process ends if its stdout is closed', async () => {
   await control.startKafka()
   control.child.stdout.destroy()
   control.child.stdin.write('{"id": 1, "method": "activeController"}\n')
-  await expectEnd(control)
+  expect(await waitForEnd(control)).toEqual(cleanEnd)
   expect(control.stderr).toBe('')
 })
 
@@ -65,7 +65,7 @@ test('the process ends if stdin closes behind requests whose responses are never
   stdin.end(line.repeat(10_000))
   // Node.js resumes the stream when the process exits.
   stdout.removeAllListeners('data')
-  await expectEnd(control)
+  expect(await waitForEnd(control)).toEqual(cleanEnd)
 })
 
 test('a test that dies during the start leaves nothing', async () => {
@@ -73,7 +73,7 @@ test('a test that dies during the start leaves nothing', async () => {
   control.child.stdin.write('{"id": 1, "method": "startKafka", "params": {"brokers": 3}}\n')
   await expect.poll(() => control.listFiles(), { interval: 1 }).not.toEqual([])
   closePipes(control)
-  await expectEnd(control)
+  expect(await waitForEnd(control)).toEqual(cleanEnd)
 })
 
 test('a test that dies with services, a log and a restart in flight leaves nothing', async () => {
@@ -83,7 +83,7 @@ test('a test that dies with services, a log and a restart in flight leaves nothi
   control.child.stdin.write('{"id": 1, "method": "start", "params": {"node": 2}}\n')
   await control.call('clientConfig')
   closePipes(control)
-  await expectEnd(control)
+  expect(await waitForEnd(control)).toEqual(cleanEnd)
 })
 
 test('the process ends with its parent, although another process holds its stdin', async () => {
@@ -107,8 +107,8 @@ test('the process ends with the one that --parent names, also if that has ended 
   const control = newProcess({ args })
   await control.startKafka()
   await endProcess(parent, 'SIGKILL')
-  await expectEnd(control)
-  await expectEnd(newProcess({ args }))
+  expect(await waitForEnd(control)).toEqual(cleanEnd)
+  expect(await waitForEnd(newProcess({ args }))).toEqual(cleanEnd)
 })
 
 test.for(['after', 'during'])(
@@ -121,7 +121,7 @@ test.for(['after', 'during'])(
     else first.child.stdin.write(`${JSON.stringify({ id: 1, method: 'startKafka', params })}\n`)
     await expect.poll(() => existsSync(directory), { interval: 1 }).toBe(true)
     closePipes(first)
-    await expectEnd(first)
+    expect(await waitForEnd(first)).toEqual(cleanEnd)
     expect(existsSync(join(directory, '.kafka_cleanshutdown'))).toBe(true)
 
     const second = newProcess()

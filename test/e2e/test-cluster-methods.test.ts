@@ -25,10 +25,11 @@ describe('on one node', () => {
     client = new Kafka({ brokers, logLevel: logLevel.NOTHING, retry: { initialRetryTime: 10 } })
   })
 
-  afterAll(async () => {
-    await control.close()
+  afterAll(() => control.close())
+
+  test('the log goes to stderr', async () => {
+    await expect.poll(() => control.stderr).toMatch(/info/i)
     expect(control.strayLines).toEqual([])
-    expect(control.stderr).toMatch(/info/i)
   })
 
   test('text, bytes and null come back as they were produced', async () => {
