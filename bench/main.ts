@@ -35,6 +35,7 @@ import { compareShares } from './shares/command.ts'
 import { starts } from './starts/command.ts'
 import { compareTargets } from './targets/command.ts'
 import { measurePartitions } from './targets/partitions-command.ts'
+import { compareTestStarts } from './test-start/command.ts'
 import { threads } from './threads/command.ts'
 import { measureTiered } from './tiered/command.ts'
 
@@ -68,6 +69,7 @@ Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set KAFKA_VERSION for a
   compare-shares       share groups: accepted records, delivery delay, redelivery
   compare-security     TLS throughput, handshake storms, SASL logins
   starts               startup time on the same data
+  test-start           time until a new broker is ready: samsa dev, startKafka and Python's start_kafka
   compaction           log cleaner throughput
   cleaning-latency     end-to-end latency while the log cleaner runs
   cold                 consumer throughput with a cold page cache
@@ -135,6 +137,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['compare-mirror', withProgramOptions(compareMirror)],
   ['compare-balancer', compareBalancer],
   ['starts', withProgramOptions(starts)],
+  ['test-start', compareTestStarts],
   ['compaction', withProgramOptions(compareCompaction)],
   ['cleaning-latency', withProgramOptions(compareCleaningLatency)],
   ['slow-consumers', withProgramOptions(slowConsumers)],

@@ -71,6 +71,7 @@ export const COSTS: readonly ShownLoad[] = [
 ]
 
 type Product =
+  | 'test-start'
   | 'hangs'
   | 'shares'
   | 'queue'
@@ -87,6 +88,12 @@ type Product =
 
 /** The rows to show of each benchmark that records a finished table. The page has a section of the same name. */
 export const PRODUCT_ROWS: Readonly<Record<Product, readonly string[]>> = {
+  'test-start': [
+    '`samsa dev`',
+    '`startKafka` in Node.js',
+    '`start_kafka` in Python',
+    'Apache Kafka, with formatting',
+  ],
   hangs: [
     'Frozen broker, s',
     'Hung disk, s',
