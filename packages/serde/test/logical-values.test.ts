@@ -53,3 +53,25 @@ test('the text of a UUID becomes the 16 bytes of a fixed', async () => {
   const bytes = encoder.encode('"123e4567-e89b-12d3-a456-426614174000"')
   expect(Buffer.from(bytes).toString('hex', 5)).toBe('123e4567e89b12d3a456426614174000')
 })
+
+test.for([
+  ['date', '2024-08-13', 'For 2024-08-13, write 19948.'],
+  ['date', '1969-12-31', 'write -1.'],
+  ['date', '2024-02-30', 'days since 1970.'],
+  ['date', '13.08.2024', 'days since 1970.'],
+  ['time-millis', '11:42', 'write 42120000.'],
+  ['time-millis', '24:00', 'to 86399999.'],
+  ['time-micros', '00:00:01.000002', 'write 1000002.'],
+  ['timestamp-millis', '2024-08-13T11:42:00+02:00', '+02:00, write 1723542120000.'],
+  ['timestamp-millis', '2024-08-13 09:42:00', ':00 in UTC, write 1723542120000.'],
+  ['timestamp-millis', '2024-08-13T09:42:00.0001Z', 'milliseconds since 1970.'],
+  ['timestamp-nanos', '2024-08-13T09:42:00.123456789Z', 'write 1723542120123456789.'],
+  ['local-timestamp-micros', '2024-08-13 09:42', '09:42, write 1723542120000000.'],
+  ['local-timestamp-micros', '2024-08-13T09:42+02:00', 'microseconds since 1970.'],
+] as const)('the error for the %s %s ends with "%s"', async ([logicalType, text, end]) => {
+  const type = ['date', 'time-millis'].includes(logicalType) ? 'int' : 'long'
+  const encoder = await createEncoder(record(['null', { type, logicalType }]))
+  expect(() => encoder.encode(`{"a":"${text}"}`)).toThrow(
+    expect.objectContaining({ message: expect.toSatisfy((it: string) => it.endsWith(end)) }),
+  )
+})

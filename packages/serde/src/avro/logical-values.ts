@@ -1,5 +1,6 @@
 // The values that Avro's logical types allow. A value outside them is valid in the binary encoding, but a reader that
 // converts it, as Avro for Java does, fails on the record every time.
+import { parseTime } from '../filter/time-order.ts'
 import { SerdeError } from '../serde-error.ts'
 import { VarintReader } from '../wire.ts'
 import { type AvroType, branchNameOf, logicalTypeOf, precisionOf, printedScaleOf } from './model.ts'
@@ -8,6 +9,12 @@ import { type AvroType, branchNameOf, logicalTypeOf, precisionOf, printedScaleOf
 export const UUID_TEXT: RegExp = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 const DAY_MS = 86_400_000
+const UNIT_NANOSECONDS: Readonly<Record<string, bigint>> = {
+  days: BigInt(DAY_MS) * 1_000_000n,
+  millis: 1_000_000n,
+  micros: 1000n,
+  nanos: 1n,
+}
 
 /** Says what a value of the type must be, to follow "is not" in an error. */
 export function describeExpected(type: AvroType): string {
@@ -31,6 +38,26 @@ export function describeExpected(type: AvroType): string {
     default:
       return `a valid ${branchNameOf(type)}`
   }
+}
+
+/** Returns a sentence with the number to write for a date or a time that was given as text, or else undefined. */
+export function suggestNumber(type: AvroType, text: string): string | undefined {
+  const [, kind, unit = 'days'] =
+    /^(date|time|(?:local-)?timestamp)(?:-(millis|micros|nanos))?$/.exec(
+      logicalTypeOf(type) ?? '',
+    ) ?? []
+  if (kind === undefined) return undefined
+  const whole = kind === 'date' ? `${text}T00:00` : kind === 'time' ? `1970-01-01T${text}` : text
+  const time = parseTime(whole, true)
+  if (time === undefined || (time.hasZone && kind !== 'timestamp')) return undefined
+  // JavaScript reads February 30 as a day in March, and 24:00 as the next day.
+  const day = whole.slice(0, 'YYYY-MM-DD'.length)
+  if (!new Date(parseTime(whole, false)!.wholeMs).toISOString().startsWith(day)) return undefined
+  const nanoseconds = BigInt(time.wholeMs) * 1_000_000n + BigInt(time.nanoseconds)
+  const size = UNIT_NANOSECONDS[unit]!
+  if (nanoseconds % size !== 0n) return undefined
+  const zone = kind === 'timestamp' && !time.hasZone ? ' in UTC' : ''
+  return `For ${text}${zone}, write ${nanoseconds / size}`
 }
 
 /** Takes a value from `avroFromJson`. Throws `SerdeError` if a logical type forbids a part of it, even a default. */

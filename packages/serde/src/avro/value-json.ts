@@ -12,7 +12,7 @@ import {
   shortenFloat,
 } from '../json.ts'
 import { SerdeError } from '../serde-error.ts'
-import { describeExpected, UUID_TEXT } from './logical-values.ts'
+import { describeExpected, suggestNumber, UUID_TEXT } from './logical-values.ts'
 import {
   type AvroType,
   branchNameOf,
@@ -207,5 +207,6 @@ export function avroFromJson(
   }
   const value = readScalar(type, json, isPlain)
   if (value !== undefined) return value
-  return fail(`is not ${describeExpected(type)}`)
+  const advice = typeof json === 'string' ? suggestNumber(type, json) : undefined
+  return fail(`is not ${describeExpected(type)}${advice === undefined ? '' : `. ${advice}`}`)
 }

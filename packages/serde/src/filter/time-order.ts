@@ -5,7 +5,7 @@ const DATE_TIME =
   /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?(Z|[+-]\d\d:?\d\d)?$/
 const DATE_TIME_LENGTH_MAX = '2026-05-01T09:30:00.123456789+02:00'.length
 
-interface Time {
+export interface Time {
   readonly wholeMs: number
   readonly nanoseconds: number
   readonly hasZone: boolean
@@ -28,7 +28,7 @@ export function createTimeOrder(literal: string): TimeOrder | undefined {
   }
 }
 
-function parseTime(text: string, appliesZone: boolean): Time | undefined {
+export function parseTime(text: string, appliesZone: boolean): Time | undefined {
   const [, day, minute, second = '00', fraction = '', zone] = DATE_TIME.exec(text) ?? []
   if (day === undefined) return undefined
   const offset = appliesZone ? zone?.replace(/(\d\d)(\d\d)$/, '$1:$2') : undefined
