@@ -166,6 +166,14 @@ test("a timestamp is found as the browser's time zone shows it", async () => {
   await tab.page.getByText('Exactly 1 record').waitFor()
   await tab.page.getByText('only as they are stored').waitFor()
   await tab.check('record-count-shown')
+
+  await tab.page.goto(`${address}&record=0-0`)
+  await tab.page
+    .getByRole('table', { name: 'Value fields' })
+    .getByText('2026-04-22')
+    .click({ clickCount: 3 })
+  const selected = await tab.page.evaluate<string>('getSelection().toString()')
+  expect(selected.trim()).toBe('2026-04-22 05:00:00')
 })
 
 test('binary numbers and UUIDs are found as they are shown, also in a header', async () => {

@@ -152,7 +152,7 @@ export function FieldText({
       <span class={field.kind === 'text' ? undefined : 'json-literal'}>
         <Highlighted text={formatField(field)} texts={texts} />
       </span>
-      {hasZone && field.kind === 'instant' && <small> {shownZone()}</small>}
+      {hasZone && field.kind === 'instant' && <small class="record-zone"> {shownZone()}</small>}
     </>
   )
 }
