@@ -61,3 +61,58 @@ test('a connector is edited in its form and as JSON, and keeps every key that wa
     meanwhile: 'by another user',
   })
 })
+
+test('an edit shows the keys of a new transform, and keeps the lines of a pasted value', async () => {
+  await using kafka = await startKafka({
+    storage: 'memory',
+    topics: { orders: 1 },
+    with: { connect: { 'samsa.rest.mask.secrets': false } },
+  })
+  await using service = await startConsole(kafka.brokers, { 'connect.url': kafka.urlOf('connect') })
+  const address = `${kafka.urlOf('connect')}/connectors/hook/config`
+  const kept = {
+    name: 'hook',
+    'connector.class': 'io.confluent.connect.http.HttpSinkConnector',
+    topics: 'orders',
+    'http.api.url': service.url,
+  }
+  await sendJson('PUT', address, { ...kept, note: '[]', 'api.secret': 'first', line: 'x' })
+  await using browser = await launchBrowser()
+  await using tab = await Tab.open(browser, `${service.url}/connectors/hook/config`, {
+    permissions: ['clipboard-write'],
+  })
+  const { page } = tab
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).click()
+  const field = (label: string) => page.getByLabel(label, { exact: true })
+  await press('Edit')
+  await page.getByText('The URL, with placeholders in its path').waitFor()
+  await page.getByText('more keys').click()
+  await field('transforms').fill('wrap')
+  await press('Show the keys of transforms')
+  const type = 'org.apache.kafka.connect.transforms.HoistField$Value'
+  await field('transforms.wrap.type (required)').fill(type)
+  await press('Show the keys of transforms.wrap.type')
+  await field('transforms.wrap.field (required)').fill('all')
+  await tab.check('connector-edit-transform')
+
+  for (const [label, key, text] of [
+    ['note', 'ArrowRight', '1,\r\n2'],
+    ['api.secret', 'End', 'BEGIN\nEND\n'],
+    ['line', 'End', 'y\n'],
+  ] as const) {
+    await page.evaluate(`navigator.clipboard.writeText(${JSON.stringify(text)})`)
+    for (const each of ['Home', key, 'ControlOrMeta+V']) await field(label).press(each)
+  }
+  await press('Review 6 changes')
+  await press('Save and restart')
+  await page.getByText('Saved the config of hook').waitFor()
+  expect(await sendJson('GET', address)).toEqual({
+    ...kept,
+    transforms: 'wrap',
+    'transforms.wrap.type': type,
+    'transforms.wrap.field': 'all',
+    note: '[1,\n2]',
+    'api.secret': 'BEGIN\nEND\n',
+    line: 'xy',
+  })
+})

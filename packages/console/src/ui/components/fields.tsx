@@ -45,6 +45,8 @@ interface TextFieldProps extends FieldProps<string> {
   isNumeric?: boolean
   /** Values that the browser offers. Any other can be typed too. */
   suggestions?: readonly string[] | undefined
+  /** Passes on the line breaks in a pasted text, which an input element would replace with spaces. */
+  keepsPastedLines?: boolean
 }
 
 export function TextField({
@@ -56,9 +58,19 @@ export function TextField({
   isSecret,
   isNumeric,
   suggestions = [],
+  keepsPastedLines,
   ...field
 }: TextFieldProps) {
+  const onPaste = (event: ClipboardEvent & { currentTarget: HTMLInputElement }): void => {
+    const pasted = event.clipboardData?.getData('text/plain').replaceAll('\r\n', '\n') ?? ''
+    // A single line is often copied with its line break, which the browser drops.
+    if (!keepsPastedLines || !pasted.trim().includes('\n')) return
+    event.preventDefault()
+    const { selectionStart, selectionEnd } = event.currentTarget
+    onChange(value.slice(0, selectionStart!) + pasted + value.slice(selectionEnd!))
+  }
   const common = {
+    onPaste,
     value,
     placeholder,
     autocomplete,

@@ -18,7 +18,8 @@ export const CLASS = 'connector.class'
 /** Stands for a stored secret, which the browser never gets. The server rejects it as a new value. */
 export const KEPT_SECRET = '[hidden]'
 /** The keys that select a converter, a transform or a predicate, each of which has keys of its own. */
-const SELECTOR = /^(?:(?:key|value|header)\.converter|(?:transforms|predicates)(?:\.[^.]+\.type)?)$/
+export const SELECTOR: RegExp =
+  /^(?:(?:key|value|header)\.converter|(?:transforms|predicates)(?:\.[^.]+\.type)?)$/
 
 export const formatConfig = (config: Config): string =>
   Object.keys(config).length === 0 ? '' : JSON.stringify(config, null, 2)
@@ -47,13 +48,15 @@ export function useDraft(plugins: readonly Plugin[], stored?: Config) {
   const [validation, setValidation] = useState<Validation>({ fields: [] })
   const read = async (): Promise<Config> =>
     text === undefined ? config : (await call('connectors.parse', { configText: text })).config
-  /** Only the names of plug-ins are sent, so that the worker does not yet connect to what the config names. */
-  const describe = async (next: Config): Promise<void> => {
+  /**
+   * Only the names of plug-ins are sent, so that the worker does not yet connect to what the config names. By default
+   * those are the stored selectors, which the worker has accepted. It may fail on others.
+   */
+  const describe = async (next: Config, selected: Config = stored ?? {}): Promise<void> => {
     const plugin = next[CLASS]
     // Older Apache workers do not describe a sink without topics.
     const isSource = plugins.some(({ className, type }) => className === plugin && type !== 'sink')
-    // The worker has already accepted the stored selectors, and may fail on others.
-    const selectors = Object.entries(stored ?? {}).filter(
+    const selectors = Object.entries(selected).filter(
       ([key, value]) => SELECTOR.test(key) && next[key] === value,
     )
     const probe = {

@@ -5,11 +5,19 @@ import { Button } from '../../components/button.tsx'
 import { Segmented, Select, TextArea, TextField } from '../../components/fields.tsx'
 import { formatPlural } from '../../components/format.ts'
 import type { Action } from '../../frame/query.ts'
-import { CLASS, type Config, type Draft, formatConfig, KEPT_SECRET } from './config-draft.ts'
+import {
+  CLASS,
+  type Config,
+  type Draft,
+  formatConfig,
+  KEPT_SECRET,
+  SELECTOR,
+} from './config-draft.ts'
 import './connectors.css'
 
 const CONVERTER = /^(key|value)\.converter$/
 const MULTILINE = /((keystore|private)\.key|certificates|certificate\.chain|query)$/
+const MARKDOWN_LINK = /\[([^\]]+)\]\(#[\w-]+\)/g
 const converters = [
   'org.apache.kafka.connect.storage.StringConverter',
   'org.apache.kafka.connect.json.JsonConverter',
@@ -53,7 +61,7 @@ export function ConfigInput({
             draft={draft}
             onChange={(next) => run(() => draft.showForm(next))}
           />
-          <Fields key={config[CLASS]} draft={draft} />
+          <Fields key={config[CLASS]} draft={draft} run={run} />
         </>
       ) : (
         <TextArea
@@ -107,7 +115,7 @@ function PluginSelect({ plugins, draft: { config, stored }, onChange }: PluginSe
 
 type Field = Partial<ConfigField> & { readonly key: string }
 
-function Fields({ draft }: { draft: Draft }) {
+function Fields({ draft, run }: { draft: Draft; run: Action['run'] }) {
   const { config, stored, validation } = draft
   const [search, setSearch] = useState('')
   const [added, setAdded] = useState<readonly string[]>([])
@@ -131,7 +139,7 @@ function Fields({ draft }: { draft: Draft }) {
   const show = (shown: readonly Field[]) => (
     <div class="connector-fields">
       {shown.map((field) => (
-        <KeyField key={field.key} field={field} error={errorOf(field)} draft={draft} />
+        <KeyField key={field.key} field={field} error={errorOf(field)} draft={draft} run={run} />
       ))}
     </div>
   )
@@ -180,9 +188,11 @@ interface KeyFieldProps {
   field: Field
   error: string | undefined
   draft: Draft
+  run: Action['run']
 }
 
-function KeyField({ field, error, draft: { config, setConfig, stored } }: KeyFieldProps) {
+function KeyField({ field, error, draft, run }: KeyFieldProps) {
+  const { config, describe, setConfig, stored } = draft
   const { key, about = '', choices = [], defaultValue, isRequired, isSecret = false } = field
   const { [key]: written, ...others } = config
   const before = stored?.[key]
@@ -192,11 +202,19 @@ function KeyField({ field, error, draft: { config, setConfig, stored } }: KeyFie
   const emptied = isHidden || before === '' ? { ...config, [key]: before } : others
   const isRemoved = written === undefined
   const secretState = isRemoved ? 'The secret will be removed.' : 'Secret. Leave empty to keep it.'
+  // A new connector gets these keys from its validation.
+  const selectsNewKeys =
+    stored !== undefined && SELECTOR.test(key) && value !== '' && value !== before
   const common = {
     label: isRequired ? `${key} (required)` : key,
     hint: (
       <>
-        {about.replaceAll('`', '')}{' '}
+        {about.replaceAll('`', '').replaceAll(MARKDOWN_LINK, '$1')}{' '}
+        {selectsNewKeys && (
+          <Button variant="quiet" onClick={() => run(() => describe(config, config))}>
+            Show the keys of {key}
+          </Button>
+        )}
         {isHidden && (
           <Button variant="quiet" onClick={() => setConfig(isRemoved ? emptied : others)}>
             {isRemoved ? 'Keep' : 'Remove'} {key}
@@ -214,6 +232,7 @@ function KeyField({ field, error, draft: { config, setConfig, stored } }: KeyFie
   return (
     <TextField
       {...common}
+      keepsPastedLines
       isSecret={isSecret || isHidden}
       autocomplete={isSecret || isHidden ? 'new-password' : 'off'}
       suggestions={choices.length === 0 && CONVERTER.test(key) ? converters : choices}
