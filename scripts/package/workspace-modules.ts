@@ -10,6 +10,9 @@ export function workspaceModulesPlugin(root: string): Plugin {
   return {
     name: 'workspace modules',
     setup(build) {
+      // esbuild reads no tsconfig.json for a path from a plugin. A file that is also imported by its relative path would
+      // get the settings of whichever import is resolved first, and builds would differ. The banner sets strict mode.
+      build.initialOptions.tsconfigRaw = { compilerOptions: { verbatimModuleSyntax: true } }
       build.onResolve({ filter: /^@samsa\// }, ({ path }) => {
         const [, name = '', ...subpath] = path.split('/')
         const directory = join(root, 'packages', name)
