@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import json
 import os
 import platform
 import re
@@ -63,6 +64,19 @@ def build_wheel(
         report("Building the wheel")
         target = os.path.abspath(wheel_directory)
         return Path(run(["node", "scripts/pack-wheel.ts", target], sources, path).strip()).name
+
+
+def prepare_metadata_for_build_wheel(
+    metadata_directory: str, config_settings: object = None
+) -> str:
+    """Writes the fields that a resolver reads. Without them, uv would build the wheel twice."""
+    version = json.loads((ROOT / "package.json").read_bytes())["version"]
+    info = Path(metadata_directory, f"samsa_kafka-{version}.dist-info")
+    info.mkdir()
+    (info / "METADATA").write_text(
+        f"Metadata-Version: 2.4\nName: samsa-kafka\nVersion: {version}\nRequires-Python: >=3.10\n"
+    )
+    return info.name
 
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> NoReturn:

@@ -2,6 +2,7 @@
 
 import functools
 import http.server
+import importlib.metadata
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -42,6 +43,14 @@ def test_each_platform_has_a_pinned_runtime(name: str) -> None:
     runtime = samsa_backend.find_runtime(name)
     assert runtime.name.endswith(name)
     assert runtime.integrity.startswith("sha512-")
+
+
+def test_a_resolver_gets_the_wheels_metadata(tmp_path: Path) -> None:
+    info = tmp_path / samsa_backend.prepare_metadata_for_build_wheel(str(tmp_path))
+    prepared = importlib.metadata.Distribution.at(info).metadata
+    built = importlib.metadata.metadata("samsa-kafka")
+    for name in ("Name", "Version", "Requires-Python", "Requires-Dist"):
+        assert prepared.get_all(name) == built.get_all(name)
 
 
 def test_an_unsupported_platform_is_named(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

@@ -33,7 +33,7 @@ async function check(name: string, shell: Shell, command: readonly string[]): Pr
   }
 }
 
-/** Copies a directory of the repository, so that nothing beside it can be imported. Returns a shell in the copy. */
+/** Copies a path of the repository, so that nothing beside it can be imported. Returns a shell in a directory's copy. */
 function copy(shell: Shell, path: string): Shell {
   const cwd = join(shell.cwd, path)
   cpSync(join(root, path), cwd, { recursive: true })
@@ -52,8 +52,8 @@ async function testWheel(directory: string): Promise<void> {
   const shell = await createEnvironment(directory)
   await run(shell, ['python', '-m', 'pip', 'install', '--no-index', packed.stdout.trim()])
 
-  // The backend's tests read the runtime's pins.
-  for (const path of ['python/backend', 'scripts/archive']) copy(shell, path)
+  // The backend's tests read the runtime's pins and the version.
+  for (const path of ['python/backend', 'scripts/archive', 'package.json']) copy(shell, path)
   await check('python/tests', copy(shell, 'python/tests'), [...PYTEST, '-n', '2'])
   const example = copy(shell, 'examples/pytest')
   await check('examples/pytest', example, PYTEST)
