@@ -44,13 +44,16 @@ const ticking = setInterval(() => {
 }, ${BEAT_MS})
 function report(stack = '') {
   const frames = stack.split('\\n').slice(2).map((frame) => '  ' + frame.trim())
+  // A handler that blocks also has the consumer on its stack, but not on top.
+  const top = frames.find((frame) => !/[( ]node:|<anonymous>/.test(frame)) ?? ''
+  const isInKafkajs = /kafkajs.src/.test(top) && /kafkajs.src.consumer/.test(stack)
   require('node:fs').writeSync(2, [
     'Seed ' + seed + ': the test cannot continue, and kills its process.',
     '  The event loop has been blocked for ' + blockedMsMax + ' ms, by synchronous code or by promises that never wait',
     '  for I/O or a timer. Run the application as a command to give it a process of its own.',
     '  If a step needs that long, raise the option timeoutMs.',
     ...(frames.length === 0 ? [] : ['', 'The running code', ...frames]),
-    ...(/kafkajs.src.consumer/.test(stack) ? ['', 'Likely cause', '  ' + ${JSON.stringify(KAFKAJS_CAUSE)}] : []),
+    ...(isInKafkajs ? ['', 'Likely cause', '  ' + ${JSON.stringify(KAFKAJS_CAUSE)}] : []),
     '',
   ].join('\\n'))
   process.kill(process.pid, 'SIGKILL')
