@@ -103,13 +103,16 @@ test("the manual's commands work, and a daemon logs to the installation", async 
   expect(await machine.run(`set -e; ${script.join('\n')}`)).toContain('Created topic orders.')
   // The stop script has waited, so the node can start again at once, from any directory.
   expect(machine.read('samsa/logs/kafkaServer.out')).toContain(STOPPED)
-  await machine.run(`rm -r samsa/logs
-    samsa/bin/kafka-server-start.sh -daemon samsa/config/server.properties --override broker.rack=east`)
-  await machine.waitForFile('samsa/logs/kafkaServer.out', READY)
+  await machine.run(
+    'samsa/bin/kafka-server-start.sh -daemon samsa/config/server.properties --override broker.rack=east',
+  )
+  expect(machine.read('samsa/logs/kafkaServer.out.1')).toContain(STOPPED)
+  await machine.waitForFile('samsa/logs/kafkaServer.out', 'Kafka Server started')
+  expect(machine.read('samsa/logs/kafkaServer.out')).not.toContain(STOPPED)
   expect(await machine.run(`samsa/bin/kafka-broker-api-versions.sh ${BROKER}`)).toContain(
     'rack: east',
   )
-  await machine.run('samsa/bin/kafka-server-stop.sh')
+  await machine.run('samsa/bin/kafka-server-stop.sh samsa/config/server.properties')
   expect(await machine.attempt('samsa/bin/kafka-server-stop.sh')).toMatchObject({
     exitCode: 1,
     stdout: 'No kafka server to stop\n',
@@ -139,7 +142,7 @@ describe('kafka-server-stop.sh', () => {
     broker = await startBroker()
     await stop('--process-role=broker')
     expect(await broker.ended).toMatchObject({ exitCode: 0 })
-    for (const command of ['--node-id=one', '--process-role=all', '1', '--id=1'])
+    for (const command of ['--node-id=one', '--process-role=all', '--id=1'])
       await expect(stop(command)).rejects.toThrow('exited with 1')
     await expect(machine.run('SIGNAL=END bin/kafka-server-stop.sh')).rejects.toThrow('not a signal')
     expect(await isAlive(machine, controller)).toBe(true)
@@ -147,7 +150,7 @@ describe('kafka-server-stop.sh', () => {
     expect((await controller.ended).stderr).not.toContain(STOPPED)
   })
 
-  test("prefers its own installation's nodes, and signals no other process", async () => {
+  test("stops the nodes of all archives, and signals no other process", async () => {
     const machine = await install()
     await machine.run('cp -al /tmp/samsa /tmp/previous')
     await format(machine, 'controller')
@@ -163,7 +166,7 @@ describe('kafka-server-stop.sh', () => {
       await open(machine, 'libexec/node /tmp/other.js kafka-server-start server.properties', 'up'),
     ]
 
-    await machine.run('bin/kafka-server-stop.sh')
+    await machine.run('/tmp/previous/bin/kafka-server-stop.sh --process-role=broker')
     expect(await own.ended).toMatchObject({ exitCode: 0 })
     expect(await isAlive(machine, previous)).toBe(true)
     await machine.run('bin/kafka-server-stop.sh')
@@ -171,6 +174,20 @@ describe('kafka-server-stop.sh', () => {
     expect(await machine.attempt('bin/kafka-server-stop.sh')).toMatchObject({ exitCode: 1 })
     for (const other of others) expect(await isAlive(machine, other)).toBe(true)
   })
+})
+
+test('a node finishes its shutdown although a script repeats SIGTERM', async () => {
+  const machine = await install()
+  await format(machine, 'controller')
+  await format(machine, 'broker', '')
+  const start = 'bin/kafka-server-start.sh config'
+  const controller = await open(machine, `${start}/controller.properties`)
+  const broker = await open(machine, `${start}/broker.properties`)
+  // A frozen controller holds up the controlled shutdown for longer than a repeated signal counts as the same one.
+  await machine.run(`kill -STOP ${controller.pid}
+    for _ in $(seq 10); do kill ${broker.pid} || break; sleep 0.2; done
+    kill -CONT ${controller.pid}`)
+  expect(await broker.ended).toMatchObject({ exitCode: 0 })
 })
 
 test("a node takes its JAAS file from KAFKA_OPTS, and warns of Java's other settings", async () => {

@@ -69,7 +69,7 @@ A minimal file for a single node, to be started with --format:
     if (options.format) {
       await formatForStart(config, options['cluster-id'], parseFormatOptions(options), logger)
     }
-    return runBroker(config, logger, readyFile)
+    return runBroker(config, logger, { readyFile })
   },
 })
 
@@ -92,18 +92,28 @@ export async function formatForStart(
   if (notice !== undefined && formatted.includes(config.metadataLogDir)) logger.log('warn', notice)
 }
 
-/** Runs a formatted node until it is stopped, and resolves with the exit code. `readyFields` extend the `ready` line. */
+export interface RunBrokerOptions {
+  readonly readyFile?: ReadyFile | undefined
+  /** Adds Apache Kafka's words for the same state to the `ready` line. Testcontainers and scripts wait for them. */
+  readonly usesKafkaTerms?: boolean
+  readonly ignoresRepeatedSigterm?: boolean
+}
+
+/** Runs a formatted node until it is stopped, and resolves with the exit code. */
 export function runBroker(
   config: StaticConfig,
   logger: Logger,
-  readyFile?: ReadyFile,
-  readyFields: Readonly<Record<string, string>> = {},
+  { readyFile, usesKafkaTerms, ignoresRepeatedSigterm }: RunBrokerOptions,
 ): Promise<number> {
+  const inKafkaTerms = config.isBroker
+    ? `Transitioning from RECOVERY to RUNNING; [KafkaServer id=${config.nodeId}] started; Kafka Server started`
+    : 'Kafka Server started'
   return runNode({
     usesNetworkThreads: true,
     config,
     logger,
     readyFile,
+    ignoresRepeatedSigterm,
     onReady: (node, startupMs) => {
       const listeners = [...node.addresses]
         .map(([name, address]) => `${name}://${addressText(address)}`)
@@ -113,7 +123,7 @@ export function runBroker(
         cluster: node.clusterId,
         listeners,
         startupMs,
-        ...readyFields,
+        ...(usesKafkaTerms && { inKafkaTerms }),
       })
     },
   })

@@ -42,11 +42,7 @@ use "samsa broker start".`,
     const formatting = parseFormatOptions({ ...options, 'initial-controllers': controllers })
     const scramUsers = addScramUsers(formatting.scramUsers ?? [], plan)
     await formatForStart(config, plan.clusterId, { ...formatting, scramUsers }, logger)
-    // Testcontainers and scripts wait for one of the lines with which Apache Kafka reports the same state.
-    const inKafkaTerms = config.isBroker
-      ? `Transitioning from RECOVERY to RUNNING; [KafkaServer id=${config.nodeId}] started; Kafka Server started`
-      : 'Kafka Server started'
-    return runBroker(config, logger, readyFile, { inKafkaTerms })
+    return runBroker(config, logger, { readyFile, usesKafkaTerms: true })
   },
 })
 

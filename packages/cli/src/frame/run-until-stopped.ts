@@ -22,6 +22,8 @@ export interface RunUntilStoppedOptions<Nodes extends RunningService> {
   readonly logger: Logger
   /** The name for what is being run, in log messages. Defaults to `node`. */
   readonly subject?: string
+  /** Whether only a second SIGINT forces the exit. Scripts for a JVM may repeat SIGTERM until the process is gone. */
+  readonly ignoresRepeatedSigterm?: boolean | undefined
   /**
    * Starts the node, cluster or operator. Must reject when `signal` is aborted, because a node may wait a long time
    * for the rest of its cluster.
@@ -43,10 +45,10 @@ export interface RunUntilStoppedOptions<Nodes extends RunningService> {
 export async function runUntilStopped<Nodes extends RunningService>(
   options: RunUntilStoppedOptions<Nodes>,
 ): Promise<number> {
-  const { logger, subject = 'node' } = options
+  const { logger, subject = 'node', ignoresRepeatedSigterm = false } = options
   // Keep serving if the reader of stdout closes the pipe (`| head`).
   process.stdout.on('error', () => {})
-  const signal = nextSignal()
+  const signal = nextSignal(ignoresRepeatedSigterm)
   const nodes = await startUnlessSignalled(signal, options)
   if (nodes === undefined) {
     logger.log('info', 'stopped before becoming ready')
@@ -68,7 +70,7 @@ export async function runUntilStopped<Nodes extends RunningService>(
   } else {
     logger.log('info', 'stopping', { signal: ended })
   }
-  await stopWithWarning(stop, logger)
+  await stopWithWarning(stop, logger, ignoresRepeatedSigterm ? 'SIGINT' : 'another signal')
   logger.log('info', 'stopped')
   await options.onEnded?.()
   if (ended instanceof Error) return ExitCode.failed
@@ -95,10 +97,10 @@ async function startUnlessSignalled<Nodes extends RunningService>(
  * Stops the node, cluster or operator, and warns if that is slow. Then forces an exit, in case a tool loaded
  * through `NODE_OPTIONS` keeps the process alive.
  */
-async function stopWithWarning(stop: () => Promise<void>, logger: Logger): Promise<void> {
+async function stopWithWarning(stop: () => Promise<void>, logger: Logger, forcingSignal: string): Promise<void> {
   const warn = (): void => {
     const open = process.getActiveResourcesInfo().join(', ')
-    logger.log('warn', 'still stopping; send another signal to exit immediately', { open })
+    logger.log('warn', `still stopping; send ${forcingSignal} to exit immediately`, { open })
   }
   const timer = setTimeout(warn, STOP_MS_MAX)
   await stop()
@@ -107,13 +109,14 @@ async function stopWithWarning(stop: () => Promise<void>, logger: Logger): Promi
 }
 
 /** Resolves with the first stop signal. A second signal exits the process immediately, like a crash. */
-function nextSignal(): Promise<NodeJS.Signals> {
+function nextSignal(ignoresRepeatedSigterm: boolean): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
     let isStopping = false
     const onSignal = (signal: NodeJS.Signals): void => {
       // A repeated SIGHUP does not force an exit: a closing terminal sends two, one from the kernel and one from
       // the shell.
-      if (isStopping && signal !== 'SIGHUP') process.exit(128 + constants.signals[signal])
+      const isIgnored = signal === 'SIGHUP' || (signal === 'SIGTERM' && ignoresRepeatedSigterm)
+      if (isStopping && !isIgnored) process.exit(128 + constants.signals[signal])
       afterSignalRepeats(() => (isStopping = true))
       resolve(signal)
     }

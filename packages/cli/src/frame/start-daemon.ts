@@ -1,13 +1,14 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdir, open, realpath } from 'node:fs/promises'
+import { type FileHandle, mkdir, open, realpath, rename } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { CommandError } from './command-error.ts'
 import { ExitCode } from './exit-code.ts'
+import { isNotFound } from './system-error.ts'
 import type { Terminal } from './terminal.ts'
 
 /**
- * Runs `samsa` with `argv` in the background, and appends its output to the file `logName` in `$LOG_DIR`. Like
+ * Runs `samsa` with `argv` in the background, and writes its output to the file `logName` in `$LOG_DIR`. Like
  * `-daemon` of Apache Kafka's scripts, it does not wait until the process is ready. Resolves with the exit code.
  */
 export async function startDaemon(
@@ -16,9 +17,7 @@ export async function startDaemon(
   argv: readonly string[],
 ): Promise<number> {
   const path = resolve(terminal.environment['LOG_DIR'] || 'logs', logName)
-  await using log = await mkdir(dirname(path), { recursive: true })
-    .then(() => open(path, 'a'))
-    .catch((cause: Error) => {
+  await using log = await openNewLog(path).catch((cause: Error) => {
       const message = `Cannot write the log: ${cause.message}. Set LOG_DIR to a writable directory.`
       throw new CommandError(message, { cause })
     })
@@ -32,4 +31,13 @@ export async function startDaemon(
   child.unref()
   terminal.printMessage(`Samsa runs as process ${child.pid} and logs to ${path}.`)
   return ExitCode.done
+}
+
+/** A script that waits for a line must not find the previous run's. That run's log is kept, because it explains a crash. */
+async function openNewLog(path: string): Promise<FileHandle> {
+  await mkdir(dirname(path), { recursive: true })
+  await rename(path, `${path}.1`).catch((error: unknown) => {
+    if (!isNotFound(error)) throw error
+  })
+  return open(path, 'a')
 }

@@ -21,14 +21,17 @@ export interface RunNodeOptions extends Omit<RealNodeOptions, 'signal'> {
   readonly onReady: (node: RunningNode, startupMs: number) => void
   /** Callback that runs after the node has shut down cleanly. */
   readonly onStopped?: () => void
+  readonly ignoresRepeatedSigterm?: boolean | undefined
 }
 
 /** Runs one node in this thread until it is stopped. */
 export function runNode(options: RunNodeOptions): Promise<number> {
-  const { onReady, onStopped, portOption, prepare, readyFile, services, ...nodeOptions } = options
+  const { onReady, onStopped, portOption, prepare, readyFile, services, ...others } = options
+  const { ignoresRepeatedSigterm, ...nodeOptions } = others
   const { config, logger } = nodeOptions
   return runUntilStopped({
     logger,
+    ignoresRepeatedSigterm,
     async start(signal) {
       try {
         return await startRealNode({ ...nodeOptions, signal })

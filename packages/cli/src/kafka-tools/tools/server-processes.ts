@@ -21,18 +21,17 @@ export interface ServerProcess {
 }
 
 /**
- * Returns the nodes of this installation. If it has none, returns those of other archives, because an upgrade often
- * replaces the installation before it stops the node.
+ * Returns the nodes of this installation and of all archives. Apache Kafka's script also finds those of every
+ * installation, and upgrades rely on that when they replace the installation before they stop the node.
  */
 export function findServers(): readonly ServerProcess[] {
   const all = process.platform === 'linux' ? listFromProc() : listFromPs()
   // A process with `-daemon` only starts the node, which is another process.
   const servers = all.filter(({ argv }) => !argv.some((word) => /^--?daemon$/.test(word)))
   const ownScript = realpathSync(process.argv[1]!)
-  const own = servers.filter(
-    (server) => attempt(() => realpathSync.native(pathIn(server, server.script))) === ownScript,
-  )
-  return own.length > 0 ? own : servers.filter(({ script }) => findArchiveHome(script))
+  const isOwn = (server: ServerProcess): boolean =>
+    attempt(() => realpathSync.native(pathIn(server, server.script))) === ownScript
+  return servers.filter((server) => isOwn(server) || findArchiveHome(server.script))
 }
 
 /** Returns the path under which this process finds a file that the node's command line names. */

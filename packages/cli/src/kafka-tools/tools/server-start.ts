@@ -33,7 +33,8 @@ export const serverStartTool: Tool = {
       return startDaemon(terminal, 'kafkaServer.out', ['kafka-server-start', ...argv])
     }
     warnAboutJmx(terminal, logger)
-    return runBroker(config, logger).catch((error: unknown) => {
+    const options = { usesKafkaTerms: true, ignoresRepeatedSigterm: true }
+    return runBroker(config, logger, options).catch((error: unknown) => {
       throw adviseStorageTool(error, path)
     })
   },

@@ -28,10 +28,9 @@ export const serverStopTool: Tool = {
 
   async run(context) {
     const { args, print, terminal, warn } = context
+    // Many scripts and units pass the node's properties file, which Apache Kafka's script ignores.
     if (args.words.length > 0)
-      throw new CommandError(
-        `Unexpected argument ${args.words[0]}. To choose a node, use --node-id.`,
-      )
+      warn(`Ignoring the argument ${args.words[0]}. To choose a node, use --node-id.`)
     const signal = parseSignal(terminal.environment['SIGNAL'] || 'TERM')
     const isChosen = parseChoice(args)
     const servers = findServers()
@@ -43,8 +42,7 @@ export const serverStopTool: Tool = {
     // Apache Kafka's script exits with 0 here too.
     if (chosen.length === 0) warn('None of the running nodes has that ID or those roles.')
     const signalled = chosen.filter(({ pid }) => send(context, pid, signal))
-    // Unlike Apache Kafka's script, wait: systemd sends SIGTERM as soon as a stop command ends, and a second signal
-    // makes a node exit without a controlled shutdown.
+    // Unlike Apache Kafka's script, wait: a start that follows at once would find the log directories locked.
     if (['SIGTERM', 'SIGINT', 'SIGKILL'].includes(signal)) await waitForExit(context, signalled)
     return signalled.length === chosen.length ? ExitCode.done : ExitCode.failed
   },
