@@ -268,6 +268,12 @@ test('a read-only installation in a path with spaces works, also through links',
   await open(machine, 'bin/samsa dev --ephemeral --port 0', 'echo hello | bin/samsa produce')
 })
 
+test("every user can read what root has unpacked with a strict umask, and the files' time is recent", async () => {
+  const machine = await Machine.start(archive)
+  await machine.run(`umask 077; mkdir /tmp/strict; tar -xzpf ${basename(archive)} -C /tmp/strict`)
+  expect(await machine.run('find /tmp/strict/* ! -perm -004 -o ! -newermt 2026-01-01')).toBe('')
+})
+
 test('a damaged installation gives an error that says what to do', async () => {
   const machine = await install()
   await expect(machine.run('cp bin/samsa /tmp/copy; /tmp/copy')).rejects.toThrow('symbolic link')
