@@ -3,7 +3,7 @@
  * current version, and checks them. It publishes nothing.
  */
 import { createHash } from 'node:crypto'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -133,14 +133,14 @@ async function releaseImage(release: Release): Promise<void> {
   }
 }
 
-/** Writes the checksums in the format that `sha256sum --check` reads. */
-function writeChecksums({ directory }: Release, paths: readonly string[]): string {
-  const lines = paths
+/** Writes the checksums for `sha256sum --check`. They include this version's files from runs for other parts. */
+function writeChecksums({ directory }: Release): string {
+  const hash = (name: string): string =>
+    createHash('sha256').update(readFileSync(join(directory, name))).digest('hex')
+  const lines = readdirSync(directory)
+    .filter((name) => name.includes(`-${version}-`) || name.endsWith(`-${version}.tgz`))
     .toSorted()
-    .map(
-      (path) =>
-        `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${basename(path)}\n`,
-    )
+    .map((name) => `${hash(name)}  ${name}\n`)
   const path = join(directory, 'SHA256SUMS')
   writeFileSync(path, lines.join(''))
   return path
@@ -174,11 +174,10 @@ async function main(): Promise<void> {
   process.once('exit', () => rmSync(release.project, { recursive: true, force: true }))
   await checkPrerequisites(release, parts)
   mkdirSync(release.directory, { recursive: true })
-  const [paths, summary]: [string[], string[]] = [[], []]
+  const summary: string[] = []
   if (parts.includes('package')) {
     const tarball = await releasePackage(release)
     const chart = await releaseChart(release)
-    paths.push(tarball, chart)
     summary.push(`package  ${tarball}`, `chart    ${chart}`)
   }
   if (parts.includes('downloads')) {
@@ -188,10 +187,9 @@ async function main(): Promise<void> {
       print,
       run: (command, expected) => run(release, command, expected),
     })
-    paths.push(...downloads.map(({ path }) => path))
     summary.push(...downloads.map(describeDownload))
   }
-  if (paths.length > 0) summary.push(`sums     ${writeChecksums(release, paths)}`)
+  if (summary.length > 0) summary.push(`sums     ${writeChecksums(release)}`)
   if (parts.includes('image')) {
     await releaseImage(release)
     summary.push(`image    ${release.image}`)
