@@ -5,6 +5,9 @@ import { readKafkaOptions } from './params.ts'
 
 const methodNames: readonly string[] = ['startKafka', ...Object.keys(methods)]
 
+/** Other languages' test runners allow more than Node's, and Java's consumer commits only every five seconds. */
+const TIMEOUT_MS = 10_000
+
 /** The one cluster of a `samsa test-cluster` process. */
 export class ControlledCluster {
   /** Set from the start of `startKafka`, and cleared if that fails. It then resolves with undefined. */
@@ -45,7 +48,7 @@ export class ControlledCluster {
     }
     const options = readKafkaOptions(params, 'startKafka')
     this.#keepsData = options.directory !== undefined
-    const starting = startKafka(options)
+    const starting = startKafka({ ...options, timeoutMs: options.timeoutMs ?? TIMEOUT_MS })
     this.#target = starting.then(
       (kafka): Target => ({ kafka, faults: [] }),
       () => (this.#target = undefined),
