@@ -136,7 +136,9 @@ async function releaseImage(release: Release): Promise<void> {
 /** Writes the checksums for `sha256sum --check`. They include this version's files from runs for other parts. */
 function writeChecksums({ directory }: Release): string {
   const hash = (name: string): string =>
-    createHash('sha256').update(readFileSync(join(directory, name))).digest('hex')
+    createHash('sha256')
+      .update(readFileSync(join(directory, name)))
+      .digest('hex')
   const lines = readdirSync(directory)
     .filter((name) => name.includes(`-${version}-`) || name.endsWith(`-${version}.tgz`))
     .toSorted()

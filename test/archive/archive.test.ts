@@ -150,7 +150,7 @@ describe('kafka-server-stop.sh', () => {
     expect((await controller.ended).stderr).not.toContain(STOPPED)
   })
 
-  test("stops the nodes of all archives, and signals no other process", async () => {
+  test('stops the nodes of all archives, and signals no other process', async () => {
     const machine = await install()
     await machine.run('cp -al /tmp/samsa /tmp/previous')
     await format(machine, 'controller')

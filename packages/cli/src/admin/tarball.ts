@@ -38,17 +38,26 @@ export function createTarball(
 /** Returns each directory with a slash at its end, after the directory that contains it. */
 function listDirectories(top: string, paths: Iterable<string>): string[] {
   const all = [...paths].flatMap((path) =>
-    `${top}/${path}`.split('/').slice(0, -1).map((_, index, names) => `${names.slice(0, index + 1).join('/')}/`),
+    `${top}/${path}`
+      .split('/')
+      .slice(0, -1)
+      .map((_, index, names) => `${names.slice(0, index + 1).join('/')}/`),
   )
   return [...new Set(all)].toSorted()
 }
 
 /** Builds a ustar header block. The directory of a long path goes into the prefix field. */
-function createHeader(path: string, mode: number, sizeBytes: number, modifiedSeconds: number): Uint8Array {
+function createHeader(
+  path: string,
+  mode: number,
+  sizeBytes: number,
+  modifiedSeconds: number,
+): Uint8Array {
   const block = Buffer.alloc(BLOCK_BYTES)
   const octal = (value: number, at: number, digits: number): void =>
     void block.write(value.toString(8).padStart(digits, '0'), at)
-  const slash = Buffer.byteLength(path) > NAME_BYTES_MAX ? path.lastIndexOf('/', path.length - 2) : -1
+  const slash =
+    Buffer.byteLength(path) > NAME_BYTES_MAX ? path.lastIndexOf('/', path.length - 2) : -1
   const [prefix, name] = [path.slice(0, Math.max(slash, 0)), path.slice(slash + 1)]
   if (Buffer.byteLength(name) > NAME_BYTES_MAX || Buffer.byteLength(prefix) > PREFIX_BYTES_MAX)
     throw new RangeError(`the path ${path} is too long for a tar archive`)

@@ -97,7 +97,11 @@ async function startUnlessSignalled<Nodes extends RunningService>(
  * Stops the node, cluster or operator, and warns if that is slow. Then forces an exit, in case a tool loaded
  * through `NODE_OPTIONS` keeps the process alive.
  */
-async function stopWithWarning(stop: () => Promise<void>, logger: Logger, forcingSignal: string): Promise<void> {
+async function stopWithWarning(
+  stop: () => Promise<void>,
+  logger: Logger,
+  forcingSignal: string,
+): Promise<void> {
   const warn = (): void => {
     const open = process.getActiveResourcesInfo().join(', ')
     logger.log('warn', `still stopping; send ${forcingSignal} to exit immediately`, { open })

@@ -18,9 +18,9 @@ export async function startDaemon(
 ): Promise<number> {
   const path = resolve(terminal.environment['LOG_DIR'] || 'logs', logName)
   await using log = await openNewLog(path).catch((cause: Error) => {
-      const message = `Cannot write the log: ${cause.message}. Set LOG_DIR to a writable directory.`
-      throw new CommandError(message, { cause })
-    })
+    const message = `Cannot write the log: ${cause.message}. Set LOG_DIR to a writable directory.`
+    throw new CommandError(message, { cause })
+  })
   // A link with a tool's name would select the tool a second time.
   const script = await realpath(process.argv[1]!)
   const child = spawn(process.execPath, [...process.execArgv, script, ...argv], {
