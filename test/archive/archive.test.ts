@@ -181,12 +181,14 @@ test('a node finishes its shutdown although a script repeats SIGTERM', async () 
   await format(machine, 'controller')
   await format(machine, 'broker', '')
   const start = 'bin/kafka-server-start.sh config'
-  const controller = await open(machine, `${start}/controller.properties`)
+  // A daemon has no nsenter as its parent, which would stop with it and never continue.
+  const { stderr } = await machine.attempt(`${start}/controller.properties -daemon`)
+  const controllerPid = /process (\d+)/.exec(stderr)![1]
   const broker = await open(machine, `${start}/broker.properties`)
   // A frozen controller holds up the controlled shutdown for longer than a repeated signal counts as the same one.
-  await machine.run(`kill -STOP ${controller.pid}
-    for _ in $(seq 10); do kill ${broker.pid} || break; sleep 0.2; done
-    kill -CONT ${controller.pid}`)
+  await machine.run(`kill -STOP ${controllerPid}
+    for _ in {1..10}; do kill ${broker.pid} || break; sleep 0.2; done
+    kill -CONT ${controllerPid}`)
   expect(await broker.ended).toMatchObject({ exitCode: 0 })
 })
 
