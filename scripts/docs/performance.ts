@@ -64,8 +64,6 @@ export interface BrokerRun {
   readonly seconds: number
   readonly rows: readonly LoadRow[]
   readonly operations: readonly OperationRow[]
-  /** Present if `operations` are from an earlier run. */
-  readonly operationsRun?: object
 }
 
 type Table = readonly (readonly string[])[]
@@ -128,20 +126,14 @@ export function performancePage(page: string, results: BenchmarkResults): string
 }
 
 /** States the method as it was recorded, so that the page cannot describe another run than the one that it shows. */
-function describeRun({ command, operationsRun, rows, seconds }: BrokerRun): string[] {
+function describeRun({ command, rows, seconds }: BrokerRun): string[] {
   const shown = rows.filter(({ load }) => [...THROUGHPUTS, ...COSTS].some(([one]) => one === load))
   const counts = shown.map(({ samsa }) => samsa.rounds)
   const rounds = [...new Set([Math.min(...counts), Math.max(...counts)])].join(' to ')
-  const length = command.includes('--brief')
-    ? `${seconds} seconds, starting on empty logs, so much of the data never left the page cache`
-    : `at least ${seconds} seconds`
   return [
     `These figures are from one run of \`${command}\`.`,
-    `Each load ran for ${rounds} rounds of ${length}.`,
-    ...(command.includes('--brief') ? [] : describeWriteBack(shown)),
-    ...(operationsRun === undefined
-      ? []
-      : ['Start time, memory and failover are from an earlier run.']),
+    `Each load ran for ${rounds} rounds of at least ${seconds} seconds.`,
+    ...describeWriteBack(shown),
   ]
 }
 
