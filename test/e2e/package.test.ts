@@ -489,7 +489,9 @@ test(
 )
 
 test('samsa test-cluster runs a service, and leaves a code cache', async () => {
-  const control = new ControlProcess({ program: installed('samsa.mjs') })
+  // An archive or a wheel of the same commit may have left a valid cache in the user's directory.
+  const wrapper = ['env', `XDG_CACHE_HOME=${join(shell.cwd, 'cache')}`]
+  const control = new ControlProcess({ program: installed('samsa.mjs'), wrapper })
   onTestFinished(() => control.close())
   await control.startKafka({ topics: { orders: 1 }, with: ['bridge'] })
   const url = await control.call<string>('urlOf', { service: 'bridge' })
