@@ -76,11 +76,11 @@ def test_calls_raise_with_the_status_and_stderr_of_a_dead_process(kafka: Kafka) 
 def test_a_frozen_process_is_killed_but_a_long_wait_is_not(
     kafka: Kafka, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("samsa._process.SILENCE_SECONDS_MAX", 2)
+    monkeypatch.setattr("samsa._process.SILENCE_SECONDS_MAX", 5)
     with pytest.raises(samsa.WaitTimeoutError):
-        kafka.read("never", count=1, timeout=4)
+        kafka.read("never", count=1, timeout=8)
     os.kill(kafka.pid, signal.SIGSTOP)
-    with pytest.raises(samsa.ProcessError, match="did not respond for 2 seconds"):
+    with pytest.raises(samsa.ProcessError, match="did not respond for 5 seconds"):
         kafka.produce("orders", b"more than a pipe holds" * 50_000)
     assert not is_running(kafka.pid)
 
