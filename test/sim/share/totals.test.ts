@@ -18,6 +18,7 @@ test('totals count each end through a crash, a deletion without members and a re
   inShareWorld({ node }, async (world) => {
     await world.produce(10)
     expect(await readTotals(world)).toEqual(NONE)
+    expect((await readOffset(world)).hasDeadLetterTopic).toBe(false)
     const a = await world.session('a')
     await a.fetch()
     await a.acknowledge([0, 1, 'ACCEPT'], [2, 2, 'REJECT'], [7, 7, 'ACCEPT'])
@@ -70,10 +71,8 @@ test('a gap on a record gets no dead letter, no warning and no count', () =>
       await a.acknowledge([2, 2, 'REJECT'])
       await world.untilOffsets('3+0')
       expect(await world.deadLetters()).toHaveLength(1)
-      expect(await readOffset(world)).toMatchObject({
-        totals: { ...NONE, deadLettered: 1 },
-        hasDeadLetterTopic: true,
-      })
+      const { hasDeadLetterTopic, totals } = await readOffset(world)
+      expect([totals, hasDeadLetterTopic]).toEqual([{ ...NONE, deadLettered: 1 }, true])
     },
   ))
 
