@@ -4,6 +4,7 @@ import {
   type FetchResponse,
   initialState,
   initialVoters,
+  isKnownOnlyVoter,
   type Peer,
   type RaftConfig,
   type RaftEffect,
@@ -165,7 +166,10 @@ export class MemoryReplica {
 
   #initial(seed: number): RaftState {
     const log = this.log.view()
-    const found = { election: this.election, log, isNew: this.isNew, voters: this.#history() }
+    const voters = this.#history()
+    // As in `restoreReplica`, the only initial voter does not start as new, because it has nobody to catch up with.
+    if (isKnownOnlyVoter(voters, this.config.self, true)) this.isNew = false
+    const found = { election: this.election, log, isNew: this.isNew, voters }
     return initialState(this.config, found, this.world.nowMs(this), seed)
   }
 
