@@ -221,10 +221,15 @@ const groupModel: Suite = {
   args: vitest('packages/coordinator/test/consumer-group-model.test.ts'),
 }
 
+const groupTests: Suite = {
+  name: 'consumer group tests',
+  args: vitest('packages/coordinator/test/consumer-groups.test.ts'),
+}
+
 const rates: Suite = { name: RATES_SUITE, args: vitest('test/sim/replication/throttles.test.ts') }
 
 /**
- * Model-based test suites, each run when a bug is injected into a file that matches its pattern. They cover event
+ * Test suites of one part, each run when a bug is injected into a file that matches its pattern. They cover event
  * orders that the cluster simulation rarely produces, because it injects one fault at a time.
  */
 const models: readonly (readonly [folder: RegExp, name: string, file: string])[] = [
@@ -237,6 +242,7 @@ const models: readonly (readonly [folder: RegExp, name: string, file: string])[]
   ],
   [/follower|apply-plan/, 'follower histories', 'packages/replica/test/follower/histories.test.ts'],
   [/fetch/, 'fetch model', 'packages/broker/test/replica/fetch-model.test.ts'],
+  [/fetch/, 'fetch handler', 'packages/broker/test/handlers/fetch.test.ts'],
   [/coordinator/, 'offset histories', 'packages/coordinator/test/offset-history.test.ts'],
 ]
 const modelSuites = models.map(([pathPattern, name, file]) => ({
@@ -262,7 +268,7 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
   if (backupMutants.includes(mutant)) return [simulatedBackups]
   if (mirrorMutants.includes(mutant)) return [simulatedMirror]
   if (groupMutants.includes(mutant))
-    return [likeliestSuite === groupModel.name ? groupModel : transactingCluster]
+    return likeliestSuite === groupModel.name ? [groupModel, groupTests] : [transactingCluster]
   if (connectorMutants.includes(mutant)) {
     const name = /^(sql-source|s3-sink)/.exec(mutant.name)?.[0] ?? 'sql-sink'
     return [{ name: `${name} tests`, args: vitest(`packages/connectors/test/${name}.test.ts`) }]

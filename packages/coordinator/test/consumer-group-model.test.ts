@@ -18,7 +18,8 @@ import {
   SESSION_MS,
 } from './support/model-consumers.ts'
 
-const SEEDS = scaled(5)
+/** With five seeds, several planted bugs survive. */
+const SEEDS = scaled(25)
 const STEPS = 400
 const SLOTS = 4
 const SUBSCRIPTIONS = [['a'], ['a', 'b'], ['a', 'b'], ['b']]
