@@ -36,7 +36,9 @@ export class RealNodes {
     await this.importImages(await this.#writePauseImage())
     await this.#startDns()
     await this.#components.api.call('POST', '/apis/storage.k8s.io/v1/storageclasses', STORAGE_CLASS)
-    await Promise.all(indexes.flatMap((node) => [this.#startKubelet(node), this.#startProxy(node)]))
+    // Each kubelet replaces one socket whose path is fixed, and exits if another does so at the same moment.
+    for (const node of indexes)
+      await Promise.all([this.#startKubelet(node), this.#startProxy(node)])
   }
 
   /** Imports an archive in the format of `docker save` on every node. */
