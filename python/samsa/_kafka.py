@@ -300,7 +300,12 @@ def _encode_message(message: object) -> dict[str, object]:
                 f"a Message's {name} must be str, bytes or None, not {type(value).__name__}."
                 " Use json.dumps for an object."
             )
-    return vars(message)
+    if message.headers is None or isinstance(message.headers, Mapping):
+        return vars(message)
+    headers = dict(message.headers)
+    if len(headers) < len(message.headers):
+        raise ValueError("a Message cannot repeat a header's name. Use a Kafka client for that.")
+    return {**vars(message), "headers": headers}
 
 
 def _parse_record(record: dict[str, Any]) -> Record:

@@ -19,7 +19,7 @@ from typing import IO, Any, TypeAlias, cast
 
 from samsa._errors import ProcessError, SamsaError, WaitTimeoutError
 from samsa._runtime import build_command, explain_start_failure
-from samsa._wire import encode_request
+from samsa._wire import encode_request, translate_message
 
 SILENCE_SECONDS_MAX = 30
 """A process that responds to nothing for this long has hung. A busy machine can cause seconds."""
@@ -101,7 +101,8 @@ class BrokerProcess:
         if response is None:
             raise self._explain_end()
         if "error" in response:
-            code, message = response["error"]["code"], response["error"]["message"]
+            code = response["error"]["code"]
+            message = translate_message(response["error"]["message"])
             raise (WaitTimeoutError if code == "TESTING_TIMED_OUT" else SamsaError)(message, code)
         return response["result"]
 

@@ -43,7 +43,7 @@ class Message:
     value: str | bytes | None
     _: KW_ONLY
     key: str | bytes | None = None
-    headers: Mapping[str, str | bytes] | None = None
+    headers: Mapping[str, str | bytes] | Sequence[tuple[str, str | bytes]] | None = None
     partition: int | None = None
     """By default the key determines the partition."""
     timestamp: int | None = None

@@ -44,6 +44,14 @@ def test_text_and_bytes_are_read_back_with_their_positions(session_kafka: Kafka)
     assert session_kafka.read("mixed", partition=0, isolation_level="read_committed") == [tombstone]
 
 
+def test_headers_may_be_pairs_as_in_the_clients(session_kafka: Kafka) -> None:
+    session_kafka.create_topic("pairs")
+    session_kafka.produce("pairs", Message("a", headers=[("a", b"1"), ("b", "2")]))
+    with pytest.raises(ValueError, match="cannot repeat a header"):
+        session_kafka.produce("pairs", Message("b", headers=[("a", "1"), ("a", "2")]))
+    assert [record.headers for record in session_kafka.read("pairs")] == [{"a": "1", "b": "2"}]
+
+
 def test_produce_takes_one_value_or_any_iterable(session_kafka: Kafka) -> None:
     session_kafka.create_topic("forms")
     session_kafka.produce("forms", "one")
@@ -176,6 +184,8 @@ def test_a_service_has_a_url(kafka: Kafka) -> None:
     with opener.open(f"{kafka.url_of('bridge')}/topics") as response:
         assert b'"orders"' in response.read()
     assert kafka.url_of("bridge", "management") != kafka.url_of("bridge")
+    with pytest.raises(samsa.SamsaError, match=r"Pass services=\['registry'\] to start_kafka"):
+        kafka.url_of("registry")
 
 
 @pytest.mark.parametrize(
@@ -184,6 +194,9 @@ def test_a_service_has_a_url(kafka: Kafka) -> None:
         ({"brokers": 10}, "brokers must be an integer from 1 to 9"),
         ({"configs": {"num.partition": 3}}, "unknown config key num.partition"),
         ({"topics": ["orders"]}, "topics must be a dict"),
+        ({"services": "registry"}, "^start_kafka: services must be"),
+        ({"log_level": "INFO"}, "^log_level: the level must be"),
+        ({"memory_bytes_max": 0}, "^start_kafka: memory_bytes_max must be"),
         ({"users": object()}, "cannot use a value of type object"),
     ],
 )
