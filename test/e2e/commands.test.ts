@@ -142,7 +142,7 @@ test('dev prints the address and data directory set by overrides, and reports it
   expect(existsSync(path)).toBe(false)
 })
 
-test('the config shown by broker start --help starts a node that ignores SIGHUP and SIGUSR1', async () => {
+test('the config shown by broker start --help starts a node that ignores stray signals', async () => {
   const help = spawnSync(process.execPath, [program, 'broker', 'start', '--help'])
   const shown = [...help.stdout.toString().matchAll(/^ {2}([a-z.]+=.*)$/gm)].map(([, line]) => line)
   const text = shown
@@ -160,11 +160,11 @@ test('the config shown by broker start --help starts a node that ignores SIGHUP 
     'cluster.id=cluster-of-the-environment\n',
   )
 
-  // Check that the process, which has no terminal as under nohup, survives SIGHUP and SIGUSR1. Pending signals are
+  // Check that the process, which has no terminal as under nohup, survives all but SIGTERM. Pending signals are
   // delivered in the order sent here.
   let stderr = ''
   broker.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text))
-  for (const signal of ['SIGHUP', 'SIGUSR1', 'SIGTERM'] as const) broker.kill(signal)
+  for (const signal of ['SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGTERM'] as const) broker.kill(signal)
   expect(await once(broker, 'close')).toEqual([0, null])
   expect(output + stderr).toContain('"signal":"SIGTERM"')
   expect(stderr).not.toMatch(/debugger|inspector/i)

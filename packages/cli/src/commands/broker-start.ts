@@ -38,8 +38,8 @@ export const brokerStartCommand: Command = command({
   },
   notes: `Environment variables such as KAFKA_LOG_RETENTION_MS override the file, and -o overrides both.
 
-SIGTERM, Ctrl-C and closing the terminal stop the node cleanly. The node ignores SIGUSR1. It also ignores SIGHUP if
-it has no terminal, as under nohup.
+SIGTERM, Ctrl-C and closing the terminal stop the node cleanly. The node ignores SIGUSR1. It also ignores SIGHUP and
+SIGQUIT if it has no terminal, as under nohup.
 
 A minimal file for a single node, to be started with --format:
 

@@ -25,9 +25,9 @@ export function stopSignals(): readonly NodeJS.Signals[] {
 
 /**
  * Log rotation sends SIGUSR1 or SIGHUP. By default the first opens Node's debugger to every local user, and the
- * second ends the process, even under `nohup`.
+ * second ends the process, even under `nohup`. Operators send SIGQUIT, which makes a JVM print its threads and go on.
  */
 export function ignoreStraySignals(): void {
   process.on('SIGUSR1', () => {})
-  if (!isOnTerminal()) process.on('SIGHUP', () => {})
+  if (!isOnTerminal()) for (const signal of ['SIGHUP', 'SIGQUIT']) process.on(signal, () => {})
 }
