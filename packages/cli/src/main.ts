@@ -22,7 +22,7 @@ void runCommand(process.argv.slice(2), processTerminal()).then((exitCode) => {
  */
 function restoreWorkingDirectory(): void {
   const { INIT_CWD: directory, npm_lifecycle_event: script = '' } = process.env
-  const entries = join(process.cwd(), 'packages/cli/bin/')
   if (directory === undefined || !scripts.includes(script)) return
+  const entries = join(process.cwd(), 'packages/cli/bin/')
   if (process.argv[1]?.startsWith(entries) === true) process.chdir(directory)
 }
