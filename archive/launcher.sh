@@ -50,6 +50,8 @@ case $samsa_name in
   connect-distributed) samsa_log=connectDistributed.out samsa_words='connect start' ;;
   connect-standalone) samsa_log=connectStandalone.out samsa_words='connect start' ;;
   connect-mirror-maker) samsa_log=mirrorMaker.out samsa_words=mirror ;;
+  # Init scripts find a node by the name of Apache Kafka's main class.
+  kafka-server-start) samsa_log='' samsa_words="$samsa_name ${1+kafka.Kafka}" ;;
   kafka-* | connect-*) samsa_log='' samsa_words=$samsa_name ;;
   *) samsa_log='' samsa_words='' ;;
 esac

@@ -119,6 +119,35 @@ test("the manual's commands work, and a daemon logs to the installation", async 
   })
 })
 
+test("an init script finds the nodes by Apache Kafka's main class, and a repeated start keeps their logs", async () => {
+  const machine = await install()
+  await format(machine, 'controller')
+  await format(machine, 'broker', '')
+  const start = 'bin/kafka-server-start.sh'
+  // Counts what `ps ax | grep kafka.Kafka` would show.
+  const findNodes = "set -- $(grep -lszx 'kafka[.]Kafka' /proc/[0-9]*/cmdline); echo $#"
+  const { stderr } = await machine.attempt(`${start} -daemon config/controller.properties`)
+  const pid = /process (\d+)/.exec(stderr)![1]
+  await open(machine, `${start} config/broker.properties`)
+  expect(await machine.run(findNodes)).toBe('2\n')
+
+  const messages: string[] = []
+  for (let count = 0; count < 3; count++) {
+    messages.push((await machine.attempt(`${start} -daemon config/controller.properties`)).stderr)
+    await machine.run(`until [ $(${findNodes}) = 2 ]; do sleep 0.1; done`)
+  }
+  expect(messages[0]).toContain(`Process ${pid} is still running`)
+  await machine.run('bin/kafka-server-stop.sh --process-role=broker; bin/kafka-server-stop.sh')
+  expect(machine.read('logs/kafkaServer.out.1')).toContain(STOPPED)
+  expect(await machine.run(findNodes)).toBe('0\n')
+})
+
+test('a tool that waits for a broker says so', async () => {
+  const machine = await install()
+  const tool = await open(machine, `bin/kafka-topics.sh --list ${BROKER}`, 'WARN')
+  expect((await tool.stop('TERM')).stderr).toContain('localhost:9092 yet. Retrying for 60 s.\n')
+})
+
 describe('kafka-server-stop.sh', () => {
   test('stops the nodes with an ID or with roles', async () => {
     const machine = await install()

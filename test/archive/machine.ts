@@ -12,7 +12,7 @@ import { eventually } from '../support/eventually.ts'
 const repository = fileURLToPath(new URL('../..', import.meta.url))
 
 /** The only programs on the machine's PATH. */
-const PROGRAMS = 'bash cat chmod cp find gzip ln mkdir mount mv readlink rm sleep tar uname'
+const PROGRAMS = 'bash cat chmod cp find grep gzip ln mkdir mount mv readlink rm sleep tar uname'
 
 export interface Result {
   readonly exitCode: number | null

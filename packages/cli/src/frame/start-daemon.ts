@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { type FileHandle, mkdir, open, realpath, rename } from 'node:fs/promises'
-import { dirname, resolve } from 'node:path'
+import { type FileHandle, mkdir, open, readdir, readlink, realpath, rename } from 'node:fs/promises'
+import { basename, dirname, join, resolve } from 'node:path'
 import { CommandError } from './command-error.ts'
 import { ExitCode } from './exit-code.ts'
 import { isNotFound } from './system-error.ts'
@@ -17,7 +17,7 @@ export async function startDaemon(
   argv: readonly string[],
 ): Promise<number> {
   const path = resolve(terminal.environment['LOG_DIR'] || 'logs', logName)
-  await using log = await openNewLog(path).catch((cause: Error) => {
+  await using log = await openNewLog(terminal, path).catch((cause: Error) => {
     const message = `Cannot write the log: ${cause.message}. Set LOG_DIR to a writable directory.`
     throw new CommandError(message, { cause })
   })
@@ -34,10 +34,28 @@ export async function startDaemon(
 }
 
 /** A script that waits for a line must not find the previous run's. That run's log is kept, because it explains a crash. */
-async function openNewLog(path: string): Promise<FileHandle> {
+async function openNewLog(terminal: Terminal, path: string): Promise<FileHandle> {
   await mkdir(dirname(path), { recursive: true })
-  await rename(path, `${path}.1`).catch((error: unknown) => {
+  const realPath = join(await realpath(dirname(path)), basename(path))
+  const writers = await findWriters()
+  // Replacing the log of a running process would leave that process without one.
+  let suffix = 1
+  while (writers.has(`${realPath}.${suffix}`)) suffix++
+  await rename(path, `${path}.${suffix}`).catch((error: unknown) => {
     if (!isNotFound(error)) throw error
   })
+  const pid = writers.get(realPath)
+  if (pid !== undefined)
+    terminal.printMessage(`Process ${pid} is still running, and now logs to ${path}.${suffix}.`)
   return open(path, 'a')
+}
+
+/** Returns the PIDs of running processes by the file that is their stdout. Only Linux shows that. */
+async function findWriters(): Promise<ReadonlyMap<string, string>> {
+  const writers = new Map<string, string>()
+  for (const name of await readdir('/proc').catch(() => [])) {
+    const file = /^\d+$/.test(name) && (await readlink(`/proc/${name}/fd/1`).catch(() => false))
+    if (typeof file === 'string') writers.set(file, name)
+  }
+  return writers
 }

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import { type Address, BrokerError } from '@samsa/base'
+import { type Address, addressText, BrokerError } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { Admin, type ClusterOptions, isRetriable } from '@samsa/client'
 import { parseAddresses } from '../connection/broker-options.ts'
@@ -170,7 +170,7 @@ async function waitForBroker(
       if (!isRetriable(error.cause) || isUnknownHost(error, options)) {
         throw toConnectException(error, options)
       }
-      if (attempt === 1) warn(`WARN ${error.message}`)
+      if (attempt === 1) warn(`WARN ${describeWait(error, options, timeout)}`)
       if (clock.monotonicMs() + RECONNECT_MS >= deadlineMs) {
         const message = `Timed out waiting for a node assignment. Call: ${call}`
         throw new JavaException('TimeoutException', message, { cause: error })
@@ -178,6 +178,21 @@ async function waitForBroker(
       await setTimeout(RECONNECT_MS)
     }
   }
+}
+
+/** The usual advice for a refused connection is to start a broker, but a script may just have done that. */
+function describeWait(
+  error: BrokerError,
+  { bootstrap }: ClusterOptions,
+  timeoutMs: number,
+): string {
+  if (!isRefused(error)) return error.message
+  const where = bootstrap.map(addressText).join(', ')
+  return `cannot connect to a broker at ${where} yet. Retrying for ${Math.ceil(timeoutMs / 1000)} s.`
+}
+
+function isRefused(error: unknown): boolean {
+  return error instanceof BrokerError && (error.code === 'NET_REFUSED' || isRefused(error.cause))
 }
 
 /** Whether no bootstrap address resolves. The Java client does not retry then. */

@@ -9,7 +9,11 @@ import { quoteShellWord } from '../../frame/text.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import { loadConfigAndWarn } from '../../node/load-config.ts'
 import type { Tool } from '../tool.ts'
+import type { ToolArgs } from '../tool-args.ts'
 import { readServerProperties } from './server-properties.ts'
+
+/** Init scripts search `ps` for Apache Kafka's main class, so the archive and `-daemon` add it as an argument. */
+const MAIN_CLASS = 'kafka.Kafka'
 
 export const serverStartTool: Tool = {
   about: 'run a node from the server.properties file that is the first argument',
@@ -20,7 +24,7 @@ export const serverStartTool: Tool = {
   },
 
   async run({ args, terminal }) {
-    const [path, ...others] = args.words
+    const [path, ...others] = filesOf(args)
     if (path === undefined) throw new UsageError("Specify the node's server.properties file.")
     if (others.length > 0)
       throw new UsageError(`Found non argument parameters: ${others.join(',')}`)
@@ -30,7 +34,7 @@ export const serverStartTool: Tool = {
     const config = loadConfigAndWarn(sources, path, logger)
     if (args.has('daemon')) {
       const argv = [...overrides.map((it) => `--override=${it}`), resolve(path)]
-      return startDaemon(terminal, 'kafkaServer.out', ['kafka-server-start', ...argv])
+      return startDaemon(terminal, 'kafkaServer.out', ['kafka-server-start', MAIN_CLASS, ...argv])
     }
     warnAboutJmx(terminal, logger)
     const options = { usesKafkaTerms: true, ignoresRepeatedSigterm: true }
@@ -38,6 +42,11 @@ export const serverStartTool: Tool = {
       throw adviseStorageTool(error, path)
     })
   },
+}
+
+/** Returns the arguments of `kafka-server-start` that are not options. */
+export function filesOf({ words }: ToolArgs): readonly string[] {
+  return words.filter((word) => word !== MAIN_CLASS)
 }
 
 /** Without this warning, a node that replaces Apache Kafka's would silently disappear from the monitoring. */

@@ -8,7 +8,7 @@ import { parseJopt } from '../parse-jopt.ts'
 import { splitAtEquals, ToolArgs } from '../tool-args.ts'
 import type { Tool, ToolContext } from '../tool.ts'
 import { findServers, isRunning, pathIn, type ServerProcess } from './server-processes.ts'
-import { serverStartTool } from './server-start.ts'
+import { filesOf, serverStartTool } from './server-start.ts'
 
 /** Less than the 90 seconds that systemd gives a stop command by default. */
 const WAIT_MS_MAX = 80_000
@@ -95,7 +95,7 @@ async function choose(
 async function readProperties(server: ServerProcess): Promise<Properties> {
   const args = new ToolArgs(parseJopt(serverStartTool, server.argv))
   // The tool takes one file, so several words are a path that `ps` has split.
-  const { path, text } = await readPropertiesFile(pathIn(server, args.words.join(' ')))
+  const { path, text } = await readPropertiesFile(pathIn(server, filesOf(args).join(' ')))
   const parsed = parseProperties(text)
   if (!parsed.ok) throw new CommandError(`${path}, ${parsed.failure}.`)
   const overrides = args.all('override').map(splitAtEquals)
