@@ -157,6 +157,7 @@ export const releases: Readonly<Record<ReleaseName, Release>> = {
       createPythonEnvironment(directory, [
         `confluent-kafka[avro,json,protobuf]==${version}`,
         'cruise-control-client==1.1.3',
+        'fastavro[snappy,zstandard]',
       ]),
   },
   pytest: {
