@@ -137,9 +137,10 @@ export class Faults {
       ),
     ]
     // Wipe no disk while a voter is still catching up after a wipe or its first start, because that voter depends
-    // on all other voters to recover.
+    // on all other voters to recover. So does one whose whole log is truncated just before a restart.
     const isNeeded = (one: MemoryReplica): boolean =>
-      one.isForgetful && sets.some((set) => hasVote(set, one.config.self))
+      (one.isForgetful || !invariants.hasCommittedStart(one.log)) &&
+      sets.some((set) => hasVote(set, one.config.self))
     if (replicas.some(isNeeded)) return
     const isDynamic = replica.formatted.kraftVersion > 0 || replica.formatted === unvoiced
     // A replacement disk is formatted with the static voters. Check whether the log still has those voters, since

@@ -71,6 +71,9 @@ function checkElectionStart(replica: MemoryReplica, before: RaftState, event: Ra
   if (state.newLog !== null && state.role.name === 'prospective') return
   if (event.kind === 'failed' || role.fetchDeadlineMs <= world.nowMs(replica)) return
   if (event.kind === 'request' && event.request.api === 'EndQuorumEpoch') return
+  // The leader itself may report that its epoch is over, and an only voter then need not wait.
+  const reported = event.kind === 'response' && 'epoch' in event.response && event.response.epoch
+  if (reported !== false && reported > before.epoch && state.role.name === 'leader') return
   throw new Error(`${name} has a live leader but became ${state.role.name}`)
 }
 
@@ -106,6 +109,11 @@ export class Invariants {
 
   get committedEnd(): number {
     return this.#committed.length
+  }
+
+  /** Whether a log begins with the first committed record, so that no truncation can empty it. */
+  hasCommittedStart({ entries }: MemoryReplica['log']): boolean {
+    return entries[0] !== undefined && entries[0].epoch === this.#committed[0]?.epoch
   }
 
   /** The committed voter set. */
@@ -161,6 +169,11 @@ export class Invariants {
   onWipe(replica: MemoryReplica): void {
     this.#epochs.delete(replica)
     this.#lost.push({ key: replica.config.self, log: replica.log })
+    // A candidacy that no other voter has seen ends with the disk, so its epoch is free for another vote.
+    const { config, election, name } = replica
+    const disk = `${config.self.directoryId} ${election?.epoch}`
+    if (this.#votes.get(disk) === name && !this.#leaders.has(election!.epoch))
+      this.#votes.delete(disk)
   }
 
   /**
