@@ -107,11 +107,18 @@ async function damageObjects(world: CampaignWorld): Promise<void> {
   await world.configure(world.localRetention)
   if (random.chance(0.3)) await swapLeader(world, partition)
   const end = Math.max(-1, ...copies.map(({ endOffset }) => endOffset))
-  await world.eventually('the damaged segments are copied again and leave the disks', () =>
-    world.logsOf(partition).some((log) => log.localLogStartOffset <= end)
-      ? `${end} is local`
-      : undefined,
-  )
+  const { clock } = operator.options
+  const sinceMs = clock.monotonicMs()
+  await world.eventually('the damaged segments are copied again and leave the disks', () => {
+    // Retries are up to 30 seconds apart, so each of them could meet a new fault of the bucket.
+    if (clock.monotonicMs() - sinceMs > 30_000) {
+      world.isBucketSpared = true
+      bucket.faults = {}
+    }
+    const isLocal = world.logsOf(partition).some((log) => log.localLogStartOffset <= end)
+    return isLocal ? `${end} is local` : undefined
+  })
+  world.isBucketSpared = false
   await world.sleep(CHECK_MS)
 }
 
