@@ -71,9 +71,8 @@ function checkElectionStart(replica: MemoryReplica, before: RaftState, event: Ra
   if (state.newLog !== null && state.role.name === 'prospective') return
   if (event.kind === 'failed' || role.fetchDeadlineMs <= world.nowMs(replica)) return
   if (event.kind === 'request' && event.request.api === 'EndQuorumEpoch') return
-  // The leader itself may report that its epoch is over, and an only voter then need not wait.
-  const reported = event.kind === 'response' && 'epoch' in event.response && event.response.epoch
-  if (reported !== false && reported > before.epoch && state.role.name === 'leader') return
+  // An only voter that has heard of a later epoch knows that its leader's epoch is over, and need not wait.
+  if (state.role.name === 'leader' && state.epoch > before.epoch + 1) return
   throw new Error(`${name} has a live leader but became ${state.role.name}`)
 }
 
