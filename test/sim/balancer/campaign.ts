@@ -94,14 +94,14 @@ function watchTurns({ request }: Case, goals: readonly GoalName[]): TurnObserver
 }
 
 function checkResults({ request }: Case, proposal: Proposal, after: ClusterModel): void {
-  const rules = new Rules(after, request)
+  const [met, violated] = [new Rules(after, request), new Rules(after, request, TOLERANCE)]
   for (const { goal, isHard, violation } of proposal.goals) {
     assert(violation === undefined || !isHard || request.isBestEffort, `${goal} is broken`)
     if (goal === 'IntraBrokerDiskCapacityGoal' && violation === undefined) {
       checkDirectoryCapacities(after, request)
     }
     if (goal.startsWith('Intra') || goal === 'PreferredLeaderElectionGoal') continue
-    const penalty = sum(rules.of(goal)(after))
+    const penalty = sum((violation === undefined ? met : violated).of(goal)(after))
     if (violation === undefined)
       assert(penalty <= TOLERANCE, `${goal} is violated, but reported as met`)
     else assert(penalty > 0, `${goal} is met, but reported as violated: ${violation}`)

@@ -48,11 +48,14 @@ export class Rules {
   readonly #base: ClusterModel
   readonly #request: ProposalRequest
   readonly #thresholds: Thresholds
+  readonly #margin: number
 
-  constructor(base: ClusterModel, request: ProposalRequest) {
+  /** `margin` narrows the limits of amounts, by that share of their total. */
+  constructor(base: ClusterModel, request: ProposalRequest, margin = 0) {
     const { operation, excludedForReplicas = [] } = request
     const leaving = operation.kind === 'remove-brokers' ? operation.brokerIds : []
     this.#base = base
+    this.#margin = margin
     this.#request = request
     this.#thresholds = request.thresholds!
     this.staying = base.brokers.filter(({ id, isOnline }) => isOnline && !leaving.includes(id))
@@ -130,11 +133,13 @@ export class Rules {
     isCount = false,
   ): Rule {
     const limits = this.staying.map(limitsOf)
+    const slack = isCount || this.#margin === 0 ? 0 : this.#margin * this.#total(load)
     return (cluster) =>
       this.staying.map((broker, index) => {
         const [lower, upper, target] = limits[index]!
         const amount = loadOn(cluster, broker, load)
-        const excess = Math.max(amount - upper, this.#sharing.includes(broker) ? lower - amount : 0)
+        const lack = this.#sharing.includes(broker) && lower > 0 ? lower + slack - amount : 0
+        const excess = Math.max(amount + slack - upper, lack)
         if (!(excess > 0)) return 0
         const step = isCount ? Math.max(1, Math.floor(target / 10)) : target / 10 || excess
         let penalty = 0
