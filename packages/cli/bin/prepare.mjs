@@ -98,6 +98,17 @@ function disablePretenuring() {
 }
 
 /**
+ * Once buffers have grown by some megabytes, V8 marks the heap for up to 10 ms in every allocation of another buffer.
+ * On a node with a large heap, a turn with a dozen such allocations then takes over 100 ms. With this flag, buffers
+ * count toward the heap's own limit, and marking keeps its usual pace.
+ */
+function countBuffersWithHeap() {
+  // The flag is experimental, and V8 prints an error for one that it does not know.
+  if (Number.parseInt(process.versions.node, 10) === 24)
+    v8.setFlagsFromString('--external-memory-accounted-in-global-limit')
+}
+
+/**
  * A scrape creates a burst of garbage, to which V8 would respond by growing the young generation to 128 MB and the
  * old one to four times its live size. An exporter that keeps both small needs half the memory. Loading the
  * schemas makes a registry's heap grow in the same way, and so do the responses that a backup reads.
@@ -156,6 +167,7 @@ export function prepare(needs = forSources) {
   if (isServer) {
     collectYoungGenerationEarly()
     disablePretenuring()
+    countBuffersWithHeap()
     sizeThreadPool()
   }
 }
