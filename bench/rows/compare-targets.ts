@@ -19,7 +19,6 @@ import {
   OPERATIONS,
 } from '../loads/targets/operations.ts'
 import {
-  BEFORE,
   type Builds,
   computeDeadline,
   FEW_ROUNDS,
@@ -35,7 +34,7 @@ import {
 import { recordLoad, recordOperation } from '../loads/targets/recorded.ts'
 import { type Load, type Plan, session, startSides } from '../runner/measure.ts'
 import { defineOptions, resolveArgument, selectByName } from '../runner/options.ts'
-import type { Result } from '../runner/results.ts'
+import { BEFORE, type Result } from '../runner/results.ts'
 import { type Benchmark, runOptions } from '../runner/run.ts'
 import { inRepository, progress, withScope } from '../runner/scope.ts'
 import { RATIO_ERROR_MAX } from '../runner/statistics.ts'
@@ -56,7 +55,9 @@ import {
   startCluster,
 } from '../sides/brokers.ts'
 import {
+  beforeOptions,
   BUILD_HELP,
+  earlierProgram,
   findProgram,
   samsaOptions,
   type SamsaProgram,
@@ -88,10 +89,6 @@ const options = defineOptions({
     'run only the measurements whose name matches this regular expression, and replace their results in --out',
   ],
   against: ['', `compare with this build instead of Apache Kafka: ${BUILD_HELP}`],
-  before: [
-    '',
-    'also measure this earlier build in the first --rounds rounds; it replaces Apache Kafka under the loads that the manual does not show',
-  ],
   minutes: [120, 'time for the whole run; a load that has used its share gets no extra rounds', 0],
   gigabytes: [
     2,
@@ -105,10 +102,11 @@ let setup: Awaited<ReturnType<typeof describeRun>>
 export const benchmark: Benchmark = {
   about: `Measures Samsa, a warm Apache Kafka and each load's floor, which is a server or script that does the least that the load
 needs. Rounds repeat until the ratios are known within ${100 * RATIO_ERROR_MAX} %. As root, a JVM warms up sooner. Three nodes warm up ${CLUSTER_WARM_UP_FACTOR} times as long.
+The build of --before runs in the first --rounds rounds, and replaces Apache Kafka under the loads that the manual does not show.
 If the file of --out exists (bench/run.json with --record), a run with the same builds and options measures what it lacks,
 and adds rounds to ratios that have not converged. The measurements are:
 ${MEASUREMENTS.map(({ name }) => name).join(', ')}`,
-  options: [options, samsaOptions],
+  options: [options, beforeOptions, samsaOptions],
   plan: { rounds: 4, roundsMax: 30, seconds: 4, warmSeconds: 6, warmSecondsMax: 300 },
   async run() {
     const selected = selectByName('--load', options.load, MEASUREMENTS)
@@ -161,7 +159,7 @@ function isOpen(measurement: TargetLoad | Operation): boolean {
 }
 
 async function installBuilds(): Promise<Builds> {
-  const { against, before } = options
+  const { against } = options
   if (runOptions.record && against !== '')
     throw new Error('--record needs Apache Kafka, with which the manual compares: remove --against')
   checkFreeSpace(diskBytesMax(SIDES_MAX * options.gigabytes * 1e9), '--gigabytes')
@@ -173,7 +171,7 @@ async function installBuilds(): Promise<Builds> {
   return {
     ...(against === '' ? { [APACHE]: 'apache' } : { [OTHER_BUILD]: await findProgram(against) }),
     [SAMSA]: samsa,
-    ...(before !== '' && { [BEFORE]: await findProgram(before) }),
+    ...(beforeOptions.before !== '' && { [BEFORE]: await earlierProgram()! }),
   }
 }
 

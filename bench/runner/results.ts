@@ -3,6 +3,9 @@ import { isDeepStrictEqual } from 'node:util'
 import { estimateRatio, estimateRatioOfMeans, median, type RatioEstimate } from './statistics.ts'
 import type { WarmUp } from './warm-up.ts'
 
+/** The side that runs the build of `--before`. */
+export const BEFORE = 'Samsa before'
+
 /** One round's values, by a name that ends with the unit. A figure that a side lacks is absent or NaN. */
 export type Figures = Readonly<Record<string, number>>
 
@@ -23,7 +26,7 @@ export interface Presentation {
   readonly name: string
   /** A figure's name in a recorded table, with `{figure}` and `{side}` replaced. By default it is `NAME, {figure}`. */
   readonly label?: string | undefined
-  /** By default, every other side is compared with the last one, under `targets`. */
+  /** By default, every other side is compared with the last one, under `targets`, and the first with `BEFORE`. */
   readonly comparisons?: readonly Comparison[] | undefined
   readonly targets?: Targets | undefined
   /** The figures that are differences, and so can be negative in a round. */
@@ -87,8 +90,12 @@ export function listComparisons({ comparisons, sides, targets }: Result): readon
   if (comparisons !== undefined)
     return comparisons.filter(({ base, side }) => side in sides && (base === '' || base in sides))
   const names = Object.keys(sides)
-  const base = names.length > 1 ? names.pop()! : ''
-  return names.map((side) => ({ side, base, targets }))
+  const current = names.filter((name) => name !== BEFORE)
+  const base = current.length > 1 ? current.at(-1)! : ''
+  return [
+    ...names.filter((side) => side !== base).map((side) => ({ side, base, targets })),
+    ...(BEFORE in sides && current.length > 0 ? [{ side: current[0]!, base: BEFORE }] : []),
+  ]
 }
 
 /** A target is undecided if it lies within the range. */

@@ -1,4 +1,5 @@
 import {
+  BEFORE,
   checkTarget,
   listComparisons,
   listFigures,
@@ -108,7 +109,10 @@ export function tabulateForManual(
   const rows = results.flatMap((result) =>
     listComparisons(result).flatMap((comparison) => {
       const sides = [comparison.side, comparison.base]
+      // The manual finds a row by its label, and must not take the earlier build's.
+      const prefix = sides.includes(BEFORE) ? `${sides.filter(Boolean).join(' ÷ ')}: ` : ''
       const labelOf = (figure: string): string =>
+        prefix +
         (result.label ?? `${result.name}, {figure}`)
           .replace('{figure}', figure)
           .replace('{side}', comparison.side)

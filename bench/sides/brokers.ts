@@ -8,8 +8,16 @@ import { addressOf, type Servers, waitUntil } from '../kafka/clients.ts'
 import { flushDisk } from '../kafka/topics.ts'
 import { requirePeer, session } from '../runner/measure.ts'
 import { isRunning } from '../runner/process-stats.ts'
+import { BEFORE } from '../runner/results.ts'
 import { createDirectory, createLastingDirectory, own } from '../runner/scope.ts'
-import { listProfileFlags, samsaOptions, samsaProgram, type SamsaProgram } from './samsa-program.ts'
+import {
+  beforeOptions,
+  earlierProgram,
+  listProfileFlags,
+  samsaOptions,
+  samsaProgram,
+  type SamsaProgram,
+} from './samsa-program.ts'
 
 export const SAMSA = 'Samsa'
 export const APACHE = 'Apache Kafka'
@@ -60,11 +68,21 @@ export async function apacheRelease(
   return kafka
 }
 
-/** Returns the starts of Samsa and Apache Kafka, for `startSides`. */
+/** Returns the start of Samsa for `startSides`, and that of the earlier build if the benchmark has `beforeOptions`. */
+export function eachBuild<Started>(
+  start: (program: SamsaProgram) => Started | Promise<Started>,
+): Record<string, () => Promise<Started>> {
+  return {
+    [SAMSA]: async () => start(await samsaProgram()),
+    ...(beforeOptions.before !== '' && { [BEFORE]: async () => start(await earlierProgram()!) }),
+  }
+}
+
+/** Like `eachBuild`, with Apache Kafka as the last side. */
 export function bothProducts<Started>(
   start: (product: Product) => Started | Promise<Started>,
 ): Record<string, () => Promise<Started>> {
-  return { [SAMSA]: async () => start(await samsaProgram()), [APACHE]: async () => start('apache') }
+  return { ...eachBuild(start), [APACHE]: async () => start('apache') }
 }
 
 /** A side that is started in each round. */

@@ -3,9 +3,10 @@
  * that the figures describe what users run.
  */
 import { hash } from 'node:crypto'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buildRelease } from '@samsa/test/earlier-release'
+import { cache } from '@samsa/test/peers/cache'
 import { session } from '../runner/measure.ts'
 import { defineOptions, resolveArgument } from '../runner/options.ts'
 import { createLastingDirectory, inRepository, progress, runTool } from '../runner/scope.ts'
@@ -26,6 +27,14 @@ export const samsaOptions: SamsaOptions = defineOptions({
   profile: ['', "Samsa's processes write one .cpuprofile per thread to this directory on shutdown"],
 })
 
+export const BUILD_HELP =
+  'a commit, a packed .tgz file, a launcher (.mjs), a project in which Samsa is installed, sources or unbundled'
+
+/** The option of every benchmark that can measure an earlier build as one more side. */
+export const beforeOptions: Readonly<{ before: string }> = defineOptions({
+  before: ['', `also measure this earlier build: ${BUILD_HELP}`],
+})
+
 type Variant = 'as installed' | 'without native packages' | 'from the sources'
 
 export interface SamsaProgram {
@@ -39,6 +48,7 @@ export interface SamsaProgram {
 }
 
 let chosen: Promise<SamsaProgram> | undefined
+let earlier: Promise<SamsaProgram> | undefined
 
 export function chooseVariant(): Variant {
   const { commit, sources, tarball, withoutNative } = samsaOptions
@@ -54,16 +64,22 @@ export function samsaProgram(): Promise<SamsaProgram> {
   const prepare = async (): Promise<SamsaProgram> => {
     if (chooseVariant() === 'from the sources') return findProgram('sources')
     if (samsaOptions.tarball !== '') return findProgram(samsaOptions.tarball, samsaOptions.commit)
-    return packTree(inRepository('.'), await readCommit())
+    const commit = await readCommit()
+    return install(await packTree(inRepository('.'), commit), commit)
   }
   return (chosen ??= prepare())
 }
 
+/** Returns the build of `--before`, if it is given. The first call installs it. */
+export function earlierProgram(): Promise<SamsaProgram> | undefined {
+  return beforeOptions.before === '' ? undefined : (earlier ??= findProgram(beforeOptions.before))
+}
+
 /** Returns the path of a file in the installed package. */
-export async function findInstalled(file: string): Promise<string> {
+export async function findInstalled(file: string, program?: SamsaProgram): Promise<string> {
   if (samsaOptions.sources)
     throw new Error("this benchmark loads the installed package's libraries: remove --sources")
-  return join(dirname((await samsaProgram()).entry), file)
+  return join(dirname((program ?? (await samsaProgram())).entry), file)
 }
 
 export function listProfileFlags(): string[] {
@@ -71,9 +87,6 @@ export function listProfileFlags(): string[] {
     ? []
     : ['--cpu-prof', `--cpu-prof-dir=${resolveArgument(samsaOptions.profile)}`]
 }
-
-export const BUILD_HELP =
-  'a commit, a packed .tgz file, a launcher (.mjs), a project in which Samsa is installed, sources or unbundled'
 
 /** Finds or installs a build that `BUILD_HELP` describes. */
 export async function findProgram(name: string, commit = ''): Promise<SamsaProgram> {
@@ -99,21 +112,19 @@ export async function findProgram(name: string, commit = ''): Promise<SamsaProgr
   ).catch((cause: unknown) => {
     throw new Error(`${name} is not ${BUILD_HELP}`, { cause })
   })
-  const tree = join(createLastingDirectory(), 'tree')
-  progress(`building Samsa ${id}`)
-  await buildRelease(id, tree)
-  return packTree(tree, id)
+  // A commit never changes, so it is built only once.
+  const kept = await cache.install(`samsa-${id}`, async (directory) => {
+    const tree = join(createLastingDirectory(), 'tree')
+    await buildRelease(id, tree)
+    copyFileSync(await packTree(tree, id), join(directory, 'samsa.tgz'))
+  })
+  return install(join(kept, 'samsa.tgz'), id)
 }
 
-async function packTree(tree: string, commit: string): Promise<SamsaProgram> {
+/** Returns the path of the packed file. */
+function packTree(tree: string, commit: string): Promise<string> {
   progress(`packing Samsa ${commit}`)
-  return install(
-    await runTool(process.execPath, [
-      join(tree, 'scripts/pack-samsa.ts'),
-      createLastingDirectory(),
-    ]),
-    commit,
-  )
+  return runTool(process.execPath, [join(tree, 'scripts/pack-samsa.ts'), createLastingDirectory()])
 }
 
 async function install(path: string, commit: string): Promise<SamsaProgram> {

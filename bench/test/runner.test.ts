@@ -12,7 +12,7 @@ import {
   startSides,
 } from '../runner/measure.ts'
 import { defineOptions, describeOptions, parseOptions, selectByName } from '../runner/options.ts'
-import { type Result, Results } from '../runner/results.ts'
+import { BEFORE, type Result, Results } from '../runner/results.ts'
 import { afterSuccess, createDirectory, defer, own, runTool, withScope } from '../runner/scope.ts'
 import { tabulateForManual, tabulateTargets } from '../runner/tables.ts'
 import { chooseVariant, samsaOptions } from '../sides/samsa-program.ts'
@@ -22,7 +22,7 @@ resetSession()
 
 /** Measures one figure on sides that return the given values. `calls` gets the name of each side that runs. */
 function measureValues(
-  values: Record<string, number[]>,
+  values: Record<string, readonly number[]>,
   more: Partial<Measurement<Side>> = {},
   calls: string[] = [],
 ): Promise<Result> {
@@ -56,6 +56,26 @@ test('a recorded table has the medians and the interval, without the warm-up rou
     'Load, MB/s | 100 | 50 | 1.587 (0.5874–4.29)',
   ])
 })
+
+test.for([
+  [
+    { Other: [50] },
+    [
+      'Load, MB/s | 100 | 50 | 2 (2–2)',
+      'Samsa before ÷ Other: Load, MB/s | 25 | 50 | 0.5 (0.5–0.5)',
+    ],
+  ],
+  [{}, ['Load, MB/s | 100 |  | ', 'Samsa before: Load, MB/s | 25 |  | ']],
+] as const)(
+  'an earlier build beside %o has rows of its own in a recorded table',
+  async ([others, rows]) => {
+    const result = await measureValues({ Samsa: [100], [BEFORE]: [25], ...others })
+    expect(joinCells(tabulateForManual([result], 'Ours', 'Theirs')).slice(1)).toEqual([
+      ...rows,
+      'Samsa ÷ Samsa before: Load, MB/s | 100 | 25 | 4 (4–4)',
+    ])
+  },
+)
 
 test('a recorded table says if a side did not become steady, so that the manual leaves its load out', async () => {
   const plan = { warmSeconds: 6, warmSecondsMax: 8 }

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { range } from '../kafka/clients.ts'
 import {
-  BEFORE,
   computeDeadline,
   FLOOR,
   isLoadFinished,
@@ -13,7 +12,7 @@ import {
 } from '../loads/targets/published.ts'
 import { recordLoad } from '../loads/targets/recorded.ts'
 import { type Load, type Plan, session } from '../runner/measure.ts'
-import type { Result } from '../runner/results.ts'
+import { BEFORE, type Result } from '../runner/results.ts'
 import { inRepository } from '../runner/scope.ts'
 import { tabulateResult, tabulateTargets } from '../runner/tables.ts'
 import { APACHE, SAMSA } from '../sides/brokers.ts'

@@ -9,6 +9,7 @@ import { flushDisk, readEndOffsets } from '../../kafka/topics.ts'
 import { measure, session, startSides } from '../../runner/measure.ts'
 import { loopTimeOf, measureSeconds, readIdleMegabytes } from '../../runner/process-stats.ts'
 import {
+  BEFORE,
   checkTarget,
   type Figures,
   listFigures,
@@ -28,7 +29,6 @@ import { AUTHORIZER_SETTINGS, createTenantAcls, startSecured } from '../../sides
 import { killLeader } from '../fail-over.ts'
 import { chooseListener, openLoad } from '../kafka-load.ts'
 import {
-  BEFORE,
   type Builds,
   FLOOR,
   FLOOR_BEFORE,

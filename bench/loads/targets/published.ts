@@ -1,12 +1,17 @@
 /** What `compare-targets` compares, and when it has measured enough. */
 import { type Load, measure, type Measurement, session, type Side } from '../../runner/measure.ts'
-import { type Comparison, ratioOf, type Result, type Targets } from '../../runner/results.ts'
+import {
+  BEFORE,
+  type Comparison,
+  ratioOf,
+  type Result,
+  type Targets,
+} from '../../runner/results.ts'
 import { sum } from '../../runner/statistics.ts'
 import { APACHE, type Product, SAMSA } from '../../sides/brokers.ts'
 import { TOOL_LOADS } from '../java-tools/tool-loads.ts'
 
 export const OTHER_BUILD = 'other build'
-export const BEFORE = 'Samsa before'
 /** A server or script that does the least that a load needs. */
 export const FLOOR = 'floor'
 /** The earlier build's floor, if each build has its own. */

@@ -1,5 +1,6 @@
 /** The form in which results.json has the results of `compare-targets`. A figure that a load lacks is null there. */
 import {
+  BEFORE,
   listFigures,
   listValues,
   medianOf,
@@ -9,14 +10,7 @@ import {
 } from '../../runner/results.ts'
 import { sum } from '../../runner/statistics.ts'
 import { APACHE, SAMSA } from '../../sides/brokers.ts'
-import {
-  BEFORE,
-  findBase,
-  FLOOR,
-  FLOOR_BEFORE,
-  hasConverged,
-  type TargetLoad,
-} from './published.ts'
+import { findBase, FLOOR, FLOOR_BEFORE, hasConverged, type TargetLoad } from './published.ts'
 
 const RATIO_KEYS = {
   megabytesPerSecond: 'MB/s',
