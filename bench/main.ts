@@ -17,14 +17,13 @@ const LIST = `usage: pnpm bench NAME [--help]
   exporter             scrape time of samsa exporter with 10,000 partitions and 5,000 groups
   verify               samsa connector verify, against reading both tables once
   console              the web console's pages, live tail and search, in Chromium
-  network-threads      one event loop against network threads: throughput and CPU per thread
   stalls               stalls during five minutes of saturation
   false-failovers      leader changes without a fault, on a busy machine
   tiered               tiered storage: produce while uploading, remote reads, a new replica
   backup               samsa backup: rates of a backup and a restore, memory with 5,000 partitions
 
 Comparisons with Apache Kafka (KAFKA_VERSION chooses the release):
-  compare-targets      throughput, CPU and latency, against Samsa's targets or another commit
+  compare-targets      throughput, CPU by thread and latency, with and without network threads
   compare-saturation   maximum throughput of one broker
   compare-tools        results of Apache Kafka's own performance tools
   compare-cli          samsa kafka-topics and kafka-producer-perf-test against the Java tools

@@ -22,7 +22,7 @@ const READ_SHARE_MIN = 0.25
 const CATCH_UP_MS_MAX = 30_000
 
 export interface Producers {
-  /** The connections to each leader, all of whose requests have one batch for each of its partitions. */
+  /** The connections to each leader. */
   readonly byLeader: readonly (readonly ProduceLoad[])[]
   readonly generators: readonly LoadGenerator[]
 }
@@ -38,8 +38,13 @@ export function addAcknowledged(
 ): number[] {
   const offsets = [...startOffsets]
   for (const [at, { partitions }] of leaders.entries()) {
-    const batches = sum(byLeader[at]!.map(({ accepted }) => accepted))
-    for (const partition of partitions) offsets[partition]! += batches * shape.recordsPerBatch
+    for (const [turn, partition] of partitions.entries()) {
+      const countBatches = ({ accepted }: Pick<ProduceLoad, 'accepted'>): number =>
+        shape.isOneBatchPerRequest === true
+          ? Math.ceil((accepted - turn) / partitions.length)
+          : accepted
+      offsets[partition]! += sum(byLeader[at]!.map(countBatches)) * shape.recordsPerBatch
+    }
   }
   return offsets
 }

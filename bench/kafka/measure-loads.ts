@@ -3,11 +3,13 @@ import type { Admin, KnownTopic } from '@samsa/client'
 import {
   cpuSecondsOf,
   exitedChildrenCpuSeconds,
+  listThreads,
   loopTimeOf,
-  mainThreadCpuSecondsOf,
   mainThreadUserSecondsOf,
   ownCpuSeconds,
   residentMegabytesOf,
+  subtractThreads,
+  type ThreadTime,
 } from '../runner/process-stats.ts'
 import type { Figures } from '../runner/results.ts'
 import { sum } from '../runner/statistics.ts'
@@ -18,6 +20,8 @@ import { StallProbe, summarizeStalls } from './stall-probe.ts'
 import type { LoadTarget } from './target.ts'
 
 const POLL_MS = 5
+/** The CPU time of a node's busiest thread whose work cannot be spread: the main thread, or a log directory's writer. */
+export const SERIAL_CPU = 'busiest serial thread s/GB'
 
 export interface LoadTiming {
   readonly seconds: number
@@ -109,7 +113,7 @@ export function takeSnapshot(pids: readonly number[]): Snapshot {
     ...readDiskStats(),
     seconds: performance.now() / 1000,
     cpu: total(cpuSecondsOf),
-    mainThreadCpu: total(mainThreadCpuSecondsOf),
+    threads: pids.map(listThreads),
     mainThreadUser: total(mainThreadUserSecondsOf),
     queuedMs: total((pid) => loopTimeOf(pid).queuedMs),
     clientCpu: ownCpuSeconds() + exitedChildrenCpuSeconds(),
@@ -117,30 +121,31 @@ export function takeSnapshot(pids: readonly number[]): Snapshot {
   }
 }
 
-type Snapshot = Readonly<
-  Record<
-    | keyof DiskStats
-    | 'seconds'
-    | 'cpu'
-    | 'mainThreadCpu'
-    | 'mainThreadUser'
-    | 'queuedMs'
-    | 'clientCpu'
-    | 'residentMegabytes',
-    number
-  >
->
+type Counter =
+  | keyof DiskStats
+  | 'seconds'
+  | 'cpu'
+  | 'mainThreadUser'
+  | 'queuedMs'
+  | 'clientCpu'
+  | 'residentMegabytes'
+
+interface Snapshot extends Readonly<Record<Counter, number>> {
+  /** The threads of each process. */
+  readonly threads: readonly (readonly ThreadTime[])[]
+}
 
 /** MB and GB are 10^6 and 10^9 bytes of record batches on the wire. A JVM's main thread only waits, so it has no figures. */
 export function computeUsage(before: Snapshot, after: Snapshot, bytes: number): Figures {
-  const used = (key: keyof Snapshot): number => after[key] - before[key]
+  const used = (key: Counter): number => after[key] - before[key]
   const [seconds, gigabytes] = [used('seconds'), bytes / 1e9]
-  const ifMainThreadRan = (value: number): number =>
-    used('mainThreadCpu') > 0 ? value : Number.NaN
+  const nodes = after.threads.map((threads, at) => subtractThreads(before.threads[at]!, threads))
+  const byThread = splitByThread(nodes, used('cpu'), gigabytes)
+  const ifMainThreadRan = (value: number): number => (SERIAL_CPU in byThread ? value : Number.NaN)
   return {
     'MB/s': bytes / 1e6 / seconds,
     'CPU s/GB': used('cpu') / gigabytes,
-    'main thread s/GB': ifMainThreadRan(used('mainThreadCpu') / gigabytes),
+    ...byThread,
     'main thread user s/GB': ifMainThreadRan(used('mainThreadUser') / gigabytes),
     'main thread waiting for a core, %': ifMainThreadRan(used('queuedMs') / 10 / seconds),
     cores: used('cpu') / seconds,
@@ -150,5 +155,31 @@ export function computeUsage(before: Snapshot, after: Snapshot, bytes: number): 
     GB: gigabytes,
     'GB to disk': used('writtenBytes') / 1e9,
     'share of time with a busy disk': used('busyMs') / 1000 / seconds,
+  }
+}
+
+/** Each figure is the sum over the nodes. `cpuSeconds` also has the threads that have exited. */
+export function splitByThread(
+  nodes: readonly (readonly ThreadTime[])[],
+  cpuSeconds: number,
+  gigabytes: number,
+): Figures {
+  const listCosts = (threads: readonly ThreadTime[], ...names: string[]): number[] =>
+    threads.filter(({ name }) => names.includes(name)).map((one) => one.cpuSeconds / gigabytes)
+  const total = (...names: string[]): number => sum(listCosts(nodes.flat(), ...names))
+  if (total('main') === 0) return {}
+  const network: Record<string, number> = {}
+  for (const threads of nodes)
+    for (const [at, cost] of listCosts(threads, 'network').entries()) {
+      const figure = `network thread ${at + 1} s/GB`
+      network[figure] = (network[figure] ?? 0) + cost
+    }
+  return {
+    'main thread s/GB': total('main'),
+    'writer threads s/GB': total('writer'),
+    ...network,
+    // The process's time comes in ticks of 10 ms, and so can be slightly less than that of its threads.
+    'other threads s/GB': Math.max(0, cpuSeconds / gigabytes - total('main', 'writer', 'network')),
+    [SERIAL_CPU]: sum(nodes.map((threads) => Math.max(...listCosts(threads, 'main', 'writer')))),
   }
 }

@@ -9,7 +9,7 @@ import {
   prepareClients,
   type Producers,
 } from './client-load.ts'
-import { openAdmin, range, type Servers } from './clients.ts'
+import { inChunks, openAdmin, range, type Servers } from './clients.ts'
 import { EndToEndLoad } from './end-to-end-load.ts'
 import { FetchLoad } from './fetch-load.ts'
 import {
@@ -19,7 +19,7 @@ import {
   measureLoads,
 } from './measure-loads.ts'
 import { buildShapeBatch } from './payload.ts'
-import { produceFrame, ProduceLoad } from './produce-load.ts'
+import { PRODUCE_VERSION, produceFrame, ProduceLoad } from './produce-load.ts'
 import type { WorkloadShape } from './shapes.ts'
 import { readEndOffsets, whenInSync } from './topics.ts'
 
@@ -108,21 +108,24 @@ export async function runShape(
   return figures
 }
 
-/** Each request has one batch for each partition that its broker leads. */
+/** A connection's requests have one batch for each partition that its broker leads, together or in turn. */
 function prepareProducers(shape: WorkloadShape, { leaders, topic }: LoadedTopic): OpenProducers {
   const requests = leaders.map(({ address, partitions }) => {
     const batches = partitions.map(
       (partition) => [partition, buildShapeBatch(shape, partition)] as const,
     )
-    return {
-      address,
-      frame: produceFrame(topic.name, batches, shape.acks),
-      bytes: sum(batches.map(([, { length }]) => length)),
-    }
+    const frames = inChunks(batches, shape.isOneBatchPerRequest === true ? 1 : batches.length).map(
+      (some) => produceFrame(topic.name, some, shape.acks),
+    )
+    return { address, frames, bytes: sum(batches.map(([, { length }]) => length)) / frames.length }
   })
   return (...sinks) => {
-    const byLeader = requests.map(({ address, bytes, frame }) =>
-      range(shape.connections).map(() => new ProduceLoad(address, frame, bytes, ...sinks)),
+    const byLeader = requests.map(({ address, bytes, frames }) =>
+      range(shape.connections).map(() => {
+        let sent = 0
+        const next = (): Buffer => frames[sent++ % frames.length]!
+        return new ProduceLoad(address, { version: PRODUCE_VERSION, next }, bytes, ...sinks)
+      }),
     )
     if (shape.megabytesPerSecond === undefined) return { byLeader, generators: byLeader.flat() }
     return {

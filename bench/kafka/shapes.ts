@@ -6,7 +6,7 @@ export interface BatchShape {
   readonly codec?: number
 }
 
-/** A benchmark workload. At saturation, a request has one batch per partition. */
+/** A benchmark workload. At saturation, a request has one batch per partition, unless `isOneBatchPerRequest`. */
 export interface WorkloadShape extends BatchShape {
   readonly name: string
   /**
@@ -23,6 +23,8 @@ export interface WorkloadShape extends BatchShape {
   readonly acks: 1 | -1
   /** The number of groups of `clients` that read every record at the log end. */
   readonly consumerGroups: number
+  /** Whether each request of `produce` goes to one partition, the next in turn. */
+  readonly isOneBatchPerRequest?: boolean
   /** The rate of `produce`, if it does not saturate the broker. */
   readonly megabytesPerSecond?: number
 }
@@ -70,6 +72,12 @@ export const SHAPES: readonly WorkloadShape[] = [
   vary('produce 1KiB c1 p12', { connections: 1 }),
   vary('produce 100B c1 p12', { ...SMALL_RECORDS, connections: 1 }),
   vary('produce 1KiB p100', { partitions: 100, recordsPerBatch: 1, connections: 8 }),
+  vary('one record per request', {
+    recordsPerBatch: 1,
+    connections: 8,
+    inFlight: IN_FLIGHT_MAX,
+    isOneBatchPerRequest: true,
+  }),
   vary('end-to-end 200B p100', {
     kind: 'end-to-end',
     recordBytes: 200,

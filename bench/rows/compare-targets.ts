@@ -53,6 +53,9 @@ import {
   type Product,
   SAMSA,
   startCluster,
+  THREADED,
+  WITH_THREADS,
+  WITHOUT_THREADS,
 } from '../sides/brokers.ts'
 import {
   beforeOptions,
@@ -70,8 +73,8 @@ import {
   startSecured,
 } from '../sides/secured-brokers.ts'
 
-/** Apache Kafka, two builds of Samsa and the floor each keep their logs during a load. */
-const SIDES_MAX = 4
+/** Apache Kafka, three sides of Samsa and the floor each keep their logs during a load. */
+const SIDES_MAX = 5
 /** Three JVMs that share the machine's cores compile their code this much more slowly than one. */
 const CLUSTER_WARM_UP_FACTOR = 3
 const UNPUBLISHED_WARM_UP_SECONDS_MAX = 10
@@ -102,7 +105,10 @@ let setup: Awaited<ReturnType<typeof describeRun>>
 export const benchmark: Benchmark = {
   about: `Measures Samsa, a warm Apache Kafka and each load's floor, which is a server or script that does the least that the load
 needs. Rounds repeat until the ratios are known within ${100 * RATIO_ERROR_MAX} %. As root, a JVM warms up sooner. Three nodes warm up ${CLUSTER_WARM_UP_FACTOR} times as long.
-The build of --before runs in the first --rounds rounds, and replaces Apache Kafka under the loads that the manual does not show.
+Under each load, Samsa runs without network threads and with ${WITH_THREADS}. Equivalent cores are Apache Kafka's CPU
+time per GB, divided by that of Samsa's busiest serial thread with network threads: the main thread, or a log directory's writer.
+The build of --before has no network threads, runs in the first --rounds rounds, and replaces Apache Kafka
+under the loads that the manual does not show.
 If the file of --out exists (bench/run.json with --record), a run with the same builds and options measures what it lacks,
 and adds rounds to ratios that have not converged. The measurements are:
 ${MEASUREMENTS.map(({ name }) => name).join(', ')}`,
@@ -274,15 +280,16 @@ async function startGroup(
     ...(first.name === PRODUCTION_SHAPE.name ? AUTHORIZER_SETTINGS : []),
     KEEP_IDLE_CONNECTIONS,
   ]
-  const start = (product: Product): Promise<Cluster | SecuredBroker> =>
+  const start = (product: Product, ...more: string[]): Promise<Cluster | SecuredBroker> =>
     isCluster
-      ? startCluster(product, { settings: SUSTAINED_SETTINGS })
-      : startSecured(product, { settings })
-  const brokers = await startSides(
-    Object.fromEntries(
-      Object.entries(builds).map(([name, product]) => [name, () => start(product)]),
-    ),
-  )
+      ? startCluster(product, { settings: [...SUSTAINED_SETTINGS, ...more] })
+      : startSecured(product, { settings: [...settings, ...more] })
+  const starts: Record<string, () => ReturnType<typeof start>> = {}
+  for (const [name, product] of Object.entries(builds)) {
+    starts[name] = () => (product === 'apache' ? start(product) : start(product, WITHOUT_THREADS))
+    if (name === SAMSA) starts[THREADED] = () => start(product, WITH_THREADS)
+  }
+  const brokers = await startSides(starts)
   return async (load, deadlineMs) => {
     const sides = brokers.map((broker) => ({
       name: broker.name,

@@ -125,6 +125,7 @@ export function measure<Measured extends Side>(
     label,
     comparisons,
     targets,
+    quotients,
     differences,
     isEnough,
     deadlineMs = Infinity,
@@ -135,6 +136,7 @@ export function measure<Measured extends Side>(
     label,
     comparisons,
     targets,
+    quotients,
     differences,
     sides: { ...session.results.byName.get(name)?.sides },
   }

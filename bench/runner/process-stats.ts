@@ -44,12 +44,46 @@ export async function measureSeconds(work: () => unknown): Promise<number> {
   return read().seconds
 }
 
-/** CPU seconds of a process's first thread. In Samsa it runs the event loop; in a JVM it only waits. */
-export function mainThreadCpuSecondsOf(pid: number): number {
-  return parseCpuSeconds(readFileSync(`/proc/${pid}/task/${pid}/stat`, 'utf8'))
+export interface ThreadTime {
+  readonly id: number
+  /** `main` for a process's first thread, which in Samsa runs the event loop and in a JVM only waits. */
+  readonly name: string
+  readonly cpuSeconds: number
 }
 
-/** The part of `mainThreadCpuSecondsOf` outside the kernel. Linux estimates it from a few hundred samples a second. */
+/**
+ * Lists a process's running threads, oldest first, with their CPU time as the scheduler counts it in nanoseconds.
+ * Node.js gives a thread the name of its `Worker`.
+ */
+export function listThreads(pid: number): ThreadTime[] {
+  return readdirSync(`/proc/${pid}/task`).flatMap((thread) => {
+    const [id, read] = [
+      Number(thread),
+      (file: string) => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'utf8'),
+    ]
+    try {
+      const name = id === pid ? 'main' : read('comm').trim()
+      return { id, name, cpuSeconds: Number.parseInt(read('schedstat')) / 1e9 }
+    } catch {
+      // The thread has exited since it was listed.
+      return []
+    }
+  })
+}
+
+/** Returns what each thread of the later list has used since the earlier one. */
+export function subtractThreads(
+  before: readonly ThreadTime[],
+  after: readonly ThreadTime[],
+): ThreadTime[] {
+  const earlier = new Map(before.map(({ cpuSeconds, id }) => [id, cpuSeconds]))
+  return after.map((thread) => ({
+    ...thread,
+    cpuSeconds: thread.cpuSeconds - (earlier.get(thread.id) ?? 0),
+  }))
+}
+
+/** The first thread's CPU seconds outside the kernel. Linux estimates them from a few hundred samples a second. */
 export function mainThreadUserSecondsOf(pid: number): number {
   return parseSeconds(readFileSync(`/proc/${pid}/task/${pid}/stat`, 'utf8'), USER_TIME_FIELD)
 }
@@ -60,18 +94,8 @@ function jitSecondsOf(pid: number): number {
 }
 
 /** A JVM's running JIT compiler threads; none for any other process. */
-export function listJitThreads(pid: number): readonly { id: number; cpuSeconds: number }[] {
-  return readdirSync(`/proc/${pid}/task`).flatMap((thread) => {
-    try {
-      const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8')
-      return /^\d+ \(C[12] Compiler/.test(stat)
-        ? { id: Number(thread), cpuSeconds: parseCpuSeconds(stat) }
-        : []
-    } catch {
-      // The thread has exited since it was listed.
-      return []
-    }
-  })
+export function listJitThreads(pid: number): readonly ThreadTime[] {
+  return listThreads(pid).filter(({ name }) => /^C[12] Compiler/.test(name))
 }
 
 /** CPU seconds of this process's children that have exited. */

@@ -21,6 +21,14 @@ export interface Comparison {
   readonly targets?: Targets | undefined
 }
 
+/** One side's figure divided by another figure of another side. */
+export interface Quotient extends Pick<Comparison, 'side' | 'base'> {
+  readonly name: string
+  readonly figure: string
+  readonly baseFigure: string
+  readonly target?: Target | undefined
+}
+
 /** How a measurement's figures are named and compared. */
 export interface Presentation {
   readonly name: string
@@ -29,6 +37,7 @@ export interface Presentation {
   /** By default, every other side is compared with the last one, under `targets`, and the first with `BEFORE`. */
   readonly comparisons?: readonly Comparison[] | undefined
   readonly targets?: Targets | undefined
+  readonly quotients?: readonly Quotient[] | undefined
   /** The figures that are differences, and so can be negative in a round. */
   readonly differences?: readonly string[] | undefined
 }
@@ -63,17 +72,22 @@ export function ratioOf(
   result: Result,
   { base, side }: Comparison,
   figure: string,
+  baseFigure: string = figure,
 ): RatioEstimate | undefined {
   const pairs = (result.sides[side]?.rounds ?? [])
     .map(
       (round, at) =>
-        [round[figure]!, result.sides[base]?.rounds[at]?.[figure] ?? Number.NaN] as const,
+        [round[figure]!, result.sides[base]?.rounds[at]?.[baseFigure] ?? Number.NaN] as const,
     )
     .filter((pair) => pair.every(Number.isFinite))
   if (pairs.length === 0) return undefined
   return result.differences?.includes(figure) === true
     ? estimateRatioOfMeans(pairs)
     : estimateRatio(pairs)
+}
+
+export function quotientOf(result: Result, quotient: Quotient): RatioEstimate | undefined {
+  return ratioOf(result, quotient, quotient.figure, quotient.baseFigure)
 }
 
 export function listFigures({ sides }: Result): string[] {

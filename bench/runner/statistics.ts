@@ -10,6 +10,8 @@ export interface RatioEstimate {
   /** The 95 % confidence interval; null after a single round. */
   readonly range: readonly [number, number] | null
   readonly isConverged: boolean
+  /** The lowest and the highest of the rounds' ratios. Absent without an interval, and for differences. */
+  readonly extremes?: readonly [number, number]
 }
 
 /**
@@ -31,6 +33,7 @@ export function estimateRatio(
     ratio: toRatio(mean),
     range: [toRatio(mean - margin), toRatio(mean + margin)],
     isConverged: margin <= Math.log1p(RATIO_ERROR_MAX),
+    extremes: [toRatio(Math.min(...logs)), toRatio(Math.max(...logs))],
   }
 }
 

@@ -5,6 +5,7 @@ import {
   listFigures,
   listValues,
   medianOf,
+  quotientOf,
   ratioOf,
   type Result,
 } from './results.ts'
@@ -21,13 +22,18 @@ export function formatNumber(value: number): string {
   )
 }
 
-/** scripts/docs/performance-ratio.ts reads this form. */
 export function formatRatio(estimate: RatioEstimate | undefined): string {
   if (estimate === undefined || !Number.isFinite(estimate.ratio)) return ''
   const format = (value: number): string => String(Number(value.toPrecision(4)))
   return (
     format(estimate.ratio) + (estimate.range ? ` (${estimate.range.map(format).join('–')})` : '')
   )
+}
+
+/** A ratio that has not converged is followed by its rounds' range. scripts/docs/performance-ratio.ts reads this form. */
+function formatRecordedRatio(estimate: RatioEstimate | undefined): string {
+  const extremes = estimate?.isConverged === false && estimate.extremes
+  return formatRatio(estimate) + (extremes ? ` [${extremes.join('–')}]` : '')
 }
 
 /** Formats a Markdown table whose columns also line up in a terminal. */
@@ -96,7 +102,22 @@ export function tabulateTargets(results: readonly Result[]): Table {
       ),
     ),
   )
-  return [['Measurement', 'Side', 'Result', 'Target', 'Outcome'], ...rows]
+  return [
+    ['Measurement', 'Side', 'Result', 'Target', 'Outcome'],
+    ...rows,
+    ...results.flatMap(tabulateQuotients),
+  ]
+}
+
+function tabulateQuotients(result: Result): Table {
+  return (result.quotients ?? []).flatMap((quotient) => {
+    const { base, name, side, target } = quotient
+    const estimate = quotientOf(result, quotient)
+    if (estimate === undefined) return []
+    const outcome = target && [target, checkTarget(target, estimate.range ?? [estimate.ratio])]
+    const cells = [`${result.name}, ${name}`, `${side} ÷ ${base}`, formatRatio(estimate)]
+    return [[...cells, ...(outcome ?? ['', ''])]]
+  })
 }
 
 /** Returns a table in the form of results.json: a figure, a side's median, and with a base its median and the ratio. */
@@ -122,7 +143,7 @@ export function tabulateForManual(
         ...listFigures(result).map((figure) => [
           labelOf(figure),
           ...sides.map((side) => formatNumber(medianOf(result, side, figure))),
-          formatRatio(ratioOf(result, comparison, figure)),
+          formatRecordedRatio(ratioOf(result, comparison, figure)),
         ]),
       ]
     }),

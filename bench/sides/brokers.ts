@@ -20,6 +20,7 @@ import {
 } from './samsa-program.ts'
 
 export const SAMSA = 'Samsa'
+export const THREADED = 'Samsa with threads'
 export const APACHE = 'Apache Kafka'
 export const NODE_IDS: readonly number[] = [1, 2, 3]
 
@@ -31,6 +32,10 @@ export const DELETE_SOON: readonly string[] = [
   'log.segment.delete.delay.ms=200',
   'log.initial.task.delay.ms=1000',
 ]
+
+/** A node has network threads by default from four cores on. These settings decide it on any machine. */
+export const WITH_THREADS = 'num.network.threads=2'
+export const WITHOUT_THREADS = 'samsa.network.threads.enable=false'
 
 /** Samsa always lets the OS size socket receive buffers, so Apache Kafka does the same instead of using its small default. */
 const CLUSTER_SETTINGS = [

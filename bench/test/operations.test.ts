@@ -31,7 +31,12 @@ test('each build is compared with its own floor, with Apache Kafka and with the 
     { [SAMSA]: [3], [FLOOR]: [2], [BEFORE]: [30], [FLOOR_BEFORE]: [3], [APACHE]: [12] },
     { rounds: 2 },
   )
-  const exactly = (ratio: number) => ({ ratio, range: [ratio, ratio], isConverged: true })
+  const exactly = (ratio: number) => ({
+    ratio,
+    range: [ratio, ratio],
+    extremes: [ratio, ratio],
+    isConverged: true,
+  })
   expect(recordOperation(START, result)).toEqual([
     {
       ...{

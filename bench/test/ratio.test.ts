@@ -6,12 +6,22 @@ const estimate = (ratios: readonly number[]) => estimateRatio(ratios.map((ratio)
 
 test('the range is the t-interval of the log ratios', () => {
   // The logarithms to base 2 are 0, 1 and 2, so the range is 2 ** (1 ± 4.303 / √3).
-  expect(estimate([1, 2, 4])).toEqual({ ratio: 2, range: [0.3574, 11.19], isConverged: false })
+  expect(estimate([1, 2, 4])).toEqual({
+    ratio: 2,
+    range: [0.3574, 11.19],
+    isConverged: false,
+    extremes: [1, 4],
+  })
 })
 
 test('a drift that affects both sides does not widen the range', () => {
   const pairs = [200, 700, 400].map((base) => [1.5 * base, base] as const)
-  expect(estimateRatio(pairs)).toEqual({ ratio: 1.5, range: [1.5, 1.5], isConverged: true })
+  expect(estimateRatio(pairs)).toEqual({
+    ratio: 1.5,
+    range: [1.5, 1.5],
+    isConverged: true,
+    extremes: [1.5, 1.5],
+  })
 })
 
 test('a ratio converges when its range is within 10 %', () => {

@@ -53,7 +53,7 @@ test('a recorded table has the medians and the interval, without the warm-up rou
   )
   expect(joinCells(tabulateForManual([result], 'Ours', 'Theirs'))).toEqual([
     'Measurement | Ours | Theirs | Ratio',
-    'Load, MB/s | 100 | 50 | 1.587 (0.5874–4.29)',
+    'Load, MB/s | 100 | 50 | 1.587 (0.5874–4.29) [1–2]',
   ])
 })
 

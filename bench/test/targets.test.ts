@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { range } from '../kafka/clients.ts'
+import { SERIAL_CPU, splitByThread } from '../kafka/measure-loads.ts'
 import {
   computeDeadline,
   FLOOR,
@@ -15,7 +16,7 @@ import { type Load, type Plan, session } from '../runner/measure.ts'
 import { BEFORE, type Result } from '../runner/results.ts'
 import { inRepository } from '../runner/scope.ts'
 import { tabulateResult, tabulateTargets } from '../runner/tables.ts'
-import { APACHE, SAMSA } from '../sides/brokers.ts'
+import { APACHE, SAMSA, THREADED } from '../sides/brokers.ts'
 import { joinCells, resetSession, script } from './scripted.ts'
 
 resetSession()
@@ -35,7 +36,8 @@ function measureRates(
     const next = script(values)
     const run: Load = async (seconds, isWarmUp) => {
       const rate = next()
-      if (!isWarmUp) calls.push({ [APACHE]: 'a', [SAMSA]: 'b', [BEFORE]: 'e' }[name] ?? 'f')
+      if (!isWarmUp)
+        calls.push({ [APACHE]: 'a', [SAMSA]: 'b', [THREADED]: 't', [BEFORE]: 'e' }[name] ?? 'f')
       const stalls = {
         stalls: rate < 100 ? 1 : 0,
         "another client's longest wait ms": rate < 100 ? 70 : 5,
@@ -45,6 +47,7 @@ function measureRates(
         'CPU s/GB': 1000 / rate,
         'p99 ms': 4000 / rate,
         'main thread user s/GB': 200 / rate,
+        [SERIAL_CPU]: 250 / rate,
         GB: (rate * seconds) / 1000,
         'GB to disk': 0.2,
         ...stalls,
@@ -104,11 +107,23 @@ test('the results have medians, ratios, targets and the stalls of all rounds, wi
   })
 })
 
+/** The fields that results.json may lack, because they are newer than its run. */
+const NEWER_FIELDS = [
+  'extremes',
+  'threaded',
+  'equivalentCores',
+  'cpuRatioToWithout',
+  ...['writer', 'networkThreads', 'otherThreads', 'serialThread'].map(
+    (name) => `${name}CpuSecondsPerGigabyte`,
+  ),
+]
+
 test('a recorded load has the fields of those in results.json', async () => {
   const load = findLoad('produce 1KiB p100')
   const result = await measureRates(load, {
     [APACHE]: [100],
     [SAMSA]: [200],
+    [THREADED]: [180],
     [BEFORE]: [150],
     [FLOOR]: [400],
   })
@@ -120,7 +135,10 @@ test('a recorded load has the fields of those in results.json', async () => {
       .match(/"\w+":/g)!
       .toSorted()
   expect(new Set(listFields(recordLoad(load, result)))).toEqual(
-    new Set(listFields(broker.rows.find((row) => row.load === load.name))),
+    new Set([
+      ...listFields(broker.rows.find((row) => row.load === load.name)),
+      ...NEWER_FIELDS.map((name) => `"${name}":`),
+    ]),
   )
 })
 
@@ -235,6 +253,45 @@ test.for([
   expect(isLoadFinished(load, continued)).toBe(true)
   Object.assign(continued.sides[APACHE]!.warmUp!, { isSteady: false })
   expect(isLoadFinished(load, continued)).toBe(false)
+})
+
+test("equivalent cores divide Apache Kafka's CPU time by that of the serial thread with network threads", async () => {
+  const load = findLoad('one record per request')
+  const result = await measureRates(load, { [APACHE]: [100], [SAMSA]: [250], [THREADED]: [200] })
+  expect(listOutcomes(result, /^(equivalent|CPU per GB)/)).toEqual([
+    'equivalent cores | Apache Kafka ÷ Samsa with threads | 8 (8–8) | ≥ 8 | met',
+    'CPU per GB with threads ÷ without | Samsa with threads ÷ Samsa | 1.25 (1.25–1.25) | ≤ 1.1× | missed',
+  ])
+  expect(recordLoad(load, result)).toMatchObject({
+    threaded: { equivalentCores: { ratio: 8 }, cpuRatioToWithout: { ratio: 1.25 } },
+  })
+})
+
+test.for([
+  ['one record per request', 5],
+  ['produce 1KiB p1', 3],
+] as const)('%s: noisy network threads run in %d rounds', async ([name, rounds]) => {
+  const rates = { [APACHE]: [100], [SAMSA]: [200], [THREADED]: [180, 220, 200] }
+  const result = await measureRates(findLoad(name), rates, { roundsMax: 9 })
+  expect(result.sides[THREADED]!.rounds).toHaveLength(rounds)
+})
+
+test("a node's serial thread is its main thread or its busiest writer, and never a network thread", () => {
+  const toThreads = (...threads: [string, number][]) =>
+    threads.map(([name, cpuSeconds], id) => ({ id, name, cpuSeconds }))
+  const nodes = [
+    toThreads(['main', 4], ['writer', 2], ['network', 10], ['network', 8], ['V8Worker', 2]),
+    toThreads(['main', 2], ['writer', 6], ['writer', 4], ['network', 2]),
+  ]
+  expect(splitByThread(nodes, 42, 2)).toEqual({
+    'main thread s/GB': 3,
+    'writer threads s/GB': 6,
+    'network thread 1 s/GB': 6,
+    'network thread 2 s/GB': 4,
+    'other threads s/GB': 2,
+    [SERIAL_CPU]: 5,
+  })
+  expect(splitByThread([toThreads(['main', 0], ['java', 9])], 9, 1)).toEqual({})
 })
 
 test('the remaining loads share the remaining time, and three nodes get a double share', () => {

@@ -5,6 +5,8 @@ export interface Ratio {
   readonly ratio: number
   readonly low: number
   readonly high: number
+  /** The lowest and the highest of the rounds' ratios, if they were recorded. */
+  readonly extremes?: readonly [number, number] | undefined
 }
 
 const DIGITS_MAX = 3
@@ -24,7 +26,7 @@ function roundAt(value: number, exponent: number, round: (units: number) => numb
  * Rounds a ratio at its first uncertain digit. The interval is rounded outward, so the printed one is never narrower
  * than the measured one.
  */
-function roundRatio({ high, low, ratio }: Ratio): Record<keyof Ratio, string> {
+function roundRatio({ high, low, ratio }: Ratio): Record<'ratio' | 'low' | 'high', string> {
   const exponent = Math.max(exponentOf(ratio - low), exponentOf(ratio) - DIGITS_MAX + 1)
   // A small lower bound keeps one digit instead of becoming 0.
   const lowExponent = low > 0 ? Math.min(exponent, exponentOf(low)) : exponent
@@ -35,12 +37,23 @@ function roundRatio({ high, low, ratio }: Ratio): Record<keyof Ratio, string> {
   }
 }
 
+/** A ratio that has not converged is given with the range of its rounds instead of its interval, if that is known. */
 export function formatRatio(measured: Ratio): string {
+  if (measured.extremes !== undefined && !hasConverged(measured)) {
+    const [lowest, highest] = measured.extremes
+    const roundToTwoDigits = (value: number, round: (units: number) => number): string =>
+      roundAt(value, exponentOf(value) - 1, round)
+    const range = [
+      roundToTwoDigits(lowest, (units) => Math.floor(units + TOLERANCE)),
+      roundToTwoDigits(highest, (units) => Math.ceil(units - TOLERANCE)),
+    ]
+    return `${roundToTwoDigits(measured.ratio, Math.round)} (rounds: ${range.join('–')})`
+  }
   const { high, low, ratio } = roundRatio(measured)
   return `${ratio} (${low}–${high})`
 }
 
-/** Whether the interval is within 10 % of the ratio. The manual shows no other ratio. */
+/** Whether the interval is within 10 % of the ratio. The chart shows no other ratio. */
 export function hasConverged({ high, ratio }: Ratio): boolean {
   return high <= CONVERGED_FACTOR_MAX * ratio
 }
@@ -51,9 +64,11 @@ export function includesOne(measured: Ratio): boolean {
   return Number(low) <= 1 && Number(high) >= 1
 }
 
-/** Reads a recorded table's cell such as `3.76 (3.11–4.55)`. Returns undefined if it has no interval. */
+/** Reads a recorded table's cell such as `3.76 (3.11–4.55) [2.9–5]`. Returns undefined if it has no interval. */
 export function parseRatio(cell = ''): Ratio | undefined {
-  const match = /^([\d.]+) \(([\d.]+)–([\d.]+)\)$/.exec(cell)
+  const match = /^([\d.]+) \(([\d.]+)–([\d.]+)\)(?: \[([\d.]+)–([\d.]+)\])?$/.exec(cell)
   if (match === null) return undefined
-  return { ratio: Number(match[1]), low: Number(match[2]), high: Number(match[3]) }
+  const extremes =
+    match[4] === undefined ? undefined : ([Number(match[4]), Number(match[5])] as const)
+  return { ratio: Number(match[1]), low: Number(match[2]), high: Number(match[3]), extremes }
 }

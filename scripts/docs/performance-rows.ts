@@ -70,6 +70,17 @@ export const COSTS: readonly ShownLoad[] = [
   ['end-to-end 200B p100', 'End-to-end latency, p99', 'latencyP99Ms'],
 ]
 
+/** The loads of the table about network threads. */
+export const THREADED_LOADS: readonly ShownLoad[] = [
+  ['production load', 'Production load with TLS'],
+  ['real load', 'Real-world load'],
+  ['produce 1KiB p100', 'Produce to 100 partitions'],
+  ['one record per request', 'Produce one record per request'],
+  ['produce 1KiB p12', 'Produce 1 KiB records'],
+  ['produce 1KiB zstd p12', 'Produce with zstd'],
+  ['consume 1KiB p12 TLS', 'Consume over TLS'],
+]
+
 type Product =
   | 'test-start'
   | 'hangs'

@@ -15,6 +15,7 @@ import {
   COSTS,
   OPERATIONS,
   PRODUCT_ROWS,
+  THREADED_LOADS,
   THROUGHPUTS,
 } from './performance-rows.ts'
 
@@ -35,12 +36,19 @@ interface LoadResult extends Readonly<Record<Figure, number | null>> {
 interface RecordedRatio {
   readonly ratio: number
   readonly range: readonly [low: number, high: number] | null
+  readonly extremes?: Ratio['extremes']
 }
 
 interface LoadRow {
   readonly load: string
   readonly samsa: LoadResult & { readonly ratios: Readonly<Record<Figure, RecordedRatio>> }
   readonly apache: LoadResult
+  /** Samsa with network threads. */
+  readonly threaded?: LoadResult & {
+    readonly serialThreadCpuSecondsPerGigabyte: number
+    readonly equivalentCores?: RecordedRatio
+    readonly cpuRatioToWithout?: RecordedRatio
+  }
 }
 
 interface OperationRow extends Omit<FigureRow, 'ratio'> {
@@ -88,8 +96,7 @@ const isPublished = (ratio: Ratio | undefined): ratio is Ratio =>
   ratio !== undefined && hasConverged(ratio)
 
 function formatRatioCell(ratio: Ratio | undefined): string {
-  if (ratio === undefined) return 'not estimated'
-  return hasConverged(ratio) ? formatRatio(ratio) : 'not converged'
+  return ratio === undefined ? 'not estimated' : formatRatio(ratio)
 }
 
 const isUnclear = ({ ratio }: FigureRow): boolean =>
@@ -97,7 +104,12 @@ const isUnclear = ({ ratio }: FigureRow): boolean =>
 
 const toRatio = (recorded: RecordedRatio | undefined): Ratio | undefined =>
   recorded?.range
-    ? { ratio: recorded.ratio, low: recorded.range[0], high: recorded.range[1] }
+    ? {
+        ratio: recorded.ratio,
+        low: recorded.range[0],
+        high: recorded.range[1],
+        extremes: recorded.extremes,
+      }
     : undefined
 
 function selectOperations({ operations }: BrokerRun, shown: readonly RegExp[]): FigureRow[] {
@@ -117,12 +129,43 @@ export function performancePage(page: string, results: BenchmarkResults): string
   const products = (Object.keys(PRODUCT_ROWS) as Product[]).filter((name) => name in results)
   return products.reduce(
     (text, name) => replaceSection(text, name, formatProduct(name, results[name].table)),
-    replaceSection(page, 'broker', [
+    replaceSection(replaceSection(page, 'threads', describeThreads(broker)), 'broker', [
       ...describeRun(broker),
       '',
       ...formatFigures(figures, broker.apacheVersion),
     ]),
   )
+}
+
+/** Returns no lines if the recorded run had no side with network threads. */
+function describeThreads({ rows }: BrokerRun): string[] {
+  const shown = THREADED_LOADS.flatMap(([load, name]) => {
+    const { apache, samsa, threaded } = rows.find((row) => row.load === load) ?? {}
+    if (!apache?.isSteady || !samsa?.isSteady || !threaded?.isSteady) return []
+    const costs = [apache.cpuSecondsPerGigabyte!, threaded.serialThreadCpuSecondsPerGigabyte]
+    const ratios = [threaded.equivalentCores, threaded.cpuRatioToWithout].map(toRatio)
+    return [[name, ...costs.map((cost) => `${round(cost)} s`), ...ratios.map(formatRatioCell)]]
+  })
+  if (shown.length === 0) return []
+  return [
+    '### With network threads',
+    '',
+    'From four cores on, a node has [network threads](sizing.md#cpu-cores). The table above is without them, and this one',
+    "with two. *Equivalent cores* is Apache Kafka's CPU time divided by that of Samsa's busiest serial thread, which is the",
+    "main thread or a log directory's writer. It estimates on how many cores Apache Kafka would match one Samsa node. **It is",
+    'a bound, measured on two cores,** and assumes that all other work of both brokers spreads perfectly.',
+    '',
+    ...formatTable([
+      [
+        'Load',
+        "Apache Kafka's CPU per GB",
+        "Samsa's serial thread per GB",
+        'Equivalent cores',
+        'CPU with threads ÷ without',
+      ],
+      ...shown,
+    ]),
+  ]
 }
 
 /** States the method as it was recorded, so that the page cannot describe another run than the one that it shows. */

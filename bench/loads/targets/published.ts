@@ -1,14 +1,18 @@
 /** What `compare-targets` compares, and when it has measured enough. */
+import { SERIAL_CPU } from '../../kafka/measure-loads.ts'
 import { type Load, measure, type Measurement, session, type Side } from '../../runner/measure.ts'
 import {
   BEFORE,
   type Comparison,
+  type Quotient,
+  quotientOf,
   ratioOf,
   type Result,
+  type Target,
   type Targets,
 } from '../../runner/results.ts'
 import { sum } from '../../runner/statistics.ts'
-import { APACHE, type Product, SAMSA } from '../../sides/brokers.ts'
+import { APACHE, type Product, SAMSA, THREADED } from '../../sides/brokers.ts'
 import { TOOL_LOADS } from '../java-tools/tool-loads.ts'
 
 export const OTHER_BUILD = 'other build'
@@ -28,18 +32,27 @@ export interface TargetLoad {
   readonly targets?: Targets
   readonly floor?: 'flat server' | 'bare sink' | 'bare TLS sink' | 'bare sendfile server'
   readonly floorTargets?: Targets
+  /** A bound for the equivalent cores. With it, the side with network threads runs until its ratios have converged. */
+  readonly coresTarget?: Target
 }
 
 /** The loads that the manual shows, in their order. The real load warms up most of a JVM's code for the later ones. */
 export const PUBLISHED_LOADS: readonly TargetLoad[] = [
-  { name: 'production load', minutes: 10, targets: { 'MB/s': '≥ 2×', 'CPU s/GB': '≤ 0.4×' } },
+  {
+    name: 'production load',
+    minutes: 10,
+    targets: { 'MB/s': '≥ 2×', 'CPU s/GB': '≤ 0.4×' },
+    coresTarget: '≥ 10',
+  },
   { name: 'real load', minutes: 10 },
   {
     name: 'produce 1KiB p100',
     targets: { 'MB/s': '≥ 2×' },
     floor: 'flat server',
     floorTargets: { 'main thread user s/GB': '≤ 1.8×' },
+    coresTarget: '≥ 10',
   },
+  { name: 'one record per request', coresTarget: '≥ 8' },
   { name: 'produce 1KiB p12', floor: 'bare sink' },
   { name: 'produce 1KiB p12 TLS', targets: { 'MB/s': '≥ 1.5×' }, floor: 'bare TLS sink' },
   { name: 'produce 100B p12', floor: 'bare sink' },
@@ -73,6 +86,27 @@ const WRITTEN = 'share written to disk'
 const KEEPS_UP: Targets = { [WRITTEN]: '≥ 0.75' }
 const NO_WORSE: Targets = { 'MB/s': '≥ 1×', 'CPU s/GB': '≤ 1×', 'p99 ms': '≤ 1×' }
 
+/**
+ * The cores on which Apache Kafka would match one Samsa node with network threads, if it scaled perfectly and Samsa
+ * were limited only by its busiest thread whose work cannot be spread.
+ */
+export const EQUIVALENT_CORES: Quotient = {
+  name: 'equivalent cores',
+  side: APACHE,
+  figure: 'CPU s/GB',
+  base: THREADED,
+  baseFigure: SERIAL_CPU,
+}
+
+export const THREADS_COST: Quotient = {
+  name: 'CPU per GB with threads ÷ without',
+  side: THREADED,
+  figure: 'CPU s/GB',
+  base: SAMSA,
+  baseFigure: 'CPU s/GB',
+  target: '≤ 1.1×',
+}
+
 export const isClusterLoad = (name: string): boolean => name.startsWith('3 nodes')
 
 /** The earlier build has the same targets, so that the table of targets shows each ratio before and after. */
@@ -82,12 +116,13 @@ export function listTargetComparisons(
 ): Comparison[] {
   return [
     { side: SAMSA, base: APACHE, targets },
+    { side: THREADED, base: APACHE },
     { side: BEFORE, base: APACHE, targets },
     { side: SAMSA, base: OTHER_BUILD },
     { side: SAMSA, base: FLOOR, targets: floorTargets },
     { side: BEFORE, base: floorBefore, targets: floorTargets },
     { side: SAMSA, base: BEFORE, targets: NO_WORSE },
-    ...[APACHE, SAMSA].map((side) => ({ side, base: '', targets: KEEPS_UP })),
+    ...[APACHE, SAMSA, THREADED].map((side) => ({ side, base: '', targets: KEEPS_UP })),
   ]
 }
 
@@ -105,27 +140,34 @@ export function hasConverged(result: Result): boolean {
   )
 }
 
-function hasEnoughRounds({ floorTargets = {} }: TargetLoad, result: Result): boolean {
+function hasEnoughRounds({ coresTarget, floorTargets = {} }: TargetLoad, result: Result): boolean {
+  const quotients = coresTarget === undefined ? [] : [EQUIVALENT_CORES, THREADS_COST]
   return (
     hasConverged(result) &&
+    quotients.every((quotient) => quotientOf(result, quotient)?.isConverged !== false) &&
     Object.keys(floorTargets).every(
       (figure) => ratioOf(result, { side: SAMSA, base: FLOOR }, figure)?.isConverged !== false,
     )
   )
 }
 
-function areSteady(result: Result): boolean {
-  return [SAMSA, findBase(result)].every((side) => result.sides[side]?.warmUp?.isSteady === true)
+function areSteady({ coresTarget }: TargetLoad, result: Result): boolean {
+  const threaded = coresTarget !== undefined && THREADED in result.sides ? [THREADED] : []
+  return [SAMSA, findBase(result), ...threaded].every(
+    (side) => result.sides[side]?.warmUp?.isSteady === true,
+  )
 }
 
 /** Whether a load needs no more rounds. A published one needs steady brokers and ratios that have converged. */
 export function isLoadFinished(load: TargetLoad, result: Result): boolean {
-  return !PUBLISHED_LOADS.includes(load) || (areSteady(result) && hasEnoughRounds(load, result))
+  return (
+    !PUBLISHED_LOADS.includes(load) || (areSteady(load, result) && hasEnoughRounds(load, result))
+  )
 }
 
 /**
- * Adds rounds until the ratio to the base has converged, and the ratio to the floor if it has a target. Only those sides
- * run in the added rounds. An earlier run's rounds are discarded if one of its brokers was not steady.
+ * Adds rounds until the ratio to the base has converged, and those of the floor and of network threads if they have a
+ * target. Only those sides run in the added rounds. An earlier run's rounds are discarded if one of its brokers was not steady.
  */
 export function measureTargetLoad(
   load: TargetLoad,
@@ -134,9 +176,10 @@ export function measureTargetLoad(
 ): Promise<Result> {
   const { name } = load
   const earlier = session.results.byName.get(name)
-  if (earlier !== undefined && !areSteady(earlier)) session.results.byName.delete(name)
+  if (earlier !== undefined && !areSteady(load, earlier)) session.results.byName.delete(name)
   const lastRounds: Record<string, number> = {
     ...(sides[0]!.name !== BEFORE && { [BEFORE]: session.plan.rounds }),
+    ...(load.coresTarget === undefined && { [THREADED]: session.plan.rounds }),
     ...(load.floorTargets === undefined && { [FLOOR]: FEW_ROUNDS }),
   }
   // A side that leaves much of its data in the page cache has figures that are too good.
@@ -157,6 +200,7 @@ export function measureTargetLoad(
       }
     },
     comparisons: listTargetComparisons(load),
+    quotients: [{ ...EQUIVALENT_CORES, target: load.coresTarget }, THREADS_COST],
     isEnough: (result) => hasEnoughRounds(load, result),
   })
 }

@@ -1,16 +1,26 @@
 /** The form in which results.json has the results of `compare-targets`. A figure that a load lacks is null there. */
+import { SERIAL_CPU } from '../../kafka/measure-loads.ts'
 import {
   BEFORE,
   listFigures,
   listValues,
   medianOf,
+  quotientOf,
   ratioOf,
   type Result,
   type Targets,
 } from '../../runner/results.ts'
 import { sum } from '../../runner/statistics.ts'
-import { APACHE, SAMSA } from '../../sides/brokers.ts'
-import { findBase, FLOOR, FLOOR_BEFORE, hasConverged, type TargetLoad } from './published.ts'
+import { APACHE, SAMSA, THREADED } from '../../sides/brokers.ts'
+import {
+  EQUIVALENT_CORES,
+  findBase,
+  FLOOR,
+  FLOOR_BEFORE,
+  hasConverged,
+  type TargetLoad,
+  THREADS_COST,
+} from './published.ts'
 
 const RATIO_KEYS = {
   megabytesPerSecond: 'MB/s',
@@ -21,6 +31,9 @@ const RATIO_KEYS = {
 const MEDIAN_KEYS = {
   ...RATIO_KEYS,
   mainThreadCpuSecondsPerGigabyte: 'main thread s/GB',
+  writerCpuSecondsPerGigabyte: 'writer threads s/GB',
+  otherThreadsCpuSecondsPerGigabyte: 'other threads s/GB',
+  serialThreadCpuSecondsPerGigabyte: SERIAL_CPU,
   clientCores: 'client cores',
   payloadGigabytes: 'GB',
   diskGigabytes: 'GB to disk',
@@ -44,11 +57,13 @@ export function recordLoad(
   beforeCommit?: string,
 ): object {
   const base = findBase(result)
+  const readMedian = (side: string, figure: string): number =>
+    Number(medianOf(result, side, figure).toPrecision(6))
   const summarize = (side: string): object => {
     const { rounds, warmUp } = result.sides[side]!
     const rates = listValues(result, side, 'MB/s').map(Math.round)
     return {
-      ...mapValues(MEDIAN_KEYS, (figure) => Number(medianOf(result, side, figure).toPrecision(6))),
+      ...mapValues(MEDIAN_KEYS, (figure) => readMedian(side, figure)),
       megabytesPerSecondRange: [Math.min(...rates), Math.max(...rates)],
       rounds: rounds.length,
       stalls: sum(listValues(result, side, 'stalls')),
@@ -83,6 +98,16 @@ export function recordLoad(
       : { against: beforeCommit }),
     apache: summarize(base),
     samsa: compare(SAMSA),
+    ...(THREADED in result.sides && {
+      threaded: {
+        ...compare(THREADED),
+        networkThreadsCpuSecondsPerGigabyte: listFigures(result)
+          .filter((figure) => figure.startsWith('network thread'))
+          .map((figure) => readMedian(THREADED, figure)),
+        equivalentCores: quotientOf(result, EQUIVALENT_CORES),
+        cpuRatioToWithout: quotientOf(result, THREADS_COST),
+      },
+    }),
     ...(base !== BEFORE &&
       BEFORE in result.sides && { before: compare(BEFORE), change: ratios(SAMSA, BEFORE) }),
     floor: floor && { name: floor, ...summarize(FLOOR) },

@@ -28,9 +28,13 @@ const render = (results: BenchmarkResults) => ({
 type LoadRow = BrokerRun['rows'][number]
 
 /** Gives the throughput of every load this ratio, beside medians whose quotient is 3. */
-function withRatio(ratio: number, range: readonly [number, number] | null): BenchmarkResults {
+function withRatio(
+  ratio: number,
+  range: readonly [number, number] | null,
+  extremes?: readonly [number, number],
+): BenchmarkResults {
   const rows = recorded.broker.rows.map((row): LoadRow => {
-    const ratios = { ...row.samsa.ratios, megabytesPerSecond: { ratio, range } }
+    const ratios = { ...row.samsa.ratios, megabytesPerSecond: { ratio, range, extremes } }
     return {
       ...row,
       samsa: { ...row.samsa, megabytesPerSecond: 301.5, ratios },
@@ -47,11 +51,11 @@ test.for(['page', 'readme'] as const)('every ratio in the %s has its interval', 
   const rows = tables.flatMap((table) => table.trim().split('\n').slice(2))
   expect(rows.length).toBeGreaterThan(3)
   for (const row of rows)
-    expect(row).toMatch(/\| ([\d.]+ \([\d.]+–[\d.]+\)|not estimated|not converged) \|$/)
+    expect(row).toMatch(/\| ([\d.]+ \((rounds: )?[\d.]+–[\d.]+\)|not estimated) \|$/)
 })
 
 test('a ratio is the one that was recorded with its interval, not the quotient of the medians', () => {
-  const { chart, page, readme } = render(withRatio(2.53, [2.31, 2.77]))
+  const { chart, page, readme } = render(withRatio(2.53, [2.31, 2.77], [2.1, 3]))
   const row = '| Produce 100-byte records | 300 MB/s | 100 MB/s | 2.5 (2.3–2.8) |'
   expect(page).toContain(row)
   expect(readme).toContain(row)
@@ -67,16 +71,18 @@ test('a ratio whose interval includes 1 is on the page, gray in the chart, and n
   expect(readme).toMatch(/Under (\d\d) of the \1 loads measured/)
 })
 
-test('a ratio that has not converged is marked on the page, and is not in the chart or the README', () => {
-  const { chart, page, readme } = render(withRatio(2.53, [2.21, 2.88]))
-  expect(page).toContain('| Produce 100-byte records | 300 MB/s | 100 MB/s | not converged |')
+test('a ratio that has not converged has the range of its rounds on the page, and is not in the chart or the README', () => {
+  const { chart, page, readme } = render(withRatio(2.53, [2.21, 2.88], [1.97, 3.21]))
+  expect(page).toContain(
+    '| Produce 100-byte records | 300 MB/s | 100 MB/s | 2.5 (rounds: 1.9–3.3) |',
+  )
   expect(chart).not.toContain('Produce 100-byte records')
   expect(readme).not.toContain('MB/s')
 })
 
 test.for([
   [[0.19, 0.21], '0.20 (0.19–0.21)'],
-  [[0.1, 0.4], 'not converged'],
+  [[0.1, 0.4], '0.2 (0.1–0.4)'],
 ] as const)('an operation whose interval is %s has the cell %s', ([range, cell]) => {
   const row = { unit: 's', samsa: 2, apache: 10, ratio: { ratio: 0.2, range } }
   const names = ['Shutdown time, 4,000 partitions', 'CPU that TLS adds to produce']
@@ -101,11 +107,34 @@ test("a product's table has ratios only if they were recorded with intervals", (
     return render({ ...recorded, backup: { table } }).page
   }
   expect(pageWith('0.50')).toContain('| Backup, MB/s | 1,200 | 2,400 |\n')
-  expect(pageWith('0.52 (0.41–0.66)')).toContain('| 1,200 | 2,400 | not converged |')
+  expect(pageWith('0.52 (0.41–0.66) [0.401–0.7]')).toContain(
+    '| 1,200 | 2,400 | 0.52 (rounds: 0.40–0.70) |',
+  )
   expect(pageWith('0.52 (0.48–0.57)')).toContain(
     '| Backup, MB/s | 1,200 | 2,400 | 0.52 (0.48–0.57) |\n| Restore, MB/s | 200 | 260 | not estimated |',
   )
 })
+
+test.for([true, false])(
+  'equivalent cores are shown only if the node was steady: %s',
+  (isSteady) => {
+    const rows = recorded.broker.rows.map((row): LoadRow => ({
+      ...row,
+      apache: { ...row.apache, cpuSecondsPerGigabyte: 24 },
+      threaded: {
+        ...row.samsa,
+        isSteady,
+        serialThreadCpuSecondsPerGigabyte: 2.4,
+        equivalentCores: { ratio: 10.1, range: [9.6, 10.6] },
+        cpuRatioToWithout: { ratio: 1.1, range: [0.9, 1.34], extremes: [1, 1.3] },
+      },
+    }))
+    const { page } = render(withRun({ rows }))
+    const row =
+      '| Production load with TLS | 24 s | 2.4 s | 10.1 (9.6–10.6) | 1.1 (rounds: 1.0–1.3) |'
+    expect([page.includes(row), page.includes('a bound, measured')]).toEqual([isSteady, isSteady])
+  },
+)
 
 test('the page states the rounds of the recorded run', () => {
   const rows = recorded.broker.rows.map((row, index) => ({
