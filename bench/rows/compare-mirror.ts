@@ -1,15 +1,14 @@
 import { installKafkaWithConnectors } from '@samsa/test/peers/kafka'
 import { type MirrorSetup, startMirror } from '../loads/mirror/mirrors.ts'
-import { type Load, measure, type Side, startSides } from '../runner/measure.ts'
+import { measure, type Side, startSides } from '../runner/measure.ts'
 import { defineOptions } from '../runner/options.ts'
 import { readIdleMegabytes } from '../runner/process-stats.ts'
 import type { Targets } from '../runner/results.ts'
 import { type Benchmark, type Parts, runParts } from '../runner/run.ts'
-import { withScope } from '../runner/scope.ts'
 import { summarizeLatencies } from '../runner/statistics.ts'
 import { tabulateForManual } from '../runner/tables.ts'
-import { apacheRelease, type Product, SAMSA } from '../sides/brokers.ts'
-import { samsaOptions, samsaProgram } from '../sides/samsa-program.ts'
+import { apacheRelease, eachBuild, type Product, SAMSA } from '../sides/brokers.ts'
+import { beforeOptions, samsaOptions } from '../sides/samsa-program.ts'
 
 const MIRROR_MAKER = 'MirrorMaker 2'
 const FAR_SHARE = 0.4
@@ -64,13 +63,13 @@ const parts: Parts<Mirrors> = {
 
 export const benchmark: Benchmark = {
   about: `Runs the same mm2.properties with samsa mirror and with Apache Kafka's MirrorMaker 2, between two Samsa nodes. --seconds is
-the length of a round of delays. Takes about fifteen minutes, and needs 7 GB of disk space.`,
-  options: [options, samsaOptions],
-  plan: { rounds: 3, seconds: 6, warmRounds: 3 },
+the length of a round of delays. Takes about twenty minutes, and needs 8 GB of disk space for each side.`,
+  options: [options, beforeOptions, samsaOptions],
+  plan: { rounds: 5, seconds: 6, warmRounds: 3 },
   parts: Object.keys(parts),
   async run() {
     const sides = await startSides<{ product: Product }>({
-      [SAMSA]: async () => ({ product: await samsaProgram() }),
+      ...eachBuild((product) => ({ product })),
       [MIRROR_MAKER]: () =>
         apacheRelease(installKafkaWithConnectors).then(() => ({ product: 'apache' })),
     })
@@ -79,32 +78,31 @@ the length of a round of delays. Takes about fifteen minutes, and needs 7 GB of 
   record: (results) => ({ mirror: tabulateForManual(results, SAMSA, MIRROR_MAKER) }),
 }
 
-/** The sides run one after the other, because each fills the disk. The delays are measured after the first load. */
+/** The delays are measured after the first load. */
 function defineLoad(
   name: string,
   setup: MirrorSetup,
   targets?: Targets,
-): (sides: Mirrors) => Promise<void> {
-  const measureSide = async (side: Mirrors[number]): Promise<void> => {
-    const topic = await startMirror(side.product, setup, options.untuned)
+): (mirrors: Mirrors) => Promise<void> {
+  return async (mirrors) => {
+    const sides = []
+    for (const side of mirrors)
+      sides.push({ ...side, topic: await startMirror(side.product, setup, options.untuned) })
     const megabytes = Math.round(options.megabytes * (setup.far === undefined ? 1 : FAR_SHARE))
     await measure({
       name,
-      sides: [side],
-      load: () => () => topic.measureBacklog(megabytes),
+      sides,
+      load: (side) => () => side.topic.measureBacklog(megabytes),
       targets,
     })
     if (name !== 'LZ4') return
-    const load = (): Load => async (seconds) =>
-      summarizeLatencies(await topic.measureDelays(seconds))
     await measure({
       name: `${name}, source to target`,
-      sides: [side],
-      load,
+      sides,
+      load: (side) => async (seconds) =>
+        summarizeLatencies(await side.topic.measureDelays(seconds)),
       plan: { warmRounds: 0, warmSeconds: 2 },
+      targets: { 'p99 ms': '≤ 1×' },
     })
-  }
-  return async (sides) => {
-    for (const side of sides) await withScope(() => measureSide(side))
   }
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { installPeer } from '@samsa/test/peers/releases'
 import { callAtFixedRate } from '../kafka/call-at-fixed-rate.ts'
 import { openQueueSide, type QueueSide } from '../loads/queue/queue-side.ts'
-import { measure, measureOwn, requirePeer, startSides } from '../runner/measure.ts'
+import { measure, measureOwn, requirePeer, session, startSides } from '../runner/measure.ts'
 import { defineOptions } from '../runner/options.ts'
 import { peakMegabytesOf, startMeter } from '../runner/process-stats.ts'
 import { type Figures, prefixFigures } from '../runner/results.ts'
@@ -10,15 +10,24 @@ import { type Benchmark, type Parts, runParts } from '../runner/run.ts'
 import { progress } from '../runner/scope.ts'
 import { summarizeLatencies } from '../runner/statistics.ts'
 import { formatNumber, tabulateForManual } from '../runner/tables.ts'
-import { SAMSA, startDev } from '../sides/brokers.ts'
+import { eachBuild, SAMSA, startDev } from '../sides/brokers.ts'
 import { openPeer } from '../sides/processes.ts'
-import { findInstalled, samsaOptions } from '../sides/samsa-program.ts'
+import {
+  beforeOptions,
+  findInstalled,
+  samsaOptions,
+  samsaProgram,
+  type SamsaProgram,
+} from '../sides/samsa-program.ts'
 
 const JOBS_PER_SECOND = 1000
 /** The delayed jobs whose start is measured. They span a minute, after which the worker also moves waiting jobs. */
 const TIMED = { perSecond: 100, seconds: 40, delayMsMax: 25_000 }
 /** Longer than a round, so that all other delayed jobs keep waiting. */
 const WAITING_MINUTES_MIN = 3
+/** The delays have no ratio that more rounds would narrow, and a round takes over a minute. */
+const DELAY_ROUNDS_MAX = 3
+const BULLMQ = 'BullMQ'
 const DELAYS = 'Delayed jobs'
 
 const options = defineOptions({
@@ -33,12 +42,12 @@ const options = defineOptions({
 
 const parts: Parts<void> = {
   async rates() {
-    const sides = await startSides({ [SAMSA]: openSamsa, BullMQ: openBull })
+    const sides = await startSides({ ...eachBuild(openSamsa), [BULLMQ]: openBull })
     await measure({
       name: 'Backlog',
       sides,
       load: (side) => () => drainBacklog(side),
-      targets: { 'jobs/s': '≥ 5×' },
+      targets: { 'jobs/s': '≥ 6×' },
     })
     for (const side of sides) await side.run('work')
     await measure({
@@ -51,7 +60,7 @@ const parts: Parts<void> = {
   delays: () =>
     measureOwn(DELAYS, measureDelays, {
       label: '{figure}',
-      plan: { warmSeconds: 0 },
+      plan: { rounds: Math.min(session.plan.rounds, DELAY_ROUNDS_MAX), warmSeconds: 0 },
       targets: {
         'Due to start, longest ms': '≤ 1000',
         'Jobs that started early': '≤ 0',
@@ -62,9 +71,9 @@ const parts: Parts<void> = {
 
 export const benchmark: Benchmark = {
   about: `Compares samsa/queue on one broker with BullMQ on Redis with appendonly yes. Each has one worker process at concurrency 100.
-Then measures how punctually Samsa starts delayed jobs. Takes about 7 minutes, and needs apt-get and npm.`,
-  options: [options, samsaOptions],
-  plan: { rounds: 3, seconds: 5, warmSeconds: 5 },
+Then measures how punctually Samsa starts delayed jobs. Takes about 8 minutes, and needs apt-get and npm.`,
+  options: [options, beforeOptions, samsaOptions],
+  plan: { rounds: 9, seconds: 5, warmSeconds: 5 },
   parts: Object.keys(parts),
   run: () => runParts(parts, undefined),
   record(results) {
@@ -72,7 +81,7 @@ Then measures how punctually Samsa starts delayed jobs. Takes about 7 minutes, a
       name === DELAYS ? 'delays' : 'queue',
     )
     return {
-      ...(queue && { queue: tabulateForManual(queue, SAMSA, 'BullMQ') }),
+      ...(queue && { queue: tabulateForManual(queue, SAMSA, BULLMQ) }),
       ...(delays && {
         delays: tabulateForManual(delays, SAMSA).with(0, [
           `With ${formatNumber(options.delayed)} delayed jobs waiting`,
@@ -83,9 +92,9 @@ Then measures how punctually Samsa starts delayed jobs. Takes about 7 minutes, a
   },
 }
 
-async function openSamsa(): Promise<QueueSide> {
-  const entry = await findInstalled('samsa.mjs')
-  const { address, pid } = await startDev()
+async function openSamsa(program: SamsaProgram): Promise<QueueSide> {
+  const entry = await findInstalled('samsa.mjs', program)
+  const { address, pid } = await startDev({ program })
   return openQueueSide({ ...address, product: 'Samsa', entry, name: 'emails' }, pid)
 }
 
@@ -130,7 +139,7 @@ async function measureWaits(
 }
 
 async function measureDelays(): Promise<Figures> {
-  const side = await openSamsa()
+  const side = await openSamsa(await samsaProgram())
   await side.run('work')
   progress(`sending ${options.delayed} delayed jobs`)
   await side.sendMany(options.delayed, (index) =>

@@ -30,24 +30,36 @@ import {
 } from '../runner/measure.ts'
 import { defineOptions } from '../runner/options.ts'
 import { residentMegabytesOf, startMeter, watchPeaks } from '../runner/process-stats.ts'
-import type { Figures, Result, Target } from '../runner/results.ts'
+import type { Figures, Result, Target, Targets } from '../runner/results.ts'
 import { type Benchmark, isChosen, type Parts, runParts } from '../runner/run.ts'
 import { createDirectory, withScope } from '../runner/scope.ts'
 import { sum } from '../runner/statistics.ts'
 import { tabulateForManual } from '../runner/tables.ts'
 import { APACHE, type Broker, SAMSA, startApache, startCluster } from '../sides/brokers.ts'
-import { samsaOptions, samsaProgram } from '../sides/samsa-program.ts'
+import {
+  beforeOptions,
+  earlierProgram,
+  samsaOptions,
+  samsaProgram,
+  type SamsaProgram,
+} from '../sides/samsa-program.ts'
 import {
   openStore,
   prepareStoreNode,
   requestS3,
+  type S3Peer,
   type Store,
   STORE_NAMES,
   type StoreNode,
   TIERING_SOON,
+  uploadAtFixedRate,
 } from '../sides/stores.ts'
 
 const PLAIN = 'without tiering'
+/** Ends the name of a side without tiering, beside which curl uploads as much: the S3 server's share of the delays. */
+const BY_CURL = ' loaded by curl'
+/** Ends the name of a side that runs the build of `--before`. */
+const EARLIER = ' before'
 const TIMING = { leadInSeconds: 1 }
 /** Reading the metrics costs the broker CPU time, so it is done seldom. */
 const COPY_POLL = { intervalMs: 300, countMax: 10 }
@@ -72,6 +84,11 @@ const options = defineOptions({
   gigabytes: [20, 'size of the topic for join, which needs twice as much free disk space', 0.2],
 })
 
+interface ProducerNode extends StoreNode {
+  readonly isTiered: boolean
+  readonly curlsTo?: S3Peer | undefined
+}
+
 interface RemoteNode extends StoreNode, Store {
   readonly name: string
   readonly filled: FilledTopic
@@ -86,12 +103,13 @@ const producerParts: Parts<void> = {
       '≤ 1.5×',
     )
     // Both sides take the same load, so the difference of their CPU times is the cost of all that tiering does.
-    for (const { rounds } of Object.values(result.sides))
+    for (const [side, { rounds }] of Object.entries(result.sides))
       for (const [at, round] of rounds.entries())
         rounds[at] = {
           ...round,
           'CPU s per GB copied':
-            (round['CPU s']! - (result.sides[PLAIN]?.rounds[at]!['CPU s'] ?? Number.NaN)) /
+            (round['CPU s']! -
+              (result.sides[plainSideOf(side)]?.rounds[at]!['CPU s'] ?? Number.NaN)) /
             round['GB copied']!,
         }
     session.results.add(result)
@@ -105,10 +123,12 @@ export const benchmark: Benchmark = {
 The store S3 is SeaweedFS, to which Samsa must send MD5. MinIO takes CRC-32, as Amazon S3 does.
   produce    the highest throughput while segments are uploaded, against a node without tiered storage
   copy       produce latency at a fixed rate against such a node, and the CPU time of copying; a round takes twice --seconds
+             For an S3 server, one more side has no tiering while curl uploads at the same rate.
   readers    many consumers of different remote records, and the broker's memory
   consume    one consumer of remote records, against curl for S3 and against Apache Kafka for a folder, for half of --seconds
-  join       time until an empty broker is in the ISR, against the same topic before it was tiered to a folder`,
-  options: [options, samsaOptions],
+  join       time until an empty broker is in the ISR, against the same topic before it was tiered to a folder
+Only produce and copy measure the build of --before.`,
+  options: [options, beforeOptions, samsaOptions],
   plan: { rounds: 3, seconds: 4, warmSeconds: 3, warmSecondsMax: 24 },
   parts: [...Object.keys({ ...producerParts, ...readerParts }), 'join'],
   async run() {
@@ -128,42 +148,73 @@ function onEachStore<Started>(
   return Object.fromEntries(names.map((name) => [name, async () => start(await openStore(name))]))
 }
 
+async function startProducerNodes(isFixed: boolean): Promise<(ProducerNode & Side)[]> {
+  const builds = [{ suffix: '', program: await samsaProgram() }]
+  const earlier = await earlierProgram()
+  if (earlier !== undefined) builds.push({ suffix: EARLIER, program: earlier })
+  const start = async (store?: Store, program?: SamsaProgram): Promise<ProducerNode> => ({
+    ...(await (
+      await prepareStoreNode(store, [DEFAULT_RETENTION_CHECK], program)
+    )()),
+    isTiered: store !== undefined,
+  })
+  const starts: Record<string, () => Promise<ProducerNode>> = {}
+  for (const [name, open] of Object.entries(onEachStore(async (store) => store))) {
+    for (const { suffix, program } of builds)
+      starts[name + suffix] = async () => start(await open(), program)
+    if (isFixed && name !== 'folder')
+      starts[name + BY_CURL] = async () => ({ ...(await start()), curlsTo: (await open()).s3 })
+  }
+  for (const { suffix, program } of builds) starts[PLAIN + suffix] = () => start(undefined, program)
+  return startSides(starts)
+}
+
+function plainSideOf(side: string): string {
+  return side.endsWith(EARLIER) ? PLAIN + EARLIER : PLAIN
+}
+
 async function compareStores(
   name: string,
   shape: WorkloadShape,
   p99Target: Target,
 ): Promise<Result> {
-  const start = async (store?: Store): Promise<StoreNode> =>
-    (await prepareStoreNode(store, [DEFAULT_RETENTION_CHECK]))()
   const { seconds, warmSeconds } = session.plan
   checkFreeSpace(2 * (seconds + TIMING.leadInSeconds) * DISK_BYTES_PER_SECOND, '--seconds')
   const isFixed = shape.megabytesPerSecond !== undefined
+  // A round without uploads says nothing about the other targets.
+  const targets: Targets = {
+    'closed segments copied by the end, %': '≥ 1',
+    'MB/s': '≥ 0.85×',
+    'p99 ms': p99Target,
+    'CPU s per GB copied': '≤ 3',
+  }
   return measure({
     name,
     label: `${name}, {side}: {figure}`,
-    sides: await startSides({ ...onEachStore(start), [PLAIN]: start }),
+    sides: await startProducerNodes(isFixed),
     plan: { warmSeconds: 0, warmRounds: warmSeconds > 0 ? 1 : 0 },
     load: (node) => (_, isWarmUp) =>
       isWarmUp || !isFixed
         ? produce(node, PRODUCE_SHAPE, seconds)
         : produce(node, shape, 2 * seconds),
-    // A round without uploads says nothing about the other targets.
-    targets: {
-      'closed segments copied by the end, %': '≥ 1',
-      'MB/s': '≥ 0.85×',
-      'p99 ms': p99Target,
-      'CPU s per GB copied': '≤ 3',
-    },
+    // The manual takes the first row of a name, so each store's comparison with the plain node comes first.
+    comparisons: STORE_NAMES.flatMap((store) => [
+      { side: store, base: PLAIN, targets },
+      { side: store + BY_CURL, base: PLAIN },
+      { side: store + EARLIER, base: PLAIN + EARLIER },
+      { side: store, base: store + BY_CURL },
+      { side: store, base: store + EARLIER },
+    ]),
   })
 }
 
 /** Each round has a new topic, whose deletion ends the uploads before the next side is measured. */
 async function produce(
-  node: StoreNode & Side,
+  node: ProducerNode,
   shape: WorkloadShape,
   seconds: number,
 ): Promise<Figures> {
-  const [isTiered, segmentBytes] = [node.name !== PLAIN, options.segmentMib * 2 ** 20]
+  const [{ isTiered, curlsTo }, segmentBytes] = [node, options.segmentMib * 2 ** 20]
   const { name } = await openTopic(node, shape.partitions, {
     'segment.bytes': String(segmentBytes),
     'remote.storage.enable': String(isTiered),
@@ -171,7 +222,11 @@ async function produce(
   if (!options.rollTogether) await staggerSegments(node, name, segmentBytes).then(flushDisk)
   const target = await locateTopic(node, name)
   const read = startMeter(node.pids)
-  const figures = await runShape(shape, target, { ...TIMING, seconds })
+  const rate = shape.megabytesPerSecond
+  const [figures] = await Promise.all([
+    runShape(shape, target, { ...TIMING, seconds }),
+    curlsTo && rate && uploadAtFixedRate(curlsTo, rate, TIMING.leadInSeconds + seconds),
+  ])
   const readCopiedBytes = async (): Promise<number> =>
     (await node.readMetrics()).get(`${COPIED_METRIC}{topic="${name}"}`) ?? 0
   let copiedBytes = await readCopiedBytes()
@@ -184,7 +239,7 @@ async function produce(
     sum(batches.map((count) => count - (count % Math.floor(segmentBytes / batchBytes))))
   const copiedPercent = (100 * copiedBytes) / closedBytes
   // At a fixed rate, the CPU time also includes the copies that were running at the end.
-  const pollsMax = isTiered && shape.megabytesPerSecond !== undefined ? COPY_POLL.countMax : 0
+  const pollsMax = isTiered && rate !== undefined ? COPY_POLL.countMax : 0
   for (let polls = 0; polls < pollsMax && copiedBytes < closedBytes; polls++)
     copiedBytes = await delay(COPY_POLL.intervalMs).then(readCopiedBytes)
   return {

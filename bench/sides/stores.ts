@@ -1,4 +1,6 @@
 /** The stores of tiered storage, and single nodes that use them. */
+import { randomBytes } from 'node:crypto'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually } from '@samsa/test/eventually'
 import { freePorts } from '@samsa/test/free-ports'
@@ -7,8 +9,10 @@ import { HOST } from '../kafka/clients.ts'
 import { createDirectory, runTool } from '../runner/scope.ts'
 import { type Broker, startDev } from './brokers.ts'
 import { openPeer } from './processes.ts'
+import type { SamsaProgram } from './samsa-program.ts'
 
 const BUCKET = 'tier'
+const PART_BYTES = 8 * 2 ** 20
 const PLUG_IN = 'io.aiven.kafka.tieredstorage'
 const LONE_METADATA = ['replication.factor', 'min.isr'].map(
   (key) => `rlmm.config.remote.log.metadata.topic.${key}=1`,
@@ -84,10 +88,27 @@ export function requestS3(
   ])
 }
 
+/** Uploads objects of the size of Samsa's parts at a fixed rate, which loads the S3 server as tiering does. */
+export async function uploadAtFixedRate(
+  s3: S3Peer,
+  megabytesPerSecond: number,
+  seconds: number,
+): Promise<void> {
+  const file = join(createDirectory(), 'part')
+  await writeFile(file, randomBytes(PART_BYTES))
+  const perSecond = (megabytesPerSecond * 1e6) / PART_BYTES
+  await requestS3(
+    s3,
+    [`part-[1-${Math.ceil(perSecond * seconds)}]`],
+    ['--upload-file', file, '--rate', `${Math.round(60 * perSecond)}/m`],
+  )
+}
+
 /** Returns a function that starts a node with this store, or without tiered storage. Each call uses the same data and ports. */
 export async function prepareStoreNode(
   store: Store | undefined,
   own: readonly string[] = [],
+  program?: SamsaProgram,
 ): Promise<() => Promise<StoreNode>> {
   const [port, httpPort] = await freePorts(2)
   const data = join(createDirectory(), 'data')
@@ -102,5 +123,8 @@ export async function prepareStoreNode(
       text.matchAll(/^(\w\S*) (\S+)$/gm).map(([, series, value]) => [series!, Number(value)]),
     )
   }
-  return async () => ({ ...(await startDev({ port: port!, data, settings })), readMetrics })
+  return async () => ({
+    ...(await startDev({ port: port!, data, settings, ...(program && { program }) })),
+    readMetrics,
+  })
 }

@@ -2,7 +2,8 @@ import { freePorts } from '@samsa/test/free-ports'
 import { HOST } from '../../kafka/clients.ts'
 import { own } from '../../runner/scope.ts'
 import { type Broker, type Product, startDev } from '../../sides/brokers.ts'
-import { openPeer, samsaCommand, startProcess, writeProperties } from '../../sides/processes.ts'
+import { openPeer, startProcess, writeProperties } from '../../sides/processes.ts'
+import { listProfileFlags, samsaProgram, type SamsaProgram } from '../../sides/samsa-program.ts'
 import { MIRRORED_TOPIC, MirroredTopic } from './mirrored-topic.ts'
 import { openSlowLink } from './slow-link.ts'
 
@@ -24,14 +25,16 @@ export interface MirrorSetup {
 
 /**
  * Starts a mirror between two new nodes, because mirrors would otherwise share their offsets. Resolves once it has copied
- * a record of each partition. Both products get the same properties.
+ * a record of each partition. Both products get the same properties. The nodes are of the mirror's own build, or of
+ * the current one for Apache's MirrorMaker.
  */
 export async function startMirror(
   product: Product,
   { batchBytes, codec, far }: MirrorSetup,
   isUntuned: boolean,
 ): Promise<MirroredTopic> {
-  const [source, target] = [await startLinkedNode(), await startLinkedNode()]
+  const program = product === 'apache' ? await samsaProgram() : product
+  const [source, target] = [await startLinkedNode(program), await startLinkedNode(program)]
   const topic = new MirroredTopic(source, target, codec, batchBytes)
   await topic.create()
   const [from, to] = [
@@ -67,7 +70,10 @@ export async function startMirror(
       : (
           await startProcess(
             'samsa mirror',
-            await samsaCommand('mirror', writeProperties(config)),
+            [
+              process.execPath,
+              [...listProfileFlags(), product.entry, 'mirror', writeProperties(config)],
+            ],
             () => true,
           )
         ).process,
@@ -76,7 +82,7 @@ export async function startMirror(
 }
 
 /** Starts a node that has a second listener behind a slow link. */
-async function startLinkedNode(): Promise<Broker & { readonly far: string }> {
+async function startLinkedNode(program: SamsaProgram): Promise<Broker & { readonly far: string }> {
   const [nearPort = 0, farPort = 0] = await freePorts(2)
   const [near, controller, behind, far] = [nearPort, nearPort + 1, farPort + 1, farPort].map(
     (port) => `${HOST}:${port}`,
@@ -91,5 +97,5 @@ async function startLinkedNode(): Promise<Broker & { readonly far: string }> {
     () => openSlowLink(farPort, farPort + 1, ROUND_TRIP_MS),
     (link) => link.close(),
   )
-  return { ...(await startDev({ settings })), far: far! }
+  return { ...(await startDev({ program, settings })), far: far! }
 }
