@@ -31,6 +31,7 @@ Comparisons with Apache Kafka (KAFKA_VERSION chooses the release):
   compare-hangs        time without writes while a node is frozen or its disk hangs
   compare-operations   reassignments, rolling restarts, many partitions
   compare-coordinators transactions, offset commits and consumer groups
+  compare-jobs         CPU time of other jobs: catch-up, ListOffsets, admin requests, compaction
   compare-shares       share groups: accepted records, delivery delay, redelivery
   compare-security     TLS throughput, handshake storms, SASL logins
   starts               startup time on the same data
