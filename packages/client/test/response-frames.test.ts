@@ -1,43 +1,55 @@
+import { randomBytes } from 'node:crypto'
+import { createMemoryPool, type Lease } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { ResponseFrames } from '../src/connection/response-frames.ts'
 
-function reading(): {
-  frames: ResponseFrames
-  receive(this: void, sizeBytes: number, fill: number): Buffer
-} {
-  const received: Buffer[] = []
-  const frames = new ResponseFrames(1 << 24, (frame) => received.push(frame))
-  const receive = (sizeBytes: number, fill: number): Buffer => {
-    const bytes = Buffer.alloc(4 + sizeBytes, fill)
-    bytes.writeInt32BE(sizeBytes)
-    frames.push(bytes)
-    const frame = received.pop()!
-    expect(frame.equals(bytes.subarray(4))).toBe(true)
-    return frame
-  }
-  return { frames, receive }
+function start(takeLease: (sizeBytes: number) => Lease | undefined = () => undefined) {
+  const received: { readonly frame: Uint8Array; readonly lease: Lease | undefined }[] = []
+  const frames = new ResponseFrames({
+    frameBytesMax: 1 << 24,
+    onFrame: (frame, lease) => received.push({ frame, lease }),
+    takeLease,
+  })
+  return { frames, received }
 }
 
-test("a frame's buffer is reused only after it was recycled, and only once", () => {
-  const { frames, receive } = reading()
-  const first = receive(50_000, 1)
-  expect(receive(50_000, 2).buffer).not.toBe(first.buffer)
-  frames.recycle(first.subarray(100, 200))
-  expect(receive(20, 3).buffer).not.toBe(first.buffer)
-  expect(receive(30_000, 4).buffer).toBe(first.buffer)
-  expect(receive(30_000, 5).buffer).not.toBe(first.buffer)
+function withPrefix(frame: Buffer): Buffer {
+  const prefix = Buffer.alloc(4)
+  prefix.writeInt32BE(frame.length)
+  return Buffer.concat([prefix, frame])
+}
+
+test.for([
+  ['allocated', () => undefined],
+  ['leased', (sizeBytes: number) => createMemoryPool().leaseShared(sizeBytes)],
+] as const)('%s frames arrive intact from a socket that reads in place', ([, takeLease]) => {
+  const { frames, received } = start(takeLease)
+  const sent = [20, 3_000_000, 50_000, 1, 200_000].map((sizeBytes) => randomBytes(sizeBytes))
+  const stream = Buffer.concat(sent.map(withPrefix))
+  const own = new Uint8Array(10_000)
+  let inPlaceBytes = 0
+  for (let at = 0; at < stream.length;) {
+    const into = frames.nextBuffer() ?? own
+    const count = stream.copy(into, 0, at, Math.min(stream.length, at + 70_001))
+    frames.push(into.subarray(0, count))
+    if (into !== own) inPlaceBytes += count
+    at += count
+  }
+  expect(received.map(({ frame }, at) => sent[at]!.equals(frame))).toEqual(sent.map(() => true))
+  expect(inPlaceBytes).toBeGreaterThan(3_000_000)
 })
 
-test('a frame that is larger than the recycled buffer arrives intact', () => {
-  const { frames, receive } = reading()
-  frames.recycle(receive(50_000, 1))
-  expect(receive(3_000_000, 2)).toHaveLength(3_000_000)
-})
-
-test('a large recycled buffer is dropped if only small frames follow', () => {
-  const { frames, receive } = reading()
-  const burst = receive(500_000, 1)
-  frames.recycle(burst)
-  for (let count = 0; count < 100; count++) receive(20, 2)
-  expect(receive(500_000, 3).buffer).not.toBe(burst.buffer)
+test('closing releases the lease of an incomplete frame, but not of a delivered one', () => {
+  const pool = createMemoryPool()
+  const { frames, received } = start((sizeBytes) => pool.leaseShared(sizeBytes))
+  const second = withPrefix(randomBytes(100_000))
+  frames.push(Buffer.concat([withPrefix(randomBytes(50_000)), second.subarray(0, 100)]))
+  expect(pool.leasedBytes).toBe(150_000)
+  frames.close()
+  expect(frames.nextBuffer()).toBeUndefined()
+  frames.push(second)
+  expect(pool.leasedBytes).toBe(50_000)
+  expect(received).toHaveLength(1)
+  received[0]!.lease!.release()
+  expect(pool.leasedBytes).toBe(0)
 })

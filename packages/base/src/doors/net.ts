@@ -117,6 +117,11 @@ export interface SocketHandlers {
   /** Delivers received bytes. They are valid only during the call, because the read buffer is reused. */
   onData(bytes: Uint8Array): void
   /**
+   * May be called after `onData`, and returns memory for the next read. If the socket uses it, the next `onData` gets
+   * its start. The socket may write to it until that call, `destroy` or `onClose`.
+   */
+  nextBuffer?(): Uint8Array | undefined
+  /**
    * Delivers a frame selected with `Socket.assembleFrames`. The bytes delivered before it end at a frame boundary.
    * Returns true to take ownership of the frame. Returns false, after only pausing the socket, to get it again later.
    */

@@ -211,6 +211,11 @@ export class NodeSocket implements Socket {
     this.#handlers?.onData(bytes)
   }
 
+  /** See `SocketHandlers.nextBuffer`. Windows could still fill that memory after `destroy`. */
+  nextBuffer(): Uint8Array | undefined {
+    return process.platform === 'win32' ? undefined : this.#handlers?.nextBuffer?.()
+  }
+
   #listen(): void {
     const socket = this.#socket
     socket.on('connect', () => this.#onConnect())
@@ -324,15 +329,19 @@ export function connectSocket(
   const base = connectOptions(to, lookUp)
   if (buffer === undefined) return new NodeSocket(startConnect(base), false, files, { remote: to })
   const bytes = buffer.forSocket()
+  // Node asks for the first buffer while it creates the socket.
+  let wrapped: NodeSocket | undefined = undefined
   const socket = startConnect({
     ...base,
-    onread: { buffer: bytes, callback: (count: number) => read(count) },
+    onread: {
+      buffer: () => wrapped?.nextBuffer() ?? bytes,
+      callback(count, into) {
+        wrapped!.onRead(into.subarray(0, count))
+        return true
+      },
+    },
   })
-  const wrapped = new NodeSocket(socket, true, files, { remote: to })
-  const read = (count: number): boolean => {
-    wrapped.onRead(bytes.subarray(0, count))
-    return true
-  }
+  wrapped = new NodeSocket(socket, true, files, { remote: to })
   return wrapped
 }
 

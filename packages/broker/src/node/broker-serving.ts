@@ -265,6 +265,7 @@ export class BrokerServing {
     return createFollowers({
       ...doors,
       net: connectThrough(this.#threads, doors.net),
+      memory: this.#parts.memory,
       wheel,
       logger: loggers.get('kafka.server.ReplicaManager'),
       security: this.#parts.security.toListener(interBrokerListenerName),

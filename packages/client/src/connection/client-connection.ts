@@ -3,6 +3,8 @@ import {
   type Clock,
   copyBytes,
   type Frame,
+  type Lease,
+  type MemoryPool,
   type Net,
   type NetError,
   SAMSA_VERSION,
@@ -62,12 +64,12 @@ export interface FinalizedFeatures {
   readonly levels: ReadonlyMap<string, number>
 }
 
-/** A Fetch response whose records may be in a network thread's memory. */
+/** A Fetch response whose records may be in leased memory. */
 export interface InPlaceFetch {
   readonly response: FetchResponse
   /**
-   * The frame that the records point into, if a network thread assembled the response. The caller must release it
-   * once the records are no longer used, and must not `recycle` them.
+   * The frame that the records point into. The caller must release it once the records are no longer used. Undefined
+   * if the response was too large for a lease.
    */
   readonly frame: Frame | undefined
 }
@@ -77,10 +79,18 @@ interface Pending {
   fail(error: ClientError): void
 }
 
+/** How `fetchInPlace` receives a response. */
+export interface InPlaceOptions {
+  /** Holds the responses that no network thread assembles. */
+  readonly memory: MemoryPool
+  /** Called when a network thread has received part of the response. */
+  readonly onProgress: () => void
+}
+
 interface InFlight extends Pending {
   readonly correlationId: number
-  /** Set only if the response may stay in a network thread's memory. Called when part of such a response arrives. */
-  readonly onProgress: (() => void) | undefined
+  /** Set only if the response may stay in leased memory. */
+  readonly inPlace: InPlaceOptions | undefined
   /** Takes ownership of `frame`, unless it throws. */
   onResponse(reader: Reader, frame: Frame | undefined): void
 }
@@ -100,6 +110,8 @@ interface Held {
 const SESSION_SHARE = 0.85
 /** Larger Fetch responses arrive as a byte stream, so that one response cannot fill a network thread's memory. */
 const ASSEMBLED_BYTES_MAX = 16 * 1024 * 1024
+/** How far a Fetch response is expected to exceed the request's limit, with its headers and a large first batch. */
+const EXCESS_BYTES_MAX = 16 * 1024 * 1024
 /** Larger batches go to the socket as they are, because the buffers for copies cause full garbage collections. */
 const COPIED_BATCH_BYTES_MAX = 1024
 const SOFTWARE_NAME = 'samsa-client'
@@ -131,6 +143,8 @@ export class ClientConnection {
   #lastCorrelationId = 0
   /** The Fetch version for which the socket assembles responses; −1 until the first `fetchInPlace`. */
   #assembledVersion = -1
+  /** A larger response gets no lease, so that a bogus size prefix cannot cause a large allocation. */
+  #leasedBytesMax = 0
   #closed: ClientError | undefined = undefined
   #onClosed: (() => void) | undefined = undefined
   /** Rejects the pending connection attempt. Has no effect once the socket is connected. */
@@ -141,11 +155,12 @@ export class ClientConnection {
     this.#options = options
     this.#socket = socket
     this.#writes = new ThrottledWrites(socket, options.clock)
-    this.#frames = new ResponseFrames(
-      options.responseBytesMax,
-      (frame) => this.#onFrame(frame),
-      options.takeBuffer,
-    )
+    this.#frames = new ResponseFrames({
+      frameBytesMax: options.responseBytesMax,
+      onFrame: (bytes, lease) => this.#onFrame(bytes, lease),
+      takeLease: (sizeBytes) => this.#takeLease(sizeBytes),
+      takeBuffer: options.takeBuffer,
+    })
     this.#onUnconnected = ignore
     this.ready = this.#start()
   }
@@ -204,15 +219,6 @@ export class ClientConnection {
     this.#onClosed = callback
   }
 
-  /**
-   * Hands back a Fetch response's buffer so that the next response can overwrite it. No record of that response may
-   * be used afterwards. Without this reuse, allocating a buffer per response would trigger several full garbage
-   * collections a second.
-   */
-  recycle(records: Uint8Array): void {
-    this.#frames.recycle(records)
-  }
-
   serves({ key }: Pick<Api<unknown, unknown>, 'key'>): boolean {
     return this.#ranges.has(key)
   }
@@ -263,7 +269,7 @@ export class ClientConnection {
       this.#submit(api.key, frame, {
         correlationId: this.#lastCorrelationId,
         timer: this.#deadline(api.name, responseMsMax),
-        onProgress: undefined,
+        inPlace: undefined,
         onResponse: (reader) => {
           resolve(this.#decode(api, version, reader))
           onResponse?.(api.name, clock.monotonicMs() - sentAtMs)
@@ -274,14 +280,13 @@ export class ClientConnection {
   }
 
   /**
-   * Sends a follower's Fetch request. If a network thread serves the socket, that thread assembles the response and
-   * verifies its CRCs, the records are not copied, and `onProgress` is called while they arrive. Rejects with
-   * `ClientError`.
+   * Sends a follower's Fetch request. The records stay in the memory that received them. If a network thread serves
+   * the socket, that thread assembles the response and verifies its CRCs. Rejects with `ClientError`.
    */
   fetchInPlace(
     version: number,
     request: FetchRequest,
-    onProgress: () => void,
+    inPlace: InPlaceOptions,
   ): Promise<InPlaceFetch> {
     return new Promise((resolve, reject) => {
       if (this.#closed !== undefined) return reject(this.#closed)
@@ -290,11 +295,12 @@ export class ClientConnection {
         const sizeBytesMax = Math.min(ASSEMBLED_BYTES_MAX, this.#options.responseBytesMax)
         this.#socket.assembleFrames?.({ kind: 'fetchResponse', apiVersion: version, sizeBytesMax })
       }
+      this.#leasedBytesMax = request.maxBytes + EXCESS_BYTES_MAX
       const encoded = this.#encode(fetchApi, version, request)
       this.#submit(fetchApi.key, encoded, {
         correlationId: this.#lastCorrelationId,
         timer: this.#deadline(fetchApi.name, Infinity),
-        onProgress,
+        inPlace,
         onResponse: (reader, frame) =>
           resolve({ response: this.#decode(fetchApi, version, reader), frame }),
         fail: reject,
@@ -333,8 +339,9 @@ export class ClientConnection {
       this.#socket.start({
         onConnect: resolve,
         onData: (bytes) => this.#guarded(() => this.#frames.push(bytes)),
+        nextBuffer: () => this.#frames.nextBuffer(),
         onFrame: (frame) => this.#onAssembledFrame(frame),
-        onPartialFrame: () => this.#inFlight[0]?.onProgress?.(),
+        onPartialFrame: () => this.#inFlight[0]?.inPlace?.onProgress(),
         onEnd: () => this.#end(new ClosedByBrokerError(this.#name)),
         onClose: (error) => this.#end(this.#lost(reasonOf(error), error)),
       })
@@ -474,36 +481,45 @@ export class ClientConnection {
     return writer.finish()
   }
 
+  /** The memory is shared, so that the writer thread can write the records without a copy. */
+  #takeLease(sizeBytes: number): Lease | undefined {
+    if (sizeBytes > this.#leasedBytesMax) return undefined
+    return this.#inFlight[0]?.inPlace?.memory.leaseShared(sizeBytes)
+  }
+
   /**
    * Takes a response that a network thread has assembled. Only `fetchInPlace` passes the frame on. Other responses are
    * copied, because their callers may keep parts of them for any time.
    */
   #onAssembledFrame(frame: Frame): true {
-    let isPassedOn = false
-    try {
-      this.#guarded(() => {
-        if (this.#inFlight[0]?.onProgress === undefined) return this.#onFrame(copyOf(frame.bytes))
-        this.#onFrame(frame.bytes, frame)
-        isPassedOn = true
-      })
-    } finally {
-      if (!isPassedOn) frame.release()
+    if (this.#inFlight[0]?.inPlace !== undefined) {
+      this.#guarded(() => this.#onFrame(frame.bytes, frame))
+    } else {
+      const copy = copyOf(frame.bytes)
+      frame.release()
+      this.#guarded(() => this.#onFrame(copy, undefined))
     }
     return true
   }
 
-  #onFrame(bytes: Uint8Array, frame?: Frame): void {
-    this.#options.traffic?.countResponse(bytes)
-    const reader = new Reader(bytes)
-    const correlationId = reader.int32()
+  /** Passes `frame` on to the request's caller, or releases it and throws. */
+  #onFrame(bytes: Uint8Array, frame: Frame | undefined): void {
     const [first] = this.#inFlight
-    if (first === undefined || first.correlationId !== correlationId) {
-      throw new ClientError(
-        'CLIENT_BAD_RESPONSE',
-        `${this.#name} responded with correlation ID ${correlationId}, expected ${first?.correlationId ?? 'no response'}.`,
-      )
+    try {
+      this.#options.traffic?.countResponse(bytes)
+      const reader = new Reader(bytes)
+      const correlationId = reader.int32()
+      if (first === undefined || first.correlationId !== correlationId) {
+        throw new ClientError(
+          'CLIENT_BAD_RESPONSE',
+          `${this.#name} responded with correlation ID ${correlationId}, expected ${first?.correlationId ?? 'no response'}.`,
+        )
+      }
+      first.onResponse(reader, frame)
+    } catch (error) {
+      frame?.release()
+      throw error
     }
-    first.onResponse(reader, frame)
     first.timer?.cancel()
     this.#inFlight.shift()
   }
@@ -536,6 +552,7 @@ export class ClientConnection {
     this.#closed = error
     this.#writes.close()
     this.#socket.destroy()
+    this.#frames.close()
     this.#onUnconnected(error)
     if (error.code === 'CLIENT_AUTHENTICATION_FAILED')
       this.#options.security?.onFailure?.(error.message)

@@ -1,60 +1,59 @@
-import { copyRange } from '@samsa/base'
+import { copyRange, type Lease } from '@samsa/base'
 import { FrameSizeError } from '../errors.ts'
 
 const PREFIX_BYTES = 4
 /** The maximum initial buffer size for a response, so that a bogus size prefix cannot cause a large allocation. */
 const STEP_BYTES = 1024 * 1024
-/**
- * The reusable response buffer is freed after this many consecutive responses that needed less than a quarter of
- * it.
- */
-const SMALL_FRAMES_MAX = 64
-/**
- * The minimum size of a response buffer that is reused. Smaller responses usually hold no records, so the consumer
- * never hands their buffers back.
- */
-const RECYCLED_BYTES_MIN = 4096
+/** A smaller rest of a frame goes through the socket's own buffer, where one read also gets the frames after it. */
+const DIRECT_READ_BYTES_MIN = 32 * 1024
 
 /** Returns a buffer of exactly this size for a response, or undefined to have one allocated. */
 export type TakeBuffer = (sizeBytes: number) => Buffer | undefined
 
+export interface ResponseFramesOptions {
+  readonly frameBytesMax: number
+  /** Takes ownership of `lease`, which holds the frame if `takeLease` returned one. */
+  readonly onFrame: (frame: Uint8Array, lease: Lease | undefined) => void
+  /** Like `takeBuffer`, and tried first. */
+  readonly takeLease?: (sizeBytes: number) => Lease | undefined
+  readonly takeBuffer?: TakeBuffer | undefined
+}
+
 /**
  * Splits a broker's byte stream into response frames. Each frame gets its own buffer, because decoded records point
- * into it; a buffer is reused only after the consumer has handed it back. Throws `ClientError`
- * (CLIENT_BAD_RESPONSE) for an invalid frame size.
+ * into it. Throws `ClientError` (CLIENT_BAD_RESPONSE) for an invalid frame size.
  */
 export class ResponseFrames {
-  readonly #frameBytesMax: number
-  readonly #onFrame: (frame: Buffer) => void
-  readonly #takeBuffer: TakeBuffer | undefined
-  readonly #prefix: Buffer
+  readonly #options: ResponseFramesOptions
+  readonly #prefix: Buffer = Buffer.alloc(PREFIX_BYTES)
   #prefixBytes = 0
-  #frame: Buffer | undefined = undefined
+  /** The incomplete frame, and its lease if it has one. */
+  #frame: Uint8Array | undefined = undefined
+  #lease: Lease | undefined = undefined
   #sizeBytes = 0
   #filledBytes = 0
-  /** The buffer of an earlier response, kept for reuse by the next one. */
-  #spare: Buffer | undefined = undefined
-  #smallFrames = 0
+  #isClosed = false
 
-  constructor(frameBytesMax: number, onFrame: (frame: Buffer) => void, takeBuffer?: TakeBuffer) {
-    this.#takeBuffer = takeBuffer
-    this.#frameBytesMax = frameBytesMax
-    this.#onFrame = onFrame
-    this.#prefix = Buffer.alloc(PREFIX_BYTES)
+  constructor(options: ResponseFramesOptions) {
+    this.#options = options
   }
 
-  /**
-   * Hands back the buffer behind the given bytes, so that a later response can reuse it. The caller must no longer
-   * read that buffer.
-   */
-  recycle(view: Uint8Array): void {
-    if (view.buffer.byteLength >= RECYCLED_BYTES_MIN) this.#spare = Buffer.from(view.buffer)
+  /** Returns the place of the next bytes, so that the socket can read them without a copy. */
+  nextBuffer(): Uint8Array | undefined {
+    const frame = this.#frame
+    if (frame === undefined || frame.length - this.#filledBytes < DIRECT_READ_BYTES_MIN)
+      return undefined
+    return new Uint8Array(
+      frame.buffer,
+      frame.byteOffset + this.#filledBytes,
+      frame.length - this.#filledBytes,
+    )
   }
 
-  /** Adds bytes received from the socket. They are copied, so the caller may reuse `bytes`. */
+  /** Adds bytes received from the socket. Unless they are in `nextBuffer`, they are copied, and may be reused. */
   push(bytes: Uint8Array): void {
     let at = 0
-    while (at < bytes.length) {
+    while (at < bytes.length && !this.#isClosed) {
       const frame = this.#frame
       if (frame === undefined) {
         this.#prefix[this.#prefixBytes++] = bytes[at++] as number
@@ -62,7 +61,10 @@ export class ResponseFrames {
         continue
       }
       const count = Math.min(bytes.length - at, frame.length - this.#filledBytes)
-      copyRange(bytes, at, at + count, frame, this.#filledBytes)
+      const isInPlace =
+        bytes.byteOffset + at === frame.byteOffset + this.#filledBytes &&
+        bytes.buffer === frame.buffer
+      if (!isInPlace) copyRange(bytes, at, at + count, frame, this.#filledBytes)
       this.#filledBytes += count
       at += count
       if (this.#filledBytes === this.#sizeBytes) this.#complete(frame)
@@ -70,42 +72,38 @@ export class ResponseFrames {
     }
   }
 
+  /** Drops an incomplete frame and all later bytes. Destroy the socket first, because it may read into that frame. */
+  close(): void {
+    this.#isClosed = true
+    this.#lease?.release()
+    this.#frame = this.#lease = undefined
+  }
+
   #begin(): void {
+    const { frameBytesMax, takeBuffer, takeLease } = this.#options
     const sizeBytes = this.#prefix.readInt32BE(0)
-    if (sizeBytes <= 0 || sizeBytes > this.#frameBytesMax) {
-      throw new FrameSizeError(sizeBytes, this.#frameBytesMax)
+    if (sizeBytes <= 0 || sizeBytes > frameBytesMax) {
+      throw new FrameSizeError(sizeBytes, frameBytesMax)
     }
     this.#sizeBytes = sizeBytes
     this.#filledBytes = 0
+    this.#lease = takeLease?.(sizeBytes)
     this.#frame =
-      this.#takeBuffer?.(sizeBytes) ??
-      this.#takeSpare(sizeBytes) ??
+      this.#lease?.bytes ??
+      takeBuffer?.(sizeBytes) ??
       Buffer.allocUnsafeSlow(Math.min(sizeBytes, STEP_BYTES))
   }
 
-  /**
-   * Returns the reusable response buffer if the response fits in it. A very small response does not use it, so that
-   * it stays available for the next large one.
-   */
-  #takeSpare(sizeBytes: number): Buffer | undefined {
-    const spare = this.#spare
-    if (spare === undefined) return undefined
-    this.#smallFrames = sizeBytes * 4 < spare.length ? this.#smallFrames + 1 : 0
-    const isUseless = sizeBytes > spare.length || this.#smallFrames > SMALL_FRAMES_MAX
-    if (!isUseless && sizeBytes < RECYCLED_BYTES_MIN) return undefined
-    this.#spare = undefined
-    return isUseless ? undefined : spare.subarray(0, sizeBytes)
-  }
-
-  #grown(frame: Buffer): Buffer {
+  #grown(frame: Uint8Array): Buffer {
     const grown = Buffer.allocUnsafeSlow(Math.min(this.#sizeBytes, frame.length * 2))
     grown.set(frame)
     return grown
   }
 
-  #complete(frame: Buffer): void {
-    this.#frame = undefined
+  #complete(frame: Uint8Array): void {
+    const lease = this.#lease
+    this.#frame = this.#lease = undefined
     this.#prefixBytes = 0
-    this.#onFrame(frame)
+    this.#options.onFrame(frame, lease)
   }
 }

@@ -2,6 +2,7 @@ import {
   type Address,
   type Clock,
   type Logger,
+  type MemoryPool,
   type Net,
   type NodeId,
   type Wheel,
@@ -29,6 +30,7 @@ export interface FollowersOptions extends Pick<
 > {
   readonly clock: Clock
   readonly net: Net
+  readonly memory: MemoryPool
   readonly security?: ClientSecurity | undefined
   readonly wheel: Wheel
   readonly logger: Logger
@@ -90,6 +92,7 @@ class NodeFollowers implements RunningFollowers {
     this.#fetching = {
       clock,
       net,
+      memory: options.memory,
       security: options.security,
       wheel,
       logger,

@@ -1,5 +1,5 @@
-import { type Frame, type NodeId, type Timer, TurnQueue } from '@samsa/base'
-import { type ClientConnection, ClientError } from '@samsa/client/connection'
+import { type Frame, type MemoryPool, type NodeId, type Timer, TurnQueue } from '@samsa/base'
+import { type ClientConnection, ClientError, type InPlaceOptions } from '@samsa/client/connection'
 import {
   BatchChecks,
   fetchApi,
@@ -18,6 +18,7 @@ import { requestTierStarts } from './tier-start.ts'
 import { ThrottledPartitions, type ThrottledPartitionsOptions } from './throttled-partitions.ts'
 
 export interface FetcherOptions extends LeaderConnectionOptions, ThrottledPartitionsOptions {
+  readonly memory: MemoryPool
   /** Returns this node's broker epoch, or −1 before it has registered. */
   brokerEpoch(): number
 }
@@ -43,6 +44,9 @@ const TRUNCATION_WAIT_MS = 25
 /**
  * Fetches this node's partitions from one leader, over one connection and fetch session, one request at a time. The
  * next request waits until the previous response is fully written, so at most one response is held in memory.
+ *
+ * A response's records are in a leased frame, which the fetcher owns. The logs read them from there until their appends
+ * have ended, so the frame is released only when `appends` is free, even if the fetcher has been closed meanwhile.
  */
 export class ReplicaFetcher implements PartitionFetcherOwner {
   readonly appends: LogUse = new LogUse()
@@ -60,7 +64,7 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   readonly #watchdog: FetchWatchdog
   readonly #throttled: ThrottledPartitions
   readonly #onEmpty: () => void
-  readonly #onProgress = (): void => this.#watchdog.onProgress()
+  readonly #inPlace: InPlaceOptions
   #retryTimer: Timer | undefined
   #retryAtMs = Infinity
   #wake: (() => void) | undefined
@@ -76,6 +80,7 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
     this.#watchdog = new FetchWatchdog(options.clock, options.wheel, options.settings.responseMsMax)
     this.#throttled = new ThrottledPartitions(options, (replication) => this.onChange(replication))
     this.#onEmpty = onEmpty
+    this.#inPlace = { memory: options.memory, onProgress: () => this.#watchdog.onProgress() }
   }
 
   add(replication: PartitionFetcher): void {
@@ -181,14 +186,13 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
       return this.#leaderConnection.noteFailure(`The leader supports Fetch only up to v${version}.`)
     }
     const request = this.#nextRequest(version)
-    const sent = connection.fetchInPlace(version, request, this.#onProgress)
+    const sent = connection.fetchInPlace(version, request, this.#inPlace)
     const { response, frame } = await this.#awaitResponse(connection, request.maxWaitMs, sent)
     try {
       const problem = this.#session.take(response)
       if (problem !== '') return this.#leaderConnection.noteFailure(problem)
       this.#leaderConnection.noteResponse()
-      const records = await this.#take(response, frame)
-      if (frame === undefined && records !== undefined) connection.recycle(records)
+      await this.#take(response, frame)
     } finally {
       frame?.release()
     }
@@ -257,16 +261,12 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
 
   /**
    * Applies a Fetch response and resolves once all its records are written. A large response is processed over
-   * several event loop turns. Resolves with some of the records that were written, if there were any.
+   * several event loop turns.
    */
-  async #take(
-    { responses }: FetchResponse,
-    frame: Frame | undefined,
-  ): Promise<Uint8Array | undefined> {
+  async #take({ responses }: FetchResponse, frame: Frame | undefined): Promise<void> {
     const { clock } = this.#options
     const checks = frame?.batchChecks && new BatchChecks(frame.bytes, frame.batchChecks)
     let turnBytes = 0
-    let records: Uint8Array | undefined
     try {
       for (const { partitions, topicId } of responses) {
         for (const response of partitions) {
@@ -282,7 +282,6 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
           const bytes = response.records?.pieces[0]
           const verifiedBytes = (bytes && checks?.findVerifiedBytes(bytes)) ?? 0
           if (replication.onResponse(position, response, verifiedBytes)) {
-            records = bytes
             replication.order = ++this.#lastOrder
             // The append reports its change when it ends, which is before the next request.
             this.#throttled.update(replication)
@@ -293,7 +292,6 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
       // Wait even after an exception: the caller releases the memory that these writes read.
       if (!this.appends.isFree) await new Promise<void>((resolve) => this.appends.whenFree(resolve))
     }
-    return records
   }
 
   #awaitRetry(atMs: number): void {

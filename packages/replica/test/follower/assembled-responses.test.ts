@@ -32,6 +32,7 @@ async function withFollower(scenario: (pair: Pair) => Promise<void>): Promise<vo
     await scenario({ ...cluster, leader, follower, assembly, expectSameLogs })
     for (const partition of follower.partitions) follower.followers.unfollow(partition, () => {})
     await cluster.pass(2000)
+    expect(follower.responseMemory.leasedBytes).toBe(0)
   }
   // Without synchronous writes, the disk reads a frame some time after its batches were appended.
   const logLimits = { writeNowBytesMax: 0 }
@@ -66,6 +67,52 @@ test('a follower replicates from assembled frames and byte streams in any order'
       { kind: 'fetchResponse', apiVersion: 18, sizeBytesMax: 16 * 1024 * 1024 },
     ])
   }))
+
+test('a response from the byte stream is held in pooled memory until its batches are written', () =>
+  withFollower(async ({ assembly, expectSameLogs, follower, leader, until }) => {
+    assembly.hasRoom = () => false
+    const { log, responseMemory } = follower
+    let heldBytes = 0
+    const append = log.append.bind(log)
+    log.append = (entry, done) =>
+      append(entry, (outcome) => {
+        heldBytes = responseMemory.leasedBytes - entry.bytes.length
+        done(outcome)
+      })
+    await leader.writeBatch(2000)
+    await expectSameLogs()
+    expect(heldBytes).toBeGreaterThan(0)
+    await until(() => responseMemory.leasedBytes === 0)
+  }))
+
+test.each<[string, (response: Uint8Array, handlers: SocketHandlers) => void]>([
+  [
+    'is cut off',
+    (response, handlers) => {
+      handlers.onData(response.subarray(0, -1))
+      handlers.onClose(null)
+    },
+  ],
+  ['cannot be decoded', (response, handlers) => handlers.onData(response.fill(0xff, 8))],
+  [
+    'has the size prefix of a gigabyte',
+    (response, handlers) => handlers.onData(response.fill(0x40, 0, 1)),
+  ],
+])('a response from the byte stream that %s holds no pooled memory', (_, deliver) =>
+  withFollower(async ({ assembly, expectSameLogs, follower, leader }) => {
+    let heldBytes = -1
+    interceptRecords(assembly, (frame, handlers) => {
+      const response = Buffer.concat([Buffer.alloc(4), frame.bytes])
+      response.writeInt32BE(frame.bytes.length)
+      frame.release()
+      deliver(response, handlers)
+      heldBytes = follower.responseMemory.leasedBytes
+    })
+    await leader.write(3)
+    await expectSameLogs()
+    expect(heldBytes).toBe(0)
+  }),
+)
 
 test('a follower does not verify the CRCs that the network thread has verified', () =>
   withFollower(async ({ assembly, follower, leader, until }) => {

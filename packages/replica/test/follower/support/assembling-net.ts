@@ -21,7 +21,6 @@ class CheckedFrame implements Frame {
   isReleased = false
 
   constructor(rule: FrameRule, bytes: Uint8Array) {
-    // The memory is as large as a response buffer that the client would reuse.
     this.bytes = new Uint8Array(new SharedArrayBuffer(8192 + bytes.length), 3, bytes.length)
     this.bytes.set(bytes)
     const checks = new Float64Array(64)

@@ -1,5 +1,6 @@
 import {
   createMemoryPool,
+  type MemoryPool,
   createMetrics,
   leaderEpoch,
   type LeaderEpoch,
@@ -135,6 +136,8 @@ export class TestBroker {
   readonly #options: TestBrokerOptions
   partitions: TestPartition[]
   followers!: RunningFollowers
+  /** Holds the Fetch responses. It overwrites released memory, so that any later use shows in the log. */
+  readonly responseMemory: MemoryPool = createMemoryPool({ poison: true })
   service!: FetchService
   /** The timing wheel for the follower fetchers' timeouts. Nothing else uses it. */
   wheel!: Wheel
@@ -217,6 +220,7 @@ export class TestBroker {
     this.followers = createFollowers({
       clock,
       net: this.#options.netOn?.(net) ?? net,
+      memory: this.responseMemory,
       wheel,
       logger,
       checksum: tools.checksum,
