@@ -1,10 +1,18 @@
 /** Runs asynchronous tasks one at a time, in call order. A task that fails does not stop the later ones. */
 export class SerialQueue {
   #last: Promise<unknown> = Promise.resolve()
+  #taskCount = 0
+
+  /** Whether no task is running or waiting. */
+  get isIdle(): boolean {
+    return this.#taskCount === 0
+  }
 
   run<Value>(work: () => Promise<Value>): Promise<Value> {
+    const end = (): void => void this.#taskCount--
+    this.#taskCount++
     const result = this.#last.then(work)
-    this.#last = result.catch(() => undefined)
+    this.#last = result.then(end, end)
     return result
   }
 

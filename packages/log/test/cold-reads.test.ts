@@ -18,6 +18,11 @@ class ColdDisk extends CountingDisk {
     return this.#cached.has(`${file} ${position} ${sizeBytes}`)
   }
 
+  readCached(file: FileDescriptor, into: Uint8Array, position: number): boolean {
+    if (!this.isCached(file, position, into.length)) return false
+    return super.readNow(file, into, position) === into.length
+  }
+
   override read(
     file: FileDescriptor,
     into: Uint8Array,

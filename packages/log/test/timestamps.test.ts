@@ -2,7 +2,9 @@ import { offset } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 import { CODEC_GZIP, CODEC_ZSTD } from '@samsa/protocol'
 import { expect, test } from 'vitest'
+import type { LogCore } from '../src/core/log-core.ts'
 import { batchOf } from './support/batches.ts'
+import { type CountingDisk, countingDisk } from './support/counting-disk.ts'
 import { append } from './support/log-calls.ts'
 import { LogFixture } from './support/log-fixture.ts'
 
@@ -117,4 +119,38 @@ test('an empty log has no largest timestamp', async () => {
   await using fixture = new LogFixture()
   const log = await fixture.open()
   expect(await log.maxTimestampOffset()).toBeNull()
+})
+
+test('a lookup in a verified segment does not wait for an append in flight', async () => {
+  await using fixture = new LogFixture({ diskOn: countingDisk })
+  const log = await fixture.open({ limits: { writeNowBytesMax: 0 } })
+  await append(log, batchOf({ timestamp: 2 }))
+  const disk = fixture.disk as CountingDisk
+  const release = disk.holdWrites()
+  const appending = append(log, batchOf({ timestamp: 4 }))
+  await expect.poll(() => disk.heldWrites).toHaveLength(1)
+  expect([await lookUp(log, 2), await lookUp(log, 4)]).toEqual([
+    [2, 0],
+    [-1, -1],
+  ])
+  release()
+  await appending
+  expect(await lookUp(log, 4)).toEqual([4, 1])
+})
+
+test('a lookup waits while the indexes of a verified segment are rebuilt', async () => {
+  await using fixture = new LogFixture({ diskOn: countingDisk })
+  const log = await fixture.open()
+  for (const timestamp of [2, 4, 6]) await append(log, batchOf({ timestamp, valueBytes: 500_000 }))
+  const { core } = log as unknown as { core: LogCore }
+  const disk = fixture.disk as CountingDisk
+  const read = disk.read.bind(disk)
+  let found: Promise<unknown> | undefined
+  // The rebuild reads the log after it has emptied the indexes.
+  disk.read = (...args) => {
+    found ??= lookUp(log, 4)
+    setImmediate(() => read(...args))
+  }
+  await core.rebuilder(core.segment)
+  expect(await found).toEqual([4, 1])
 })

@@ -114,6 +114,12 @@ export interface Disk {
    */
   isCached?(file: FileDescriptor, position: number, sizeBytes: number): boolean | undefined
 
+  /**
+   * Tries to fill `into` from the page cache, and returns whether it did. It does not wait for the device, and reports
+   * no errors. Absent on disks that no operating system backs.
+   */
+  readCached?(file: FileDescriptor, into: Uint8Array, position: number): boolean
+
   /** Synchronous `read`, for small reads that are known to be in the page cache. Throws `DiskError`. */
   readNow(file: FileDescriptor, into: Uint8Array, position: number): number
   /** Synchronous `writev`, for writes so small that using the thread pool would cost more. Throws `DiskError`. */

@@ -38,7 +38,6 @@ import { SyncScheduler } from './sync-scheduler.ts'
 import { setImmediate } from './node-timers.ts'
 import { type FileWrite, WriterThread } from './node-writer-thread.ts'
 
-const PAGE_BYTES = 4096
 /** For fewer partitions, their own fsyncs take less time than other programs' data may add to a `syncfs`. */
 const SYNCFS_SUBDIRECTORIES_MIN = 200
 
@@ -416,11 +415,13 @@ export class NodeDisk implements Disk {
   }
 
   isCached(file: FileDescriptor, position: number, sizeBytes: number): boolean | undefined {
-    const calls = this.#calls.get()
-    const isStartCached = calls?.isCached?.(file, position)
-    if (isStartCached !== true || (position % PAGE_BYTES) + sizeBytes <= PAGE_BYTES)
-      return isStartCached
-    return calls!.isCached!(file, position + sizeBytes - 1)
+    return this.#calls.isCached(file, position, sizeBytes)
+  }
+
+  readCached(file: FileDescriptor, into: Uint8Array, position: number): boolean {
+    return (
+      this.#calls.get()?.readCached?.(this.#files.get(file).file, into, position) === into.length
+    )
   }
 
   readNow(file: FileDescriptor, into: Uint8Array, position: number): number {

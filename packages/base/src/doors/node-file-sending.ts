@@ -19,19 +19,25 @@ export interface SystemCalls {
   setSendBuffer(socket: number, sizeBytes: number): void
   /** Sets `TCP_NOTSENT_LOWAT`. */
   limitUnsent(socket: number, sizeBytes: number): void
-  /** Reads one byte with `RWF_NOWAIT`. Returns undefined if the file system does not support that. */
-  isCached?(file: FileDescriptor, position: number): boolean | undefined
+  /**
+   * Reads with `RWF_NOWAIT`. Returns the number of bytes, −1 if the first is not in the page cache, or undefined if the
+   * read failed or the file system does not support it.
+   */
+  readCached?(file: FileDescriptor, into: Uint8Array, position: number): number | undefined
   /** Runs `sync_file_range(2)` in a thread and calls `done` once the bytes are written. */
   writeBack(file: FileDescriptor, position: number, sizeBytes: number, done: () => void): void
   /** Runs `syncfs(2)` in a thread, and resolves with whether it succeeded. */
   syncFileSystem?(file: FileDescriptor): Promise<boolean>
 }
 
+const PAGE_BYTES = 4096
+
 /** Loads the native system calls on first use. */
 export class LazySystemCalls {
   readonly #load: () => SystemCalls | undefined
   #calls: SystemCalls | undefined
   #isLoaded = false
+  readonly #probe = new Uint8Array(1)
 
   constructor(load: () => SystemCalls | undefined = () => undefined) {
     this.#load = load
@@ -42,6 +48,19 @@ export class LazySystemCalls {
     this.#isLoaded = true
     this.#calls = this.#load()
     return this.#calls
+  }
+
+  /** See `Disk.isCached`. */
+  isCached(file: FileDescriptor, position: number, sizeBytes: number): boolean | undefined {
+    const isStartCached = this.#isPageCached(file, position)
+    if (isStartCached !== true || (position % PAGE_BYTES) + sizeBytes <= PAGE_BYTES)
+      return isStartCached
+    return this.#isPageCached(file, position + sizeBytes - 1)
+  }
+
+  #isPageCached(file: FileDescriptor, position: number): boolean | undefined {
+    const count = this.get()?.readCached?.(file, this.#probe, position)
+    return count === undefined ? undefined : count >= 0
   }
 }
 

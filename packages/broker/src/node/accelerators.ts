@@ -20,6 +20,7 @@ interface Library {
 interface Koffi {
   load(library: null): Library
   errno(): number
+  address(bytes: Uint8Array): bigint
 }
 
 /** `setsockopt` constants on Linux x64 and arm64. */
@@ -45,7 +46,7 @@ export function loadSystemCalls(onFailure?: (error: Error) => void): SystemCalls
     const syncfs = library.func('int syncfs(int)')
     const offset = new BigInt64Array(1)
     return {
-      ...bindCacheCheck(library, koffi),
+      ...bindCachedRead(library, koffi),
       sendFile(socket, file, position, sizeBytes) {
         offset[0] = BigInt(position)
         return sendFile(socket, file, offset, sizeBytes)
@@ -70,15 +71,18 @@ export function loadSystemCalls(onFailure?: (error: Error) => void): SystemCalls
 const RWF_NOWAIT = 8
 const EAGAIN = 11
 
-function bindCacheCheck(library: Library, koffi: Koffi): Pick<SystemCalls, 'isCached'> {
+function bindCachedRead(library: Library, koffi: Koffi): Pick<SystemCalls, 'readCached'> {
   try {
     const read = library.func('long preadv2(int, void *, int, int64, int)')
-    // A `struct iovec` for one byte, which is never looked at.
-    const vector = BigUint64Array.of(BigInt(library.func('uint64 malloc(size_t)')(1)), 1n)
+    // A `struct iovec`.
+    const vector = new BigUint64Array(2)
     return {
-      isCached(file, position) {
-        if (read(file, vector, 1, position, RWF_NOWAIT) >= 0) return true
-        return koffi.errno() === EAGAIN ? false : undefined
+      readCached(file, into, position) {
+        // Asking for the address moves a small array out of V8's heap, so the garbage collector cannot move it.
+        vector[0] = koffi.address(into)
+        vector[1] = BigInt(into.length)
+        const count = read(file, vector, 1, position, RWF_NOWAIT)
+        return count >= 0 || koffi.errno() === EAGAIN ? count : undefined
       },
     }
   } catch {

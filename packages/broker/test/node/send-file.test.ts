@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { FileSpan, HeldFile, Piece, Socket, TurnJob } from '@samsa/base'
-import { createNodeDoors } from '@samsa/base/node'
+import { createNodeDoors, NodeDisk } from '@samsa/base/node'
 import { expect, onTestFinished, test } from 'vitest'
 import { ChunkBuffers, PieceSender } from '@samsa/network'
 import { loadSystemCalls } from '../../src/node/accelerators.ts'
@@ -159,4 +159,24 @@ test('the kernel holds little for a peer that does not read, even with a large s
   expect((await takenUnread(400_000)) - (await takenUnread(400_000, 20_000))).toBeGreaterThan(
     200_000,
   )
+})
+
+test('a cached read fills exactly its buffer, and fails at the end of the file', async ({
+  skip,
+}) => {
+  skip(loadSystemCalls()?.readCached === undefined, 'preadv2 is not available')
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-cached-read-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const content = randomBytes(20_000)
+  writeFileSync(join(folder, 'log'), content)
+  const disk = new NodeDisk(loadSystemCalls)
+  const file = await disk.open(join(folder, 'log'), 'read')
+  onTestFinished(() => disk.close(file))
+  skip(disk.isCached(file, 0, content.length) === undefined, 'the file system lacks RWF_NOWAIT')
+  for (const sizeBytes of [1, 61, 10_000]) {
+    const memory = new Uint8Array(sizeBytes + 2)
+    expect(disk.readCached(file, memory.subarray(1, -1), 4000)).toBe(true)
+    expect([...memory]).toEqual([0, ...content.subarray(4000, 4000 + sizeBytes), 0])
+  }
+  expect(disk.readCached(file, new Uint8Array(100), content.length - 99)).toBe(false)
 })

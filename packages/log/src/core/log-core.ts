@@ -101,7 +101,7 @@ export class LogCore implements AppendState {
    * Verifies a segment's time index, after waiting for operations such as a roll or truncation to finish. Set by
    * the `Log` class.
    */
-  verifier: (segment: Segment) => Promise<void>
+  verifier: (segment: Segment) => Promise<void> | undefined
   /**
    * Rebuilds a segment's indexes from its log file, after waiting for operations such as a roll or truncation to
    * finish. Set by the `Log` class.

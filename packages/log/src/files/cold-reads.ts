@@ -82,8 +82,12 @@ export class ColdReads {
 
   /** The `Disk.readNow` of all logs. */
   readNow(file: FileDescriptor, into: Uint8Array, position: number): number {
-    if (this.#isAttempting && !this.isCached(file, position, into.length))
-      this.#load(file, position, into.length)
+    if (this.#isAttempting) {
+      // One system call instead of three, for the usual case.
+      if (this.#uncheckedLeft === 0 && this.#disk.readCached?.(file, into, position) === true)
+        return into.length
+      if (!this.isCached(file, position, into.length)) this.#load(file, position, into.length)
+    }
     const startMs = this.#clock.monotonicMs()
     const count = this.#disk.readNow(file, into, position)
     const endMs = this.#clock.monotonicMs()

@@ -97,7 +97,11 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
     this.#flusher = new Flusher(this.core, this.#serial)
     this.#appender = new Appender(this)
     this.#reader = new LogReader(this.core)
-    this.core.verifier = (segment) => this.#runExclusively(segment, verifyTimeIndex)
+    // Even a verified index must not be read while it is being rebuilt or truncated.
+    this.core.verifier = (segment) =>
+      segment.isTimeIndexVerified && this.#serial.isIdle
+        ? undefined
+        : this.#runExclusively(segment, verifyTimeIndex)
     this.core.rebuilder = (segment) => this.#runExclusively(segment, rebuildIndexes)
     identity.directory.join(this)
   }

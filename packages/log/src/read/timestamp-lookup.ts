@@ -1,5 +1,12 @@
-import { BrokerError, offset, type Offset } from '@samsa/base'
-import { BatchView, openRecords } from '@samsa/protocol'
+import { BrokerError, DiskError, offset, type Offset } from '@samsa/base'
+import {
+  BatchView,
+  CODEC_LZ4,
+  type Compression,
+  openRecords,
+  RECORD_BATCH_OVERHEAD,
+  RecordCursor,
+} from '@samsa/protocol'
 import { LogCorruptBatchError } from '../errors.ts'
 import { CacheMiss } from '../files/cold-reads.ts'
 import { cursorAt } from '../segment/locate.ts'
@@ -9,43 +16,46 @@ import type { TimestampOffset } from '../types.ts'
 import type { LogCore } from '../core/log-core.ts'
 import { makeReadable, makeSearchable } from '../segment/segment-readiness.ts'
 
-export interface RecordTime {
-  readonly offset: number
-  /** The record's timestamp, as a bigint if a number would round it. */
-  readonly timestamp: number | bigint
-}
-
-/** A batch's file and byte position, for error messages. */
-export interface BatchLocation {
-  readonly path: string
-  readonly position: number
-}
-
 /**
- * Returns the first record of a batch at or after offset `from` with a timestamp ≥ `timestamp`, or null if there is
- * none. Throws `LogCorruptBatchError`.
+ * Returns the first record of the cursor's batch at or after offset `from` with a timestamp ≥ `timestamp`, or null if
+ * there is none. Throws `DiskError` or `LogCorruptBatchError`.
  */
-function recordWithTimestamp(
-  core: LogCore,
-  batch: BatchView,
+function findInBatch(
+  { environment }: LogCore,
+  segment: Segment,
+  { batch: { sizeBytes, leaderEpoch }, position }: HeaderCursor,
   timestamp: number | bigint,
   from: number,
-  location: BatchLocation,
-): RecordTime | null {
+): TimestampOffset | null {
+  const { compression, disk, files, memory } = environment
+  const lease = memory.lease(sizeBytes)
   try {
-    const record = openRecords(batch, core.environment.compression)
+    const { bytes } = lease
+    // If the file has shrunk, the rest of the lease must not be mistaken for records.
+    bytes.fill(0, disk.readNow(files.use(segment.log), bytes, position))
+    const record = openBriefly(new BatchView(bytes), compression)
     while (record.next()) {
-      if (record.offset < from) continue
       const { exactTimestamp } = record
-      if (exactTimestamp >= timestamp) return { offset: record.offset, timestamp: exactTimestamp }
+      if (record.offset >= from && exactTimestamp >= timestamp)
+        return { timestamp: exactTimestamp, offset: offset(record.offset), leaderEpoch }
     }
     return null
   } catch (error) {
-    if (!(error instanceof BrokerError)) throw error
-    throw new LogCorruptBatchError(location.path, location.position, error.message, {
-      cause: error,
-    })
+    if (!(error instanceof BrokerError) || error instanceof DiskError) throw error
+    throw new LogCorruptBatchError(segment.log.path, position, error.message, { cause: error })
+  } finally {
+    lease.release()
   }
+}
+
+/** Like `openRecords`, but the records may be in the decompressor's memory, which its next use overwrites. */
+function openBriefly(batch: BatchView, compression: Compression): RecordCursor {
+  const { bytes, codec } = batch
+  const range =
+    codec === CODEC_LZ4 && compression.readSmallLz4(bytes, RECORD_BATCH_OVERHEAD, bytes.length)
+  return range
+    ? new RecordCursor().begin(batch, range.bytes, range.start, range.end)
+    : openRecords(batch, compression)
 }
 
 /**
@@ -59,12 +69,14 @@ export async function findOffsetForTimestamp(
   upTo: Offset,
 ): Promise<TimestampOffset | null> {
   const rounded = Number(timestamp)
+  // Comparing a number with a bigint is slow, and the search does that for every record.
+  const wanted = Number.isSafeInteger(rounded) ? rounded : timestamp
   for (const segment of [...core.segments.all]) {
     if (segment.baseOffset >= upTo || segment.isDeleted) continue
     await core.verifier(segment)
     if (segment.maxTimestamp < rounded) continue
     const found = await search(core, segment, makeSearchable, () =>
-      scanForTimestamp(core, segment, timestamp, upTo),
+      scanForTimestamp(core, segment, wanted, upTo),
     )
     if (found !== null) return found
   }
@@ -80,7 +92,8 @@ async function search(
 ): Promise<TimestampOffset | null> {
   const { environment, config } = core
   while (!segment.isDeleted) {
-    await open(environment, segment, config)
+    if (!segment.isReadable || !segment.timeIndex.entries.isReadable)
+      await open(environment, segment, config)
     const found = environment.coldReads.attempt(scan)
     if (!(found instanceof CacheMiss)) return found
     await found.loaded
@@ -103,11 +116,8 @@ function scanForTimestamp(
     const { batch } = cursor
     if (batch.baseOffset >= upTo) return null
     if (batch.maxTimestamp < rounded || batch.lastOffset < core.logStartOffset) continue
-    const whole = readBatch(core, segment, cursor)
-    const location = { path: segment.log.path, position: cursor.position }
-    const found = recordWithTimestamp(core, whole, timestamp, core.logStartOffset, location)
-    if (found === null) continue
-    return found.offset < upTo ? withEpoch(whole, found) : null
+    const found = findInBatch(core, segment, cursor, timestamp, core.logStartOffset)
+    if (found !== null) return found.offset < upTo ? found : null
   }
   return null
 }
@@ -142,27 +152,12 @@ function scanForMaxTimestamp(core: LogCore, best: Segment): TimestampOffset | nu
   const cursor = cursorAt(environment, best, maxTimestampOffset, config.indexIntervalBytes)
   while (cursor.next()) {
     if (cursor.batch.lastOffset < maxTimestampOffset) continue
-    const whole = readBatch(core, best, cursor)
-    const location = { path: best.log.path, position: cursor.position }
-    const largest = Number.isSafeInteger(maxTimestamp) ? maxTimestamp : whole.maxTimestampWide
-    const found = recordWithTimestamp(core, whole, largest, best.baseOffset, location)
-    return found === null ? null : withEpoch(whole, found)
+    const largest = Number.isSafeInteger(maxTimestamp)
+      ? maxTimestamp
+      : cursor.batch.maxTimestampWide
+    return findInBatch(core, best, cursor, largest, best.baseOffset)
   }
   return null
-}
-
-function readBatch(core: LogCore, segment: Segment, cursor: HeaderCursor): BatchView {
-  const bytes = new Uint8Array(cursor.batch.sizeBytes)
-  const { disk, files } = core.environment
-  disk.readNow(files.use(segment.log), bytes, cursor.position)
-  return new BatchView(bytes)
-}
-
-function withEpoch(
-  { leaderEpoch }: BatchView,
-  { offset: at, timestamp }: RecordTime,
-): TimestampOffset {
-  return { timestamp, offset: offset(at), leaderEpoch }
 }
 
 /**
