@@ -40,6 +40,8 @@ const CONSUMER = -1
  */
 const DEBUGGER = -2
 const NOT_AVAILABLE_VERSION = 5
+/** Topics or partitions in one step. Checking the time after each would cost a tenth of the request. */
+const STEP_ENTRIES = 16
 const RESTORING_PAUSE_MS = 1000
 /** First ListOffsets version whose response includes the offset's leader epoch (KIP-320). */
 const LEADER_EPOCH_VERSION = 4
@@ -95,8 +97,9 @@ const serve = admitInSlices(function* (
   const response = listOffsetsResponse()
   const gathering = new ResponseCollector(response)
   const requested = new PartitionsInRequest<ListOffsetsRequestTopicPartition>()
+  let count = 0
   for (const { name, partitions } of request.topics) {
-    yield
+    if (++count % STEP_ENTRIES === 0) yield
     for (const one of partitions) requested.add(name, one.partitionIndex, one)
   }
   const options = {
@@ -109,19 +112,19 @@ const serve = admitInSlices(function* (
   const wantsLogEnds = detailsRequestTag.decode(request.unknownTaggedFields) === true
   const isKnownIsolation =
     request.isolationLevel === READ_UNCOMMITTED || request.isolationLevel === READ_COMMITTED
-  for (const [name, byIndex] of requested.topics) {
+  for (const [name, entries] of requested.topics) {
     const topicErrorCode = checkTopic(context, name, isKnownIsolation)
-    const partitions: ListOffsetsResponseTopicPartition[] = []
-    for (const [index, one] of byIndex) {
-      yield
-      const isRepeated = requested.isRepeated(name, index)
+    const partitions = new Array<ListOffsetsResponseTopicPartition>(entries.length)
+    for (let at = 0; at < entries.length; at++) {
+      if (++count % STEP_ENTRIES === 0) yield
+      const { index, isRepeated, requested: one } = entries[at]!
       const code =
         topicErrorCode === ErrorCode.NONE && isRepeated ? ErrorCode.INVALID_REQUEST : topicErrorCode
       const found =
         code === ErrorCode.NONE ? find(context, findOne, name, one, options) : noOffset(code)
       const result = partitionResponse(index)
-      partitions.push(result)
-      if (found instanceof Promise) gathering.wait(found.then((it) => fill(result, it, context)))
+      partitions[at] = result
+      if (found instanceof Promise) gathering.wait(fillLater(result, found, context))
       else fill(result, found, context)
       if (wantsLogEnds && code === ErrorCode.NONE) addLogEnd(result, name, context)
       if (options.includesRestoring && code === ErrorCode.NONE)
@@ -203,6 +206,15 @@ function partitionResponse(partitionIndex: number): ListOffsetsResponseTopicPart
   }
 }
 
+/** A closure in the caller's loop would be prepared for every partition, also for those that do not need it. */
+function fillLater(
+  response: ListOffsetsResponseTopicPartition,
+  found: Promise<FoundOffset>,
+  context: NodeContext,
+): Promise<void> {
+  return found.then((it) => fill(response, it, context))
+}
+
 function fill(
   response: ListOffsetsResponseTopicPartition,
   { errorCode, timestamp, offset, leaderEpoch }: FoundOffset,
@@ -210,7 +222,7 @@ function fill(
 ): void {
   const isOld = errorCode === ErrorCode.OFFSET_NOT_AVAILABLE && version < NOT_AVAILABLE_VERSION
   response.errorCode = isOld ? ErrorCode.LEADER_NOT_AVAILABLE : errorCode
-  response.timestamp = BigInt(timestamp)
+  if (timestamp !== -1) response.timestamp = BigInt(timestamp)
   response.offset = offset
   if (version >= LEADER_EPOCH_VERSION) response.leaderEpoch = leaderEpoch
 }

@@ -48,12 +48,12 @@ export const deleteRecordsHandler: NodeHandler<DeleteRecordsRequest, DeleteRecor
       for (const { partitionIndex, offset } of partitions)
         requested.add(name, partitionIndex, offset)
     }
-    for (const [name, byIndex] of requested.topics) {
+    for (const [name, entries] of requested.topics) {
       const topicErrorCode = context.may('delete', topicResource(name))
         ? ErrorCode.NONE
         : ErrorCode.TOPIC_AUTHORIZATION_FAILED
       const partitions: DeleteRecordsResponseTopicPartition[] = []
-      for (const [index, offset] of byIndex) {
+      for (const { index, requested: offset } of entries) {
         yield
         const result = partitionResponse(index, topicErrorCode)
         partitions.push(result)

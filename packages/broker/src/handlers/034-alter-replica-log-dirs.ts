@@ -47,15 +47,22 @@ export const alterReplicaLogDirsHandler: NodeHandler<
     const gathering = new ResponseCollector(response)
     for (const [topicName, partitions] of requested.topics) {
       yield
-      const results = yield* mapInSteps(partitions, ([partitionIndex, path]) => {
-        const errorCode = isDenied ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED : ErrorCode.NONE
-        const result = { partitionIndex, errorCode: errorCode as number, unknownTaggedFields: null }
-        if (isDenied) return result
-        const target = targetOf(topicName, partitionIndex, path, context)
-        if (typeof target === 'number') result.errorCode = target
-        else gathering.wait(move(topicName, result, target, context))
-        return result
-      })
+      const results = yield* mapInSteps(
+        partitions,
+        ({ index: partitionIndex, requested: path }) => {
+          const errorCode = isDenied ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED : ErrorCode.NONE
+          const result = {
+            partitionIndex,
+            errorCode: errorCode as number,
+            unknownTaggedFields: null,
+          }
+          if (isDenied) return result
+          const target = targetOf(topicName, partitionIndex, path, context)
+          if (typeof target === 'number') result.errorCode = target
+          else gathering.wait(move(topicName, result, target, context))
+          return result
+        },
+      )
       response.results.push({ topicName, partitions: results, unknownTaggedFields: null })
     }
     return respondWith(gathering.finish())

@@ -58,19 +58,19 @@ export function lookUpOffset(
   const { log, leaderEpoch } = partition
   const isHighWatermarkStale =
     params.isClient && partition.epochStartOffset > partition.highWatermark
-  switch (timestamp) {
-    case BigInt(LATEST):
+  switch (Number(timestamp)) {
+    case LATEST:
       // A new partition leader cannot report the latest offset yet, because it does not know how far the previous
       // leader had committed.
       if (isHighWatermarkStale) return NOT_AVAILABLE
       return at(fetchableEnd(partition, params), leaderEpoch)
-    case BigInt(EARLIEST):
+    case EARLIEST:
       return inLog(log, log.logStartOffset)
-    case BigInt(EARLIEST_LOCAL):
+    case EARLIEST_LOCAL:
       return inLog(log, log.localLogStartOffset)
-    case BigInt(LATEST_TIERED):
+    case LATEST_TIERED:
       return findLatestTiered(log)
-    case BigInt(EARLIEST_PENDING_UPLOAD): {
+    case EARLIEST_PENDING_UPLOAD: {
       const found = findEarliestPendingUpload(log)
       // As in Apache Kafka, a client gets no offset that it cannot read. A follower can start at the log end.
       if (!params.isClient || found.offset < fetchableEnd(partition, params)) return found
