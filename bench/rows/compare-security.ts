@@ -18,13 +18,13 @@ import { chooseListener, openLoad } from '../loads/kafka-load.ts'
 import type { StormOptions } from '../loads/storm/storm-process.ts'
 import { type Load, measure, session, type Side, startSides } from '../runner/measure.ts'
 import { defineOptions } from '../runner/options.ts'
-import { residentMegabytesOf, startMeter } from '../runner/process-stats.ts'
-import { type Figures, prefixFigures } from '../runner/results.ts'
+import { loopTimeOf, residentMegabytesOf, startMeter } from '../runner/process-stats.ts'
+import { BEFORE, type Figures, prefixFigures, type Targets } from '../runner/results.ts'
 import { type Benchmark, type Parts, runParts } from '../runner/run.ts'
 import { defer, withScope } from '../runner/scope.ts'
-import { bothProducts } from '../sides/brokers.ts'
+import { APACHE, eachBuild, SAMSA, THREADED, WITH_THREADS } from '../sides/brokers.ts'
 import { forkScript, nextMessage } from '../sides/processes.ts'
-import { samsaOptions } from '../sides/samsa-program.ts'
+import { beforeOptions, samsaOptions, samsaProgram } from '../sides/samsa-program.ts'
 import {
   createUser,
   MECHANISM,
@@ -36,6 +36,9 @@ const REQUESTS_PER_SECOND = 500
 const HANDSHAKE_MS_MAX = 5000
 /** A light storm gives the JIT compilers CPU time, and leaves no backlog for the quiet phase. */
 const WARM_UP_RATE_SHARE = 0.1
+
+const MAIN_CPU = 'main thread CPU ms each'
+const LOGIN_TARGETS: Targets = { 'broker CPU ms each': '≤ 0.7×' }
 
 const options = defineOptions({
   stormSeconds: [
@@ -63,10 +66,12 @@ const parts: Parts<readonly (SecuredBroker & Side)[]> = {
         name: `Sequential ${MECHANISM} logins, ${listener}`,
         sides,
         load: (side) => (seconds) =>
-          runLoops(side.pids, seconds, [
-            async () =>
-              (await connectTo({ ...side.listeners[listener], login: logins.get(side) })).close(),
-          ]),
+          runLogins(side, { ...side.listeners[listener], login: logins.get(side) }, seconds),
+        comparisons: [
+          { side: SAMSA, base: APACHE, targets: LOGIN_TARGETS },
+          { side: THREADED, base: APACHE, targets: { ...LOGIN_TARGETS, [MAIN_CPU]: '≤ 0.5' } },
+          { side: SAMSA, base: BEFORE },
+        ],
       })
   },
   storm: (sides) =>
@@ -80,21 +85,44 @@ const parts: Parts<readonly (SecuredBroker & Side)[]> = {
 }
 
 export const benchmark: Benchmark = {
-  about: `Compares one Samsa and one Apache Kafka node with the same RSA-2048 certificate. A login lasts from connect to
-authentication, and the client computes its salted password once. The storm opens TLS 1.3 connections (X25519, AES-128-GCM),
-and abandons a handshake after ${HANDSHAKE_MS_MAX / 1000} s. Its times are those of a client that sends ${REQUESTS_PER_SECOND} Produce requests of 1 KiB per second
+  about: `Compares one node each of Samsa, Samsa with ${WITH_THREADS} and Apache Kafka, with the same RSA-2048 certificate.
+A login lasts from connect to authentication, and the client computes its salted password once.
+The storm opens TLS 1.3 connections (X25519, AES-128-GCM), and abandons a handshake after ${HANDSHAKE_MS_MAX / 1000} s.
+Its times are those of a client that sends ${REQUESTS_PER_SECOND} Produce requests of 1 KiB per second
 to the same listener. In the control phase, the storm targets a dummy server.`,
-  options: [options, samsaOptions],
+  options: [options, beforeOptions, samsaOptions],
   plan: { rounds: 3, seconds: 4, warmSeconds: 10, warmSecondsMax: 30 },
   parts: Object.keys(parts),
   async run() {
     // Java clients prefer this key exchange. Offered others, Samsa and Apache Kafka would choose different ones.
     tls.DEFAULT_ECDH_CURVE = 'X25519'
-    const sides = await startSides(bothProducts(startSecured))
+    const sides = await startSides({
+      ...eachBuild(startSecured),
+      [THREADED]: async () => startSecured(await samsaProgram(), { settings: [WITH_THREADS] }),
+      [APACHE]: () => startSecured('apache'),
+    })
     for (const side of sides)
       session.setup.add(`${side.name} negotiates ${await describeNegotiated(side.listeners.SSL)}`)
     await runParts(parts, sides)
   },
+}
+
+async function runLogins(
+  broker: SecuredBroker,
+  target: LoadTarget,
+  seconds: number,
+): Promise<Figures> {
+  const { runningMs } = loopTimeOf(broker.pid)
+  let count = 0
+  const logIn = async (): Promise<void> => {
+    const connection = await connectTo(target)
+    connection.close()
+    count++
+  }
+  const figures = await runLoops(broker.pids, seconds, [logIn])
+  // A JVM's main thread only waits.
+  const mainMs = loopTimeOf(broker.pid).runningMs - runningMs || Number.NaN
+  return { ...figures, [MAIN_CPU]: mainMs / count }
 }
 
 async function describeNegotiated(target: LoadTarget): Promise<string> {
