@@ -9,6 +9,7 @@ import {
   REPLICATED_SHAPE,
 } from '../kafka/shapes.ts'
 import { flushDisk } from '../kafka/topics.ts'
+import { FRANZ_GO_LOAD, openFranzGoLoad } from '../loads/franz-go/latency.ts'
 import { planToolWarmUp, TOOL_LOADS, TOOL_SETTINGS } from '../loads/java-tools/tool-loads.ts'
 import { checkFreeSpace, chooseListener, openLoad, timingOf } from '../loads/kafka-load.ts'
 import { openSustainedLoad, sustain, SUSTAINED_SETTINGS } from '../loads/sustained-load.ts'
@@ -300,9 +301,15 @@ async function startGroup(
       load.floor === undefined ? [] : await startSides({ [FLOOR]: () => startFloor(load) })
     return measureTargetLoad(load, [...sides, ...floor], {
       deadlineMs,
-      plan: load.name in TOOL_LOADS ? planToolWarmUp(plan) : plan,
+      plan: planLoad(load.name, plan),
     })
   }
+}
+
+/** A program's start is part of its CPU figure, so only warm-up windows of the same length can be compared. */
+function planLoad(name: string, plan: Plan): Plan {
+  if (name in TOOL_LOADS) return planToolWarmUp(plan)
+  return name === FRANZ_GO_LOAD ? { ...plan, windowSeconds: 2 } : plan
 }
 
 async function openOnBroker(name: string, broker: Cluster | SecuredBroker): Promise<Load> {
@@ -311,6 +318,7 @@ async function openOnBroker(name: string, broker: Cluster | SecuredBroker): Prom
     return openSustainedLoad(broker, REPLICATED_SHAPE, retainedBytes / NODE_IDS.length)
   if (!('listeners' in broker)) return openSustainedLoad(broker, REAL_SHAPE, retainedBytes)
   if (name in TOOL_LOADS) return TOOL_LOADS[name]!(broker)
+  if (name === FRANZ_GO_LOAD) return openFranzGoLoad(broker)
   const shape = findShape(name)
   const servers =
     shape === PRODUCTION_SHAPE

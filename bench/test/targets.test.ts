@@ -294,6 +294,15 @@ test("a node's serial thread is its main thread or its busiest writer, and never
   expect(splitByThread([toThreads(['main', 0], ['java', 9])], 9, 1)).toEqual({})
 })
 
+test('at a fixed rate, a broker whose CPU time still falls is not steady', async () => {
+  const next = script(range(20).map((at) => 100 / 1.2 ** at))
+  const run: Load = async () => ({ 'MB/s': 2, 'CPU s/GB': next() })
+  session.plan = { ...session.plan, warmSeconds: 6, warmSecondsMax: 8 }
+  const sides = [{ name: SAMSA, open: () => run }]
+  const result = await measureTargetLoad(findLoad('end-to-end 200B p100'), sides, {})
+  expect(result.sides[SAMSA]!.warmUp!.isSteady).toBe(false)
+})
+
 test('the remaining loads share the remaining time, and three nodes get a double share', () => {
   const loads = [{ name: 'a' }, { name: 'b' }, findLoad('3 nodes acks=all')]
   expect(computeDeadline(loads, 400, 0)).toBe(100)

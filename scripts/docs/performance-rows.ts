@@ -68,6 +68,7 @@ export const COSTS: readonly ShownLoad[] = [
   REAL_CPU,
   PRODUCE_CPU,
   ['end-to-end 200B p100', 'End-to-end latency, p99', 'latencyP99Ms'],
+  ['end-to-end franz-go', 'End-to-end latency with franz-go, p99', 'latencyP99Ms'],
 ]
 
 /** The loads of the table about network threads. */

@@ -13,6 +13,7 @@ import {
 } from '../../runner/results.ts'
 import { sum } from '../../runner/statistics.ts'
 import { APACHE, type Product, SAMSA, THREADED } from '../../sides/brokers.ts'
+import { FRANZ_GO_LOAD } from '../franz-go/latency.ts'
 import { TOOL_LOADS } from '../java-tools/tool-loads.ts'
 
 export const OTHER_BUILD = 'other build'
@@ -66,6 +67,7 @@ export const PUBLISHED_LOADS: readonly TargetLoad[] = [
   },
   { name: 'consume 1KiB p12 TLS' },
   { name: 'end-to-end 200B p100' },
+  { name: FRANZ_GO_LOAD, targets: { 'p99 ms': '≤ 0.5×' } },
   { name: '3 nodes acks=all', minutes: 10 },
 ]
 
@@ -109,6 +111,8 @@ export const THREADS_COST: Quotient = {
 
 export const isClusterLoad = (name: string): boolean => name.startsWith('3 nodes')
 
+const hasFixedRate = (name: string): boolean => name.startsWith('end-to-end')
+
 /** The earlier build has the same targets, so that the table of targets shows each ratio before and after. */
 export function listTargetComparisons(
   { floorTargets, targets }: Pick<TargetLoad, 'floorTargets' | 'targets'>,
@@ -133,7 +137,7 @@ export function findBase({ sides }: Result): string {
 
 /** Whether the ratios of CPU time and of throughput have converged. At a fixed rate, p99 latency replaces throughput. */
 export function hasConverged(result: Result): boolean {
-  const figures = [result.name.startsWith('end-to-end') ? 'p99 ms' : 'MB/s', 'CPU s/GB']
+  const figures = [hasFixedRate(result.name) ? 'p99 ms' : 'MB/s', 'CPU s/GB']
   return figures.every(
     (figure) =>
       ratioOf(result, { side: SAMSA, base: findBase(result) }, figure)?.isConverged !== false,
@@ -199,6 +203,8 @@ export function measureTargetLoad(
         return { ...figures, [WRITTEN]: figures['GB to disk']! / figures['GB']! / replicas }
       }
     },
+    // At a fixed rate, only the falling CPU time shows that a broker is still warming up.
+    speedOf: (figures) => (hasFixedRate(name) ? 1e6 / figures['CPU s/GB']! : figures['MB/s']!),
     comparisons: listTargetComparisons(load),
     quotients: [{ ...EQUIVALENT_CORES, target: load.coresTarget }, THREADS_COST],
     isEnough: (result) => hasEnoughRounds(load, result),
