@@ -2,7 +2,7 @@
  * How jobs are stored. A job that was sent without a delay is an ordinary record. Every other record of a job keeps the
  * job's value and headers, and adds the header `samsa.job` with its `JobState` as JSON. These formats are stored data.
  */
-import { isObject, toBuffer, tryParseObject, type Uuid } from '@samsa/base'
+import { isObject, tryParseObject, type Uuid } from '@samsa/base'
 import type { RecordHeader } from '@samsa/protocol'
 import type { ConsumedRecord } from '../consumer/fetched-records.ts'
 import type { ProducerRecord } from '../producer/producer-record.ts'
@@ -48,7 +48,9 @@ export interface StoredJob extends Pick<ConsumedRecord, 'key' | 'value' | 'heade
 
 export type JobRecord = Pick<ConsumedRecord, 'topic' | 'key' | 'value' | 'headers'> & JobOrigin
 
-export const textOf = (bytes: Uint8Array): string => toBuffer(bytes).toString()
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
+
+export const textOf = (bytes: Uint8Array): string => utf8.decode(bytes)
 
 /** The ID of a job that was sent without a delay. */
 export function formatJobId(position: Pick<JobOrigin, 'partition' | 'offset'>): string {

@@ -23,7 +23,21 @@ export interface Entry {
 
 export type JobTable = ReadonlyMap<string, Entry>
 
-/** The timestamp and epoch distinguish a record from one that has replaced it after a truncation. */
-export function keyOf({ topicId, partition, offset, timestamp, leaderEpoch }: ShareRecord): string {
-  return `${offset} ${partition} ${timestamp} ${leaderEpoch} ${topicId}`
+/** Builds the table's keys. Most of a key is that of the record before, and formatting it again would be slow. */
+export class EntryKeys {
+  #last: Omit<RecordId, 'offset'> | undefined = undefined
+  #suffix = ''
+
+  keyOf({ topicId, partition, offset, timestamp, leaderEpoch }: RecordId): string {
+    const last = this.#last
+    const isSameLog = last?.topicId === topicId && last.partition === partition
+    if (!isSameLog || last.timestamp !== timestamp || last.leaderEpoch !== leaderEpoch) {
+      this.#last = { topicId, partition, timestamp, leaderEpoch }
+      this.#suffix = ['', partition, timestamp, leaderEpoch, topicId].join(' ')
+    }
+    return `${offset}${this.#suffix}`
+  }
 }
+
+/** The timestamp and epoch distinguish a record from one that has replaced it after a truncation. */
+type RecordId = Pick<ShareRecord, 'topicId' | 'partition' | 'offset' | 'timestamp' | 'leaderEpoch'>

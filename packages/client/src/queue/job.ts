@@ -42,6 +42,10 @@ export interface DeliveredJob {
   }
 }
 
+function parseJson(value: Uint8Array): unknown {
+  return JSON.parse(textOf(value))
+}
+
 export function jsonCodec<Data>(): Codec<Data> {
   return {
     encode(data) {
@@ -53,7 +57,7 @@ export function jsonCodec<Data>(): Codec<Data> {
       if (text === undefined) throw new TypeError(`send: JSON cannot represent ${typeof data}.`)
       return text
     },
-    decode: (value) => JSON.parse(textOf(value)) as Data,
+    decode: parseJson as Codec<Data>['decode'],
   }
 }
 
@@ -101,12 +105,15 @@ export function createJob<Data>(
   if (value === null) throw new Error('the record has no value')
   return {
     id: state.id,
-    // The copy keeps a handler from changing, or holding on to, the whole ShareFetch response.
-    data: codec.decode(Buffer.from(value)),
+    // The copy keeps the user's codec from changing, or holding on to, the whole ShareFetch response.
+    data: codec.decode(codec.decode === parseJson ? value : Buffer.from(value)),
     key: key && textOf(key),
-    headers: Object.fromEntries(
-      headers.map((header) => [textOf(header.key), header.value ? textOf(header.value) : '']),
-    ),
+    headers:
+      headers.length === 0
+        ? {}
+        : Object.fromEntries(
+            headers.map((header) => [textOf(header.key), header.value ? textOf(header.value) : '']),
+          ),
     partition,
     offset,
     timestamp,

@@ -7,6 +7,7 @@ import { ClientError } from '../errors.ts'
 import type { ShareRecord } from '../share/acquired-records.ts'
 import type { Locks } from '../share/lock-keeper.ts'
 import type { Lock } from '../share/lock-state.ts'
+import { readClocks } from '../share/lock-term.ts'
 import type { ShareConsumer } from '../share/share-consumer.ts'
 import {
   conflictsWith,
@@ -18,7 +19,7 @@ import {
 } from './decide.ts'
 import { QueueError } from './errors.ts'
 import type { JobStore } from './job-store.ts'
-import { type Entry, keyOf } from './job-table.ts'
+import { type Entry, EntryKeys } from './job-table.ts'
 import { type Codec, createJob, describeJob, isJobFor, type Job, readDelivery } from './job.ts'
 import type { QueueGroup } from './queue-group.ts'
 import { type RateLimit, RateLimiter } from './rate-limiter.ts'
@@ -76,6 +77,7 @@ export class Worker<Data> {
   readonly #handler: (job: Job<Data>) => unknown
   readonly #options: WorkerOptions<Data>
   readonly #table = new Map<string, Entry>()
+  readonly #keys = new EntryKeys()
   /** By job ID. */
   readonly #attempts = new Map<string, Attempt<Data>>()
   readonly #locks: Locks
@@ -102,7 +104,7 @@ export class Worker<Data> {
     this.#options = options
     this.#limiter = options.rateLimit && new RateLimiter(clock, options.rateLimit)
     this.#wakeup = new Wakeup(clock)
-    const entryOf = ({ record }: Lock): Entry => this.#table.get(keyOf(record))!
+    const entryOf = ({ record }: Lock): Entry => this.#table.get(this.#keys.keyOf(record))!
     this.#locks = consumer.keepLocks({
       isInUse: (lock) => ['running', 'settling'].includes(entryOf(lock).phase),
       onLost: (lock, isExpired) =>
@@ -152,6 +154,7 @@ export class Worker<Data> {
   }
 
   get #conditions(): Conditions {
+    const now = readClocks(this.#environment.clock)
     return {
       state: this.#state,
       limits: this.#limits,
@@ -162,7 +165,7 @@ export class Worker<Data> {
       startsMax: this.#limiter?.countAvailable() ?? Infinity,
       mayBeFetching: this.#mayBeFetching,
       countPartitions: () => this.#environment.consumer.assignment.length,
-      hasTimeToStart: ({ lock }) => this.#locks.allowsStart(lock),
+      hasTimeToStart: ({ lock }) => this.#locks.allowsStart(lock, now),
     }
   }
 
@@ -220,7 +223,7 @@ export class Worker<Data> {
 
   #admit(record: ShareRecord, limits: Limits): Entry {
     const { group } = this.#environment
-    const key = keyOf(record)
+    const key = this.#keys.keyOf(record)
     const known = this.#table.get(key)
     if (known?.phase === 'running' || known?.phase === 'settling') {
       this.#locks.redeliver(known.lock, record)

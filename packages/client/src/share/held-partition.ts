@@ -141,14 +141,14 @@ export class HeldPartition {
   /** Removes and returns the acknowledgements for the next request, in offset order. */
   takePending(): readonly Acknowledgement[] {
     const [first] = this.#pending
-    const taken = new Map<number, Acknowledgement>()
-    this.#pending = this.#pending.filter((one) => {
-      const mustWait = first!.isSeparate && !(one.isSeparate && failTogether(first!, one))
-      if (mustWait || taken.has(one.lock.firstOffset)) return true
-      taken.set(one.lock.firstOffset, one)
-      return false
-    })
-    return [...taken.values()].sort((one, other) => one.lock.firstOffset - other.lock.firstOffset)
+    // The sort is stable, so of several acknowledgements of an offset, the earliest is taken.
+    const taken = this.#pending
+      .filter((one) => !first!.isSeparate || (one.isSeparate && failTogether(first!, one)))
+      .sort((one, other) => one.lock.firstOffset - other.lock.firstOffset)
+      .filter(({ lock }, at, all) => at === 0 || lock.firstOffset !== all[at - 1]!.lock.firstOffset)
+    const isAll = taken.length === this.#pending.length
+    this.#pending = isAll ? [] : [...new Set(this.#pending).difference(new Set(taken))]
+    return taken
   }
 
   /** Applies a successful response. `renewedTerm` is when the renewed locks end. */

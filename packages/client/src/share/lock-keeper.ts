@@ -6,8 +6,9 @@ import { isRetriable } from '../cluster/retry.ts'
 import { ClientError } from '../errors.ts'
 import { partitionKey, type ShareRecord } from './acquired-records.ts'
 import { compareWithLog } from './compare-with-log.ts'
-import type { AcknowledgeType } from './held-partition.ts'
+import type { Acknowledgement, AcknowledgeType } from './held-partition.ts'
 import { KeptLock, type Lock, type LockEvent } from './lock-state.ts'
+import type { Instant } from './lock-term.ts'
 import type { ShareConsumerSettings } from './options.ts'
 import type { ShareLeader } from './share-leader.ts'
 import { isPartitionLost } from './share-session.ts'
@@ -54,7 +55,7 @@ export interface Locks {
   /** Continues a lock with a new delivery of its record. */
   redeliver(lock: Lock, record: ShareRecord): void
   /** Whether enough of the lock is left for work that blocks the event loop, or no more can be had. */
-  allowsStart(lock: Lock): boolean
+  allowsStart(lock: Lock, now: Instant): boolean
   /** Resolves when the lock is not being reclaimed, so that `isLost` is up to date. */
   awaitReclaim(lock: Lock): Promise<void>
   /**
@@ -72,12 +73,16 @@ export interface Locks {
 }
 
 export interface LockSessions {
-  lockLeftMs(record: ShareRecord): number
-  acknowledge(
+  lockLeftMs(record: ShareRecord, now?: Instant): number
+  renew(
     records: readonly ShareRecord[],
+  ): Promise<readonly { readonly error: ClientError | undefined }[]>
+  acknowledge(
+    record: ShareRecord,
     type: AcknowledgeType,
     delayMsMax: number,
-  ): Promise<readonly { readonly error: ClientError | undefined }[]>
+    settle: Acknowledgement['settle'],
+  ): void
   leaderOf(nodeId: number): ShareLeader
   /** Releases the record if its lock was reclaimed but not verified. */
   releaseUnverified(record: ShareRecord): void
@@ -141,9 +146,9 @@ export class LockKeeper implements Locks {
     lock.error = undefined
   }
 
-  allowsStart({ record, state, isLost }: KeptLock): boolean {
+  allowsStart({ record, state, isLost }: KeptLock, now: Instant): boolean {
     const neededMs = state === 'unrenewable' ? 0 : record.lockMs / 2
-    return !isLost && this.#sessions.lockLeftMs(record) > neededMs
+    return !isLost && this.#sessions.lockLeftMs(record, now) > neededMs
   }
 
   async awaitReclaim(lock: KeptLock): Promise<void> {
@@ -159,9 +164,11 @@ export class LockKeeper implements Locks {
     for (;;) {
       if (this.#apply(lock, 'acknowledge')) {
         const { record, version } = lock
-        const [result] = await this.#sessions.acknowledge([record], type, ACKNOWLEDGE_DELAY_MS)
+        const error = await new Promise<ClientError | undefined>((resolve) =>
+          this.#sessions.acknowledge(record, type, ACKNOWLEDGE_DELAY_MS, resolve),
+        )
         if (lock.version !== version) continue
-        lock.error = result!.error
+        lock.error = error
         if (lock.error === undefined) return void this.#apply(lock, 'confirm')
         this.#interrupt(lock)
       }
@@ -175,7 +182,7 @@ export class LockKeeper implements Locks {
   }
 
   release(lock: KeptLock): void {
-    void this.#sessions.acknowledge([lock.record], 'release', ACKNOWLEDGE_DELAY_MS)
+    this.#sessions.acknowledge(lock.record, 'release', ACKNOWLEDGE_DELAY_MS, () => {})
     this.forget(lock)
   }
 
@@ -293,7 +300,7 @@ export class LockKeeper implements Locks {
 
   async #renew(locks: readonly KeptLock[]): Promise<void> {
     const listOpen = this.#begin(locks, 'renew')
-    const results = await this.#sessions.acknowledge(recordsOf(locks), 'renew', 0)
+    const results = await this.#sessions.renew(recordsOf(locks))
     const errors = new Map(locks.map((lock, index) => [lock, results[index]!.error]))
     for (const lock of listOpen()) {
       lock.error = errors.get(lock)

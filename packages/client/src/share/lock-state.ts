@@ -93,7 +93,8 @@ export class KeptLock implements Lock {
   }
 
   get isBeingReclaimed(): boolean {
-    return ['interrupted', 'reclaiming', 'verifying'].includes(this.#state)
+    const state = this.#state
+    return state === 'interrupted' || state === 'reclaiming' || state === 'verifying'
   }
 
   /** Resolves after the next transition. */

@@ -2,7 +2,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientError } from '../errors.ts'
 import type { ShareRecord } from './acquired-records.ts'
 import type { PartitionsByLeader } from './share-assignment.ts'
-import { type AcknowledgeType, type HeldPartition, notHeldError } from './held-partition.ts'
+import { type Acknowledgement, type AcknowledgeType, notHeldError } from './held-partition.ts'
 import { LockKeeper } from './lock-keeper.ts'
 import { type Instant, leftMsOf, readClocks } from './lock-term.ts'
 import type { ShareConsumerSettings } from './options.ts'
@@ -45,8 +45,10 @@ export class ShareFetcher {
     this.#onChange = onChange
     this.#onAcknowledge = onAcknowledge
     this.locks = new LockKeeper(cluster, settings, {
-      lockLeftMs: (record) => this.lockLeftMs(record),
-      acknowledge: (records, type, delayMsMax) => this.acknowledge(records, type, delayMsMax),
+      lockLeftMs: (record, now) => this.lockLeftMs(record, now),
+      renew: (records) => this.acknowledge(records, 'renew', 0),
+      acknowledge: (record, type, delayMsMax, settle) =>
+        this.#acknowledgeOne(record, type, delayMsMax, settle),
       leaderOf: (nodeId) => this.#ensureLeader(nodeId),
       releaseUnverified: (record) => this.#releaseUnverified(record),
       onChange,
@@ -87,8 +89,11 @@ export class ShareFetcher {
   }
 
   lockLeftMs(record: ShareRecord, now: Instant = this.#now): number {
-    const term = this.#holderOf(record)?.held.termOf(record)
-    return term === undefined ? 0 : leftMsOf(term, now)
+    for (const { session } of this.#leaders.values()) {
+      const term = session.heldIn(record)?.termOf(record)
+      if (term !== undefined) return leftMsOf(term, now)
+    }
+    return 0
   }
 
   /** Queues acknowledgements for the next `pump`, which checks their locks, because a renewal may be in flight. */
@@ -97,34 +102,34 @@ export class ShareFetcher {
     type: AcknowledgeType,
     delayMsMax: number,
   ): Promise<readonly AcknowledgeResult[]> {
-    const results = records.map((record) => ({
-      record,
-      error: undefined as ClientError | undefined,
-    }))
     const { promise, resolve } = Promise.withResolvers<readonly AcknowledgeResult[]>()
-    const leaders = new Set<ShareLeader>()
-    let pendingCount = 0
-    for (const result of results) {
-      const holder = this.#holderOf(result.record)
-      if (holder === undefined) result.error = notHeldError(result.record)
-      else if (type === 'renew' && !holder.leader.session.supportsRenewals)
-        result.error = noRenewalsError()
-      else {
-        pendingCount++
-        leaders.add(holder.leader)
-        holder.held.acknowledge(result.record, type, (error) => {
-          result.error = error
-          if (--pendingCount === 0) resolve(results)
-        })
-      }
+    const results = new Array<AcknowledgeResult>(records.length)
+    let pendingCount = records.length
+    if (pendingCount === 0) resolve(results)
+    for (const [index, record] of records.entries()) {
+      this.#acknowledgeOne(record, type, delayMsMax, (error) => {
+        results[index] = { record, error }
+        if (--pendingCount === 0) resolve(results)
+      })
     }
-    for (const leader of leaders) {
+    return promise
+  }
+
+  #acknowledgeOne(
+    record: ShareRecord,
+    type: AcknowledgeType,
+    delayMsMax: number,
+    settle: Acknowledgement['settle'],
+  ): void {
+    const leader = this.#holderOf(record)
+    if (leader === undefined) settle(notHeldError(record))
+    else if (type === 'renew' && !leader.session.supportsRenewals) settle(noRenewalsError())
+    else {
+      leader.session.heldIn(record)!.acknowledge(record, type, settle)
       leader.acknowledgeWithin(delayMsMax)
       if (type !== 'renew') leader.expectRecords()
     }
-    if (pendingCount === 0) resolve(results)
     this.#onAcknowledge(delayMsMax)
-    return promise
   }
 
   /** Sends all requests that can be sent now. Fetches only for a waiting poll that the buffer cannot serve. */
@@ -222,13 +227,9 @@ export class ShareFetcher {
     this.#leaders.delete(nodeId)
   }
 
-  #holderOf(
-    record: ShareRecord,
-  ): { readonly leader: ShareLeader; readonly held: HeldPartition } | undefined {
-    for (const leader of this.#leaders.values()) {
-      const held = leader.session.heldIn(record)
-      if (held?.termOf(record) !== undefined) return { leader, held }
-    }
+  #holderOf(record: ShareRecord): ShareLeader | undefined {
+    for (const leader of this.#leaders.values())
+      if (leader.session.heldIn(record)?.termOf(record) !== undefined) return leader
     return undefined
   }
 
