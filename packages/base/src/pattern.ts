@@ -38,15 +38,35 @@ export function compilePattern(
   }
 }
 
-/**
- * Compiles a regular expression in Java's syntax that must match a whole name. It may have lookaheads or lookbehinds, and
- * still takes linear time: RE2JS has lookbehinds, and a lookahead is a lookbehind in the name written backwards.
- */
+/** Compiles a regular expression in Java's syntax that must match a whole name. It may have lookaheads or lookbehinds. */
 export function compileNamePattern(
   text: string,
-  { ignoresCase }: Pick<PatternOptions, 'ignoresCase'> = {},
+  { ignoresCase = false }: Pick<PatternOptions, 'ignoresCase'> = {},
 ): Result<(name: string) => boolean, PatternFailure> {
-  const tokens = splitPattern(text)
+  const compiled = compileLookaround(text, { syntax: 'java', ignoresCase })
+  if (!compiled.ok) return compiled
+  const { pattern, orient } = compiled.value
+  return success((name) => pattern.matches(orient(name)))
+}
+
+export interface LookaroundPattern {
+  readonly pattern: Pattern
+  /** Prepares a text for `pattern`, which may have been reversed. */
+  readonly orient: (text: string) => string
+}
+
+/**
+ * Compiles a regular expression that may have lookaheads or lookbehinds, and still takes linear time: RE2JS has
+ * lookbehinds, and a lookahead is a lookbehind in the text written backwards.
+ */
+export function compileLookaround(
+  text: string,
+  options: PatternOptions,
+): Result<LookaroundPattern, PatternFailure> {
+  const isJavaScript = options.syntax === 'javascript'
+  const tokens = isJavaScript
+    ? splitPattern(RE2JS.translateRegExp(text)).map(keepJavaScriptMeaning)
+    : splitPattern(text)
   const looksAhead = tokens.some((token) => token === '(?=' || token === '(?!')
   const looksBehind = tokens.some((token) => token.startsWith('(?<'))
   const looksAround = looksAhead || looksBehind
@@ -54,18 +74,37 @@ export function compileNamePattern(
   const forward = looksAround
     ? tokens.map((token) => token.replace(/^\(\?<?[=!]$/, '(?:')).join('')
     : text
-  const plain = compilePattern(forward, { syntax: 'java', ignoresCase: ignoresCase === true })
+  const plain = compilePattern(forward, options)
   if (!plain.ok) return plain
-  if (!looksAround) return success((name) => plain.value.matches(name))
+  if (!looksAround) return success({ pattern: plain.value, orient: String })
   if (looksAhead && looksBehind)
     return failure({
       kind: 'syntax',
       reason: 'a pattern with a lookahead cannot have a lookbehind',
     })
-  const flags = RE2JS.LOOKBEHINDS | (ignoresCase ? RE2JS.CASE_INSENSITIVE : 0)
+  const flags = RE2JS.LOOKBEHINDS | (options.ignoresCase ? RE2JS.CASE_INSENSITIVE : 0)
   const pattern = RE2JS.compile(looksAhead ? reversePattern(tokens) : tokens.join(''), flags)
-  return success((name) =>
-    pattern.matches(looksAhead ? Array.from(name).toReversed().join('') : name),
+  return success({ pattern, orient: looksAhead ? reverseText : String })
+}
+
+function reverseText(text: string): string {
+  let reversed = ''
+  for (const character of text) reversed = character + reversed
+  return reversed
+}
+
+const SPACES = String.raw`\t-\r \xa0\x{1680}\x{2000}-\x{200a}\x{2028}\x{2029}\x{202f}\x{205f}\x{3000}\x{feff}`
+const NON_SPACES = String.raw`\x00-\x08\x0e-\x1f!-\x9f\xa1-\x{167f}\x{1681}-\x{1fff}\x{200b}-\x{2027}\x{202a}-\x{202e}\x{2030}-\x{205e}\x{2060}-\x{2fff}\x{3001}-\x{fefe}\x{ff00}-\x{10ffff}`
+
+/** RE2 knows fewer spaces and line ends than JavaScript. */
+function keepJavaScriptMeaning(token: string): string {
+  if (token === '.') return String.raw`[^\n\r\x{2028}\x{2029}]`
+  const inClass = token === '\\s' || token === '\\S' ? `[${token}]` : token
+  // A hyphen beside `\s` is literal, and must not form a range with the first or the last of the spaces.
+  return inClass.replaceAll(/(-?)\\([sS])(-?)|\\./gs, (escape, before, letter, after) =>
+    letter === undefined
+      ? escape
+      : `${before && '\\-'}${letter === 's' ? SPACES : NON_SPACES}${after && '\\-'}`,
   )
 }
 

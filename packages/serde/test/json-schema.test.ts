@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path'
-import { expect, test } from 'vitest'
+import { Script } from 'node:vm'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { JsonSchema } from '../src/formats/json-schema.ts'
 import { findImports } from '../src/imports/find-imports.ts'
 import { withImports } from '../src/schema-source.ts'
@@ -89,12 +90,56 @@ test('a deep value of a recursive union does not take exponential time', () => {
   ).not.toThrow()
 })
 
+const LOOKAROUNDS = [
+  // Zod writes the first two for `z.hostname()` and `z.iso.duration()`.
+  /^(?=.{1,253}\.?$)[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[-0-9a-zA-Z]{0,61}[0-9a-zA-Z])?)*\.?$/,
+  /^P(?:(\d+W)|(?!.*W)(?=\d|T\d)(\d+Y)?(\d+M)?(\d+D)?(T(?=\d)(\d+H)?(\d+M)?(\d+([.,]\d+)?S)?)?)$/,
+  /^(?=.*[a-z])(?=.*\d).{3,}$/,
+  /^(?!\s*$).+/,
+  /^(?!-)[^\s]\S*$/,
+  /^(?=.)[\S]+$/,
+  /a(?!b)/,
+  /(?<!-)1\b/,
+  /^(?<first>\w)(?=\u00e9|\/)/,
+  /^(?!a).$/u,
+]
+const TEXTS = ['', ' ', '\u00a0', '\v', '\r', 'a\u2028b', 'a\u3000', '😀', '-1', 'a1', 'ab1', 'ab']
+TEXTS.push('aé', 'a/', 'web-1.shop.', '-web', 'P1W', 'P1Y2W', 'PT', 'P1DT1.5S', 'a'.repeat(64))
+
+test.each(LOOKAROUNDS)('%s matches as in JavaScript, without a thread for each record', (regex) => {
+  const runs = vi.spyOn(Script.prototype, 'runInContext')
+  onTestFinished(() => runs.mockRestore())
+  for (const text of TEXTS) {
+    const isMatch = new RegExp(regex.source, 'u').test(text)
+    validate(isMatch ? { pattern: regex.source } : { not: { pattern: regex.source } }, text)
+  }
+  expect(runs).not.toHaveBeenCalled()
+})
+
+test.each([
+  ['^(?!b)(?<c>.)\\k<c>$', 'aa', 'ak<c>'],
+  ['^(?!b)(.)\\1$', 'aa', 'ab'],
+  ['^(?!b).(?<!c)', 'a', 'c'],
+  ['^(?!\\ud83d\\ude00)', 'a', '😀'],
+  ['^(?!a)[!-\\s-~]$', '-', '0'],
+])('%s matches %s, and not %s', (pattern, valid, invalid) => {
+  validate({ pattern }, valid)
+  expect(() => validate({ pattern }, invalid)).toThrow('must match')
+})
+
+test('a lookahead does not make a pattern backtrack', () => {
+  expect(() => validate({ pattern: '^(?!b)(a+)+$' }, `${'a'.repeat(100)}!`)).toThrow('must match')
+})
+
 test('a pattern that backtracks without end is interrupted', { tags: 'slow' }, () => {
-  expect(() => validate({ pattern: '^(?!b)(a+)+$' }, `${'a'.repeat(100)}!`)).toThrow('took over')
+  expect(() => validate({ pattern: '^(a+)+\\1$' }, `${'a'.repeat(100)}!`)).toThrow('took over')
 })
 
 test('the time limit of backtracking is for a whole record', { tags: 'slow' }, () => {
-  const schema = new JsonSchema({ format: 'JSON', text: '{"items":{"pattern":"^(?!(a+)+$)"}}' })
+  const schema = new JsonSchema({
+    format: 'JSON',
+    text: '{"items":{"pattern":"(?<!b)^(?!(a+)+$)"}}',
+  })
   const slow = JSON.stringify(Array(4000).fill(`${'a'.repeat(18)}!`))
   expect(() => schema.validate(slow)).toThrow('took over')
   expect(() => schema.validate('["b","a"]')).toThrow('Field 1 must match')

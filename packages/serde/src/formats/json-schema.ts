@@ -8,6 +8,7 @@ import {
   targetOf,
   tryRegExp,
   Validator,
+  type ValidatorOptions,
   type Violation,
 } from '../json-schema/index.ts'
 import { isJsonObject, type Json, type JsonObject, parseJson, stringifyJson } from '../json.ts'
@@ -21,6 +22,11 @@ export const LOAD_STEPS_MAX = 20_000_000
 const BACKTRACKING_MS_MAX = 1000
 /** Finds every number that a double could round, and some text that only looks like one. */
 const LONG_NUMBER = /(?:^|[:,[])\s*-?\d(?:[\d.]{15}|[\d.]*[eE])/
+
+const LINEAR_TIME: ValidatorOptions = {
+  depthMax: Infinity,
+  matchOther: (pattern, text, budget) => pattern.matchesWithLookaround(text, budget),
+}
 
 /** Returns the budget for validating a record of `length` characters. */
 export function createRecordBudget(length: number): StepBudget {
@@ -54,7 +60,7 @@ export class JsonSchema {
     const rounded = translateErrors('record', 'Invalid JSON', () => JSON.parse(text) as Json)
     const violation = translateErrors('record', 'Cannot validate the value', () => {
       const value = LONG_NUMBER.test(text) ? parseJson(text) : rounded
-      const validator = new Validator(createRecordBudget(text.length), { depthMax: Infinity })
+      const validator = new Validator(createRecordBudget(text.length), LINEAR_TIME)
       const validity = validator.accepts(all, value)
       if (validity === undefined) return this.#backtrack(all, value, text.length)
       return validity ? undefined : validator.violation!
@@ -66,14 +72,14 @@ export class JsonSchema {
   }
 
   /**
-   * Lookaround and backreferences need `RegExp`, which can take exponential time. Only a script can be interrupted, and
-   * each run starts a thread, so one run validates the whole record.
+   * Backreferences, and lookaheads together with lookbehinds, need `RegExp`, which can take exponential time. Only a
+   * script can be interrupted, and each run starts a thread, so one run validates the whole record.
    */
   #backtrack(all: Constraints, value: Json, length: number): Violation | undefined {
     let source = ''
     const validator = new Validator(createRecordBudget(length), {
       depthMax: Infinity,
-      backtrack: (pattern, text) => {
+      matchOther: (pattern, text) => {
         source = pattern.source
         if (!this.#regexes.has(source)) this.#regexes.set(source, compileRegExp(pattern))
         return this.#regexes.get(source)!.test(text)

@@ -1,13 +1,21 @@
-import { compilePattern, type Pattern } from '@samsa/base/pattern'
+import {
+  compileLookaround,
+  compilePattern,
+  type LookaroundPattern,
+  type Pattern,
+} from '@samsa/base/pattern'
 import type { StepBudget } from '../schema-limits.ts'
 
 export const PATTERN_LENGTH_MAX = 1000
-const INSTRUCTIONS_MAX = 5000
+const OPTIONS = { syntax: 'javascript', instructionsMax: 5000 } as const
+/** Backreferences, and halves of surrogate pairs. The translation to RE2 would give some of them another meaning. */
+const UNTRANSLATABLE = /(?<!\\)(?:\\\\)*\\(?:[1-9]|k<|u[dD][89a-fA-F])/
 
 /** A regular expression of `pattern` or `patternProperties`. Matching takes linear time. */
 export class SchemaPattern {
   readonly source: string
   #compiled: Pattern | 'unsupported' | undefined
+  #lookaround: LookaroundPattern | 'unsupported' | undefined
 
   constructor(source: string) {
     this.source = source
@@ -31,16 +39,26 @@ export class SchemaPattern {
   matches(text: string, budget: StepBudget): boolean | undefined {
     this.#compiled ??= this.#compile(budget)
     if (this.#compiled === 'unsupported') return undefined
-    budget.spend(2 + Math.ceil((text.length * this.#compiled.programSize()) / 20))
-    return this.#compiled.matcher(text).find()
+    return search(this.#compiled, text, budget)
+  }
+
+  /** Like `matches`, but also runs a pattern with lookaheads or with lookbehinds, in linear time. */
+  matchesWithLookaround(text: string, budget: StepBudget): boolean | undefined {
+    this.#lookaround ??= this.#compileLookaround()
+    if (this.#lookaround === 'unsupported') return undefined
+    return search(this.#lookaround.pattern, this.#lookaround.orient(text), budget)
+  }
+
+  #compileLookaround(): LookaroundPattern | 'unsupported' {
+    const { source } = this
+    if (source.length > PATTERN_LENGTH_MAX || UNTRANSLATABLE.test(source)) return 'unsupported'
+    const result = compileLookaround(source, OPTIONS)
+    return result.ok ? result.value : 'unsupported'
   }
 
   #compile(budget: StepBudget): Pattern | 'unsupported' {
     if (this.source.length > PATTERN_LENGTH_MAX) return 'unsupported'
-    const result = compilePattern(this.source, {
-      syntax: 'javascript',
-      instructionsMax: INSTRUCTIONS_MAX,
-    })
+    const result = compilePattern(this.source, OPTIONS)
     if (result.ok) budget.spend(100 + 5 * result.value.programSize())
     else budget.spend(result.failure.kind === 'tooLarge' ? 700 * this.source.length : 100)
     return result.ok ? result.value : 'unsupported'
@@ -52,6 +70,11 @@ export class SchemaPattern {
     const b = findLiteralPrefix(other.source)
     return !a.startsWith(b) && !b.startsWith(a)
   }
+}
+
+function search(pattern: Pattern, text: string, budget: StepBudget): boolean {
+  budget.spend(2 + Math.ceil((text.length * pattern.programSize()) / 20))
+  return pattern.matcher(text).find()
 }
 
 export function tryRegExp(source: string, flags: string): RegExp | undefined {

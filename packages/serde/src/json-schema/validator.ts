@@ -20,8 +20,8 @@ export type Validity = boolean | undefined
 export interface ValidatorOptions {
   /** The result is unknown below this many nested subschemas. */
   readonly depthMax?: number
-  /** Runs a pattern that cannot be matched in linear time. */
-  readonly backtrack?: (pattern: SchemaPattern, text: string) => boolean
+  /** Runs a pattern that `SchemaPattern.matches` cannot. */
+  readonly matchOther?: (pattern: SchemaPattern, text: string, budget: StepBudget) => Validity
 }
 
 /** Why a value is invalid. */
@@ -267,7 +267,9 @@ export class Validator {
   }
 
   #matches(pattern: SchemaPattern, text: string): Validity {
-    return pattern.matches(text, this.budget) ?? this.#options.backtrack?.(pattern, text)
+    return (
+      pattern.matches(text, this.budget) ?? this.#options.matchOther?.(pattern, text, this.budget)
+    )
   }
 
   #hasAll(object: JsonObject, names: readonly string[]): boolean {
