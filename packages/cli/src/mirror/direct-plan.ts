@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import type { Properties } from '@samsa/connect/api'
 import type { MirrorPlan } from '@samsa/mirror/dedicated'
 import { CommandError } from '../frame/command-error.ts'
@@ -102,8 +103,7 @@ export async function planDirectMirror(
     // A login that may read only the topics to copy must be enough.
     mirror.readStoredFlows(source.connection).catch(() => []),
   ])
-  const earlier = intoTarget.filter((config) => config[CLUSTER_ID_KEY] === source.clusterId)
-  const [from, to] = chooseAliases(args, source, target, earlier)
+  const [from, to] = chooseAliases(args, source, target, intoTarget, CLUSTER_ID_KEY)
   const secrets: Record<string, string> = {}
   const hide = ({ connection, name }: ReachedSide): Properties =>
     hideSecrets(connection, name, secrets)
@@ -155,20 +155,33 @@ export async function planDirectMirror(
   }
 }
 
-/** `earlier` are the flows that have run from the source into the target. Throws `CommandError`. */
-function chooseAliases(
-  args: DirectArgs,
-  source: ReachedSide,
-  target: ReachedSide,
-  earlier: readonly Properties[],
+type Identified = Pick<ReachedSide, 'clusterId'>
+
+/**
+ * The target stores a mirror's offsets under the source's alias, so an earlier run's alias is kept. `flows` are those
+ * that have run into the target. Throws `CommandError`.
+ */
+export function chooseAliases(
+  args: Pick<DirectArgs, 'from-alias' | 'to-alias'>,
+  source: Identified,
+  target: Identified,
+  flows: readonly Properties[],
+  clusterIdKey: string,
 ): [from: string, to: string] {
+  const listAliases = (isOwn: boolean): (string | undefined)[] =>
+    flows
+      .filter((flow) => clusterIdKey in flow && (flow[clusterIdKey] === source.clusterId) === isOwn)
+      .map((flow) => flow['source.cluster.alias'])
+  const earlier = listAliases(true)
+  const isOneCluster = source.clusterId === target.clusterId
   const from =
     args['from-alias'] ??
-    (earlier.length === 1 ? earlier[0]!['source.cluster.alias']! : aliasOf(source))
-  const to = args['to-alias'] ?? aliasOf(target)
+    (earlier.length === 1 ? earlier[0] : earlier.find((alias) => alias === longAliasOf(source))) ??
+    chooseAlias(source, listAliases(false))
+  const to = args['to-alias'] ?? chooseAlias(target, isOneCluster ? [] : [from])
   if (from === to)
     throw new CommandError(
-      `--from and --to have the same ${args['from-alias'] ? 'alias' : 'cluster ID'}. If they are different clusters, give them different names with --from-alias and --to-alias.`,
+      `--from and --to have the same ${isOneCluster && !args['from-alias'] ? 'cluster ID' : 'alias'}. If they are different clusters, give them different names with --from-alias and --to-alias.`,
     )
   return [from, to]
 }
@@ -181,8 +194,17 @@ function describeRenamed(topics: readonly string[], remoteTopics: readonly strin
   )
 }
 
-function aliasOf({ clusterId }: ReachedSide): string {
+function chooseAlias(side: Identified, taken: readonly (string | undefined)[]): string {
+  return taken.includes(shortAliasOf(side)) ? longAliasOf(side) : shortAliasOf(side)
+}
+
+function shortAliasOf({ clusterId }: Identified): string {
   return clusterId.replaceAll(/[^a-z0-9]/gi, '').slice(0, ALIAS_LENGTH)
+}
+
+/** Tells apart clusters whose IDs begin alike. */
+function longAliasOf(side: Identified): string {
+  return shortAliasOf(side) + hash('sha256', side.clusterId).slice(0, ALIAS_LENGTH)
 }
 
 function propertiesOf(args: DirectArgs, brokersCount: number): Properties {
