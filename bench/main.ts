@@ -10,7 +10,7 @@ const LIST = `usage: pnpm bench NAME [--help]
   batch-cost           CPU time per small batch, for several builds of Samsa
   partitions           creating, stopping and starting 4,000 partitions, beside a flat script for their files
   commands             run time of CLI commands, including process start
-  records              throughput of samsa produce and samsa consume
+  records              CPU time of samsa produce and samsa consume, beside kcat and with schemas
   threads              several nodes in one process: startup, memory, CPU, isolation
   memory               memory per partition, connection, consumer, group, producer and transactional ID
   embed                time from startKafka to the first acknowledged record
