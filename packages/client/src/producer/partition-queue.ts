@@ -346,7 +346,8 @@ export class PartitionQueue {
 /** An upper bound for the bytes that the record adds to a batch. */
 export function upperBoundOf(record: NewRecord): number {
   let bytes = RECORD_OVERHEAD_BYTES_MAX + (record.key?.length ?? 0) + (record.value?.length ?? 0)
-  for (const { key, value } of record.headers ?? []) {
+  if (record.headers === undefined) return bytes
+  for (const { key, value } of record.headers) {
     bytes += HEADER_OVERHEAD_BYTES_MAX + key.length + (value?.length ?? 0)
   }
   return bytes

@@ -14,12 +14,15 @@ import { TopicLane } from './topic-lane.ts'
 import { TransactionManager } from './transaction-manager.ts'
 import { TransactionRequests } from './transaction-requests.ts'
 
-/** Identifies a record that was appended to a batch. */
+/** Consecutive records of one call that were appended to the same batch, or that were rejected with one error. */
 interface Receipt {
+  readonly topic: string
+  /** -1 for rejected records. */
   readonly partition: number
-  readonly delivery: Delivery
-  /** The record's index in the batch to which it was appended. */
+  readonly outcome: Delivery | ClientError
+  /** The first record's index in the batch to which it was appended. */
   readonly index: number
+  recordsCount: number
 }
 
 /** One reading of two clocks: the wall clock, and a monotonic clock that pauses while brokers throttle the client. */
@@ -27,9 +30,6 @@ interface Now {
   readonly wallMs: number
   readonly unthrottledMs: number
 }
-
-/** The result of appending a record to a producer batch: the record's position, or an error. */
-type Appended = Receipt | ClientError
 
 /**
  * Batches records and sends them to the leaders. Records of one partition keep the order of their `send` calls,
@@ -76,33 +76,34 @@ export class Producer {
     this.#ensureOpen()
     this.#transactions?.ensureOpen()
     const lane = this.#laneOf(record.topic)
-    const receipt =
-      lane.isFree && this.#isReady(lane)
-        ? this.#append(lane, record, this.#now())
-        : (await this.#appendAll(lane, [record]))[0]!
-    if (receipt instanceof ClientError) throw receipt
-    await receipt.delivery.settled
-    return positionOf(record.topic, receipt)
+    let receipts: Receipt[] = []
+    if (lane.isFree && this.#isReady(lane)) this.#append(lane, record, this.#now(), receipts)
+    else receipts = await this.#appendAll(lane, [record])
+    const { topic, partition, outcome, index } = receipts[0]!
+    if (outcome instanceof ClientError) throw outcome
+    await outcome.settled
+    return { topic, partition, offset: outcome.offsetOf(index) }
   }
 
   /**
    * Like `send` for many records, with less overhead per record. Resolves with their positions in order once all
    * are delivered. Rejects with a `DeliveryError` that lists the failed records.
    */
-  async sendAll(records: readonly ProducerRecord[]): Promise<readonly RecordPosition[]> {
-    this.#ensureOpen()
-    this.#transactions?.ensureOpen()
-    // The wait does not refer to the records, so that their memory can be freed once they are copied into batches.
-    const topics = records.map(({ topic }) => topic)
-    return awaitPositions(topics, await this.#appendByTopic(records))
+  sendAll(records: readonly ProducerRecord[]): Promise<readonly RecordPosition[]> {
+    return this.sendInRanges(records).then(listPositions)
   }
 
   /** Like `sendAll`, but resolves with one result for each record, whether it was delivered or not. */
-  async sendAllSettled(records: readonly ProducerRecord[]): Promise<readonly SentRange[]> {
+  sendAllSettled(records: readonly ProducerRecord[]): Promise<readonly SentRange[]> {
+    return this.sendInRanges(records).then(splitRanges)
+  }
+
+  /** Like `sendAllSettled`, but consecutive records that were written together share one result. */
+  async sendInRanges(records: readonly ProducerRecord[]): Promise<readonly SentRange[]> {
     this.#ensureOpen()
     this.#transactions?.ensureOpen()
-    const topics = records.map(({ topic }) => topic)
-    return awaitRanges(topics, await this.#appendByTopic(records))
+    // The wait does not refer to the records, so that their memory can be freed once they are copied into batches.
+    return awaitRanges(await this.#appendByTopic(records))
   }
 
   /**
@@ -283,66 +284,76 @@ export class Producer {
     }
   }
 
-  async #appendByTopic(records: readonly ProducerRecord[]): Promise<readonly Appended[]> {
+  async #appendByTopic(records: readonly ProducerRecord[]): Promise<readonly Receipt[]> {
     const [first] = records
     if (first === undefined) return []
     const { topic } = first
     if (records.every((record) => record.topic === topic)) {
       return this.#appendAll(this.#laneOf(topic), records)
     }
-    const appended: Appended[] = new Array(records.length)
+    const receipts: Receipt[] = new Array(records.length)
     const indexesByTopic = Map.groupBy(records.keys(), (index) => records[index]!.topic)
     await Promise.all(
       [...indexesByTopic].map(async ([name, indexes]) => {
         const ofTopic = indexes.map((index) => records[index]!)
-        const parts = await this.#appendAll(this.#laneOf(name), ofTopic)
-        for (const [at, index] of indexes.entries()) appended[index] = parts[at]!
+        let at = 0
+        for (const receipt of await this.#appendAll(this.#laneOf(name), ofTopic))
+          for (let step = 0; step < receipt.recordsCount; step++)
+            receipts[indexes[at++]!] = { ...receipt, index: receipt.index + step, recordsCount: 1 }
       }),
     )
-    return appended
+    return receipts
   }
 
   /**
    * Appends one topic's records to batches, in order. A topic-level error also fails all other sends that are
    * waiting for this topic. Rejects only with `TypeError`.
    */
-  async #appendAll(
-    lane: TopicLane,
-    records: readonly ProducerRecord[],
-  ): Promise<readonly Appended[]> {
-    const appended: Appended[] = []
+  async #appendAll(lane: TopicLane, records: readonly ProducerRecord[]): Promise<Receipt[]> {
+    const receipts: Receipt[] = []
+    let count = 0
     try {
       await lane.enter()
     } catch (error) {
-      return records.map(() => error as ClientError)
+      return [rejectionOf(lane, error as ClientError, records.length)]
     }
     try {
-      let now: Now | undefined
-      for (const record of records) {
-        // Read the clocks again only after waiting, not for every record: reading them costs as much as appending a
-        // short record.
-        if (now === undefined || !this.#hasRoom) {
-          if (!this.#isReady(lane)) await this.#becomeReady(lane)
-          now = this.#now()
-        }
-        appended.push(this.#append(lane, record, now))
+      while (count < records.length) {
+        if (!this.#isReady(lane)) await this.#becomeReady(lane)
+        count = this.#appendWhileRoom(lane, records, count, receipts)
       }
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
       const rejection = this.#rejectRecord(error)
       lane.dismiss(rejection)
-      while (appended.length < records.length) appended.push(rejection)
+      receipts.push(rejectionOf(lane, rejection, records.length - count))
     } finally {
       lane.leave()
       // Without this, sends to ever new topics that do not exist would use ever more memory.
       if (lane.isFree && lane.queues.length === 0) this.#lanes.delete(lane.topic)
     }
-    return appended
+    return receipts
   }
 
-  #append(lane: TopicLane, record: ProducerRecord, now: Now): Appended {
+  /** Returns the index of the first record that was not appended. */
+  #appendWhileRoom(
+    lane: TopicLane,
+    records: readonly ProducerRecord[],
+    start: number,
+    receipts: Receipt[],
+  ): number {
+    // The clocks are not read for every record, because that costs as much as appending a short one.
+    const now = this.#now()
+    let index = start
+    do this.#append(lane, records[index++]!, now, receipts)
+    while (index < records.length && this.#hasRoom)
+    return index
+  }
+
+  #append(lane: TopicLane, record: ProducerRecord, now: Now, receipts: Receipt[]): void {
     try {
-      return this.#appendToBatch(lane, record, now)
+      const error = this.#appendToBatch(lane, record, now, receipts)
+      if (error !== undefined) receipts.push(rejectionOf(lane, error, 1))
     } catch (error) {
       // A transaction must not commit without a record that could not be encoded.
       this.#rejectRecord(
@@ -352,7 +363,12 @@ export class Producer {
     }
   }
 
-  #appendToBatch(lane: TopicLane, record: ProducerRecord, now: Now): Appended {
+  #appendToBatch(
+    lane: TopicLane,
+    record: ProducerRecord,
+    now: Now,
+    receipts: Receipt[],
+  ): ClientError | undefined {
     if (this.#transactions?.error !== undefined) return this.#transactions.error
     const { partitions } = this.#cluster.metadata.topic(lane.topic)!
     const written = newRecordOf(record, now.wallMs)
@@ -381,7 +397,10 @@ export class Producer {
     this.#bufferedBytes += bytes
     const index = delivery.recordsCount - 1
     this.#sender.onAppended(queue, index === 0)
-    return { partition, delivery, index }
+    const last = receipts.at(-1)
+    if (last?.outcome === delivery) last.recordsCount++
+    else receipts.push({ topic: lane.topic, partition, outcome: delivery, index, recordsCount: 1 })
+    return undefined
   }
 
   async #flushLane(lane: TopicLane): Promise<void> {
@@ -413,50 +432,56 @@ export class Producer {
   }
 }
 
-async function awaitPositions(
-  topics: readonly string[],
-  receipts: readonly Appended[],
-): Promise<readonly RecordPosition[]> {
+function rejectionOf({ topic }: TopicLane, error: ClientError, recordsCount: number): Receipt {
+  return { topic, partition: -1, outcome: error, index: 0, recordsCount }
+}
+
+async function awaitRanges(receipts: readonly Receipt[]): Promise<readonly SentRange[]> {
+  const ranges: SentRange[] = []
+  let firstIndex = 0
+  for (const { topic, partition, outcome, index, recordsCount: count } of receipts) {
+    const isQueued = !(outcome instanceof ClientError)
+    if (isQueued && !outcome.isSettled) await outcome.settled
+    // A batch that was split has several results.
+    for (let at = index; at < index + count;) {
+      const part = isQueued
+        ? outcome.partOf(at)
+        : { firstIndex: index, recordsCount: count, error: outcome, isRejected: false }
+      const { error, isRejected } = part
+      const recordsCount = Math.min(part.firstIndex + part.recordsCount, index + count) - at
+      const baseOffset = isQueued && error === undefined ? outcome.offsetOf(at) : -1
+      ranges.push({ topic, partition, firstIndex, recordsCount, baseOffset, error, isRejected })
+      firstIndex += recordsCount
+      at += recordsCount
+    }
+  }
+  return ranges
+}
+
+/** Throws `DeliveryError` if a record has failed. */
+function listPositions(ranges: readonly SentRange[]): readonly RecordPosition[] {
   const positions: (RecordPosition | undefined)[] = []
   const failed: FailedRecord[] = []
-  for (let index = 0; index < receipts.length; index++) {
-    const receipt = receipts[index]!
-    try {
-      if (receipt instanceof ClientError) throw receipt
-      if (!receipt.delivery.isSettled) await receipt.delivery.settled
-      positions.push(positionOf(topics[index]!, receipt))
-    } catch (error) {
-      const mayBeWritten = error instanceof UnconfirmedWriteError
-      failed.push({ index, error: error as ClientError, mayBeWritten })
-      positions.push(undefined)
+  for (const { topic, partition, recordsCount, baseOffset, error } of ranges) {
+    const mayBeWritten = error instanceof UnconfirmedWriteError
+    for (let step = 0; step < recordsCount; step++) {
+      if (error !== undefined) failed.push({ index: positions.length, error, mayBeWritten })
+      const offset = baseOffset < 0 ? -1 : baseOffset + step
+      positions.push(error === undefined ? { topic, partition, offset } : undefined)
     }
   }
   if (failed.length > 0) throw new DeliveryError(failed, positions)
   return positions as RecordPosition[]
 }
 
-async function awaitRanges(
-  topics: readonly string[],
-  receipts: readonly Appended[],
-): Promise<readonly SentRange[]> {
-  const ranges: SentRange[] = []
-  for (const [firstIndex, receipt] of receipts.entries()) {
-    const isQueued = !(receipt instanceof ClientError)
-    if (isQueued && !receipt.delivery.isSettled) await receipt.delivery.settled
-    const { error, isRejected } = isQueued
-      ? receipt.delivery.partOf(receipt.index)
-      : { error: receipt, isRejected: false }
-    ranges.push({
-      topic: topics[firstIndex]!,
-      partition: isQueued ? receipt.partition : -1,
-      firstIndex,
-      recordsCount: 1,
-      baseOffset: isQueued && error === undefined ? receipt.delivery.offsetOf(receipt.index) : -1,
-      error,
-      isRejected,
-    })
-  }
-  return ranges
+function splitRanges(ranges: readonly SentRange[]): readonly SentRange[] {
+  const single: SentRange[] = []
+  for (const range of ranges)
+    for (let step = 0; step < range.recordsCount; step++) {
+      const baseOffset = range.baseOffset < 0 ? -1 : range.baseOffset + step
+      single.push({ ...range, firstIndex: single.length, recordsCount: 1, baseOffset })
+    }
+  return single
 }
 
 async function awaitBatchRanges(
@@ -472,10 +497,6 @@ async function awaitBatchRanges(
     }
   }
   return ranges
-}
-
-function positionOf(topic: string, { partition, delivery, index }: Receipt): RecordPosition {
-  return { topic, partition, offset: delivery.offsetOf(index) }
 }
 
 function closed(): ClientError {
