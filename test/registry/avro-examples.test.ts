@@ -1,6 +1,6 @@
 import { parseSchema, StepBudget } from '@samsa/registry/formats'
-import { parseJson, stringifyJson } from '@samsa/serde'
-import { avroFromJson, AvroSchema, avroToJson } from '@samsa/serde/avro'
+import { parseJson } from '@samsa/serde'
+import { avroFromJson, AvroSchema } from '@samsa/serde/avro'
 import { type AvroType, branchNameOf, isNamed } from '@samsa/serde/avro-schema'
 import { expect, test } from 'vitest'
 import { generatePairs, type SchemaPair } from './avro-pairs.ts'
@@ -52,8 +52,9 @@ function expectBreakingExamples(pair: SchemaPair): (string | undefined)[] {
   const writer = new AvroSchema(pair.writer)
   for (const example of examples.filter((each) => each !== undefined)) {
     const context = `${example}\nreader: ${pair.reader.text}\nwriter: ${pair.writer.text}`
-    const value = writer.decode(writer.encode(avroFromJson(writer.root, parseJson(example), true)))
-    expect(stringifyJson(avroToJson(writer.root, value, true)), context).toBe(example)
+    const payload = writer.encode(avroFromJson(writer.root, parseJson(example), true))
+    const value = writer.decode(payload)
+    expect(writer.toJson(payload, true).toString(), context).toBe(example)
     expect(canRead(reader.root, writer.root, value), context).toBe(false)
     expect(canRead(writer.root, writer.root, value), context).toBe(true)
   }

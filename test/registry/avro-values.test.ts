@@ -1,8 +1,8 @@
 /** Compares Samsa's Avro values, and its warnings about schema changes, with what Avro for Java reads and writes. */
 import { isDeepStrictEqual } from 'node:util'
 import { parseSchema, StepBudget } from '@samsa/registry/formats'
-import { parseJson, stringifyJson } from '@samsa/serde'
-import { avroFromJson, AvroSchema, avroToJson } from '@samsa/serde/avro'
+import { parseJson } from '@samsa/serde'
+import { avroFromJson, AvroSchema } from '@samsa/serde/avro'
 import { type AvroType, branchNameOf } from '@samsa/serde/avro-schema'
 import { SeededRandom } from '@samsa/testkit/seeded-random'
 import { beforeAll, expect, test } from 'vitest'
@@ -151,9 +151,9 @@ test('Java reads the values that Samsa writes, and Samsa those that Java writes'
 })
 
 test.for([true, false])('produce reads the JSON that consume prints (plain: %s)', (isPlain) => {
-  const failures = listFailures(({ writer: { root }, value }) => {
-    const text = stringifyJson(avroToJson(root, value, isPlain))
-    return isDeepStrictEqual(avroFromJson(root, parseJson(text), isPlain), value)
+  const failures = listFailures(({ writer, value }) => {
+    const text = writer.toJson(writer.encode(value), isPlain).toString()
+    return isDeepStrictEqual(avroFromJson(writer.root, parseJson(text), isPlain), value)
   })
   expect(failures).toEqual([])
 })

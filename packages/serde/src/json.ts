@@ -41,9 +41,36 @@ function keepDigits(text: string): number | JsonNumber {
   return text.length <= 15 && !/e/i.test(text) ? Number(text) : new JsonNumber(text)
 }
 
+/**
+ * Finds every number in an array or object that `JSON.parse` could round or would read as a negative zero, and some text that only looks
+ * like one.
+ */
+const INEXACT_NUMBER = /[:,[][ \t\r\n]*(?:-?\d(?:[\d.]{15}|[\d.]*[eE])|-0(?!\.))/
+
 /** Parses JSON without rounding numbers. Throws `SyntaxError`, whose message never quotes the input. */
 export function parseJson(text: string, readFraction: ReadFraction = keepDigits): Json {
-  return new JsonParser(text, 0, readFraction).readDocument() as Json
+  const value = readFraction === keepDigits ? tryParse(text) : undefined
+  return value ?? (new JsonParser(text, 0, readFraction).readDocument() as Json)
+}
+
+/** `JSON.parse` is faster than `JsonParser`, but its errors quote the input, and it has no limit on nesting. */
+function tryParse(text: string): Json | undefined {
+  if (INEXACT_NUMBER.test(text)) return undefined
+  try {
+    const value = JSON.parse(text) as Json
+    if (typeof value !== 'object') return undefined
+    return text.length > 2 * DEPTH_MAX && isTooDeep(value, 0) ? undefined : value
+  } catch {
+    return undefined
+  }
+}
+
+function isTooDeep(value: Json | undefined, depth: number): boolean {
+  if (depth > DEPTH_MAX) return true
+  if (typeof value !== 'object' || value === null) return false
+  return (isJsonArray(value) ? value : Object.values(value)).some((member) =>
+    isTooDeep(member, depth + 1),
+  )
 }
 
 /** Returns the position after the JSON value that begins at `start`. */
@@ -242,11 +269,17 @@ export function stringifyJson(value: Json): string {
   if (typeof value === 'bigint') return String(value)
   if (typeof value !== 'object' || value === null) return JSON.stringify(value)
   if (value instanceof JsonNumber) return value.text
-  if (isJsonArray(value)) return `[${value.map((item) => stringifyJson(item)).join(',')}]`
-  const members = Object.entries(value).flatMap(([key, member]) =>
-    member === undefined ? [] : [`${JSON.stringify(key)}:${stringifyJson(member)}`],
-  )
-  return `{${members.join(',')}}`
+  let text = ''
+  if (isJsonArray(value)) {
+    for (const item of value) text += (text === '' ? '' : ',') + stringifyJson(item)
+    return `[${text}]`
+  }
+  for (const key of Object.keys(value)) {
+    const member = value[key]
+    if (member !== undefined)
+      text += `${text === '' ? '' : ','}${JSON.stringify(key)}:${stringifyJson(member)}`
+  }
+  return `{${text}}`
 }
 
 /** Returns a 64-bit integer as a number if that loses no digits. */

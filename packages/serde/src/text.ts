@@ -1,12 +1,14 @@
 // Converts between JSON text and records in the schema registry's wire format, for the CLI and the HTTP bridge. Load
 // this module only with a dynamic `import()`, because the build puts it and the schema libraries in a separate script.
-import { isUtf8 } from 'node:buffer'
+import { Buffer } from 'node:buffer'
 import { AsyncCache, type Awaitable, whenReady } from './async-cache.ts'
 import type { AvroType } from './avro/model.ts'
 import { BoundedCache } from './bounded-cache.ts'
+import { compactJson, parseAndCompact } from './compact-json.ts'
 import { type ExampleOptions, findExample } from './examples/example.ts'
 import type { compileFilter } from './filter/record-filter.ts'
-import { type Json, JsonNumber, parseJson, stringifyJson } from './json.ts'
+import { JsonOutput } from './json-output.ts'
+import { type Json, parseJson } from './json.ts'
 import { CACHED_SCHEMAS_MAX, RegistryClient } from './registry/client.ts'
 import { readRegistrySettings } from './registry/settings.ts'
 import {
@@ -66,8 +68,12 @@ interface Codec {
   /** Returns the full name of the Avro record or Protobuf message, or the title of the JSON schema. */
   resolveName(name: string | undefined): string | undefined
   createEncoder(name: string | undefined): (json: string) => Uint8Array
-  decode(payload: Buffer, onIncomplete: OnWarning | undefined): string
+  /** Returns JSON as UTF-8, which may be a view of `payload`. */
+  decode(payload: Buffer, onIncomplete: OnWarning | undefined): Buffer
 }
+
+/** Decodes a key or value to one line of JSON in UTF-8. See `TextSerde.decode`. */
+export type TextDecoder = (bytes: Uint8Array, header?: Uint8Array) => Awaitable<Buffer>
 
 const CACHED_TEXT_LENGTH_MAX = 4 * 1024 * 1024
 
@@ -82,6 +88,7 @@ export class TextSerde {
   readonly #countsMapEntries: boolean | undefined
   readonly #onWarning: OnWarning | undefined
   readonly #bySchema = new AsyncCache<SchemaSource, Codec>(CACHED_SCHEMAS_MAX)
+  readonly #output = new JsonOutput()
   readonly #byText = new BoundedCache<string, Codec>(CACHED_TEXT_LENGTH_MAX)
 
   /**
@@ -143,11 +150,24 @@ export class TextSerde {
     subject?: string,
     onIncomplete: OnWarning | undefined = this.#onWarning,
   ): Awaitable<string> {
-    const { schemaId, payload } =
-      header === undefined ? unframe(bytes) : unframeHeader(header, bytes)
-    return whenReady(this.#findCodec(schemaId, subject), (codec) =>
-      codec.decode(payload, onIncomplete),
-    )
+    return whenReady(this.createDecoder(subject, onIncomplete)(bytes, header), String)
+  }
+
+  /** Like `decode` for many records of one subject. */
+  createDecoder(
+    subject?: string,
+    onIncomplete: OnWarning | undefined = this.#onWarning,
+  ): TextDecoder {
+    let last: { readonly schemaId: number | string; readonly codec: Codec } | undefined
+    return (bytes, header) => {
+      const { schemaId, payload } =
+        header === undefined ? unframe(bytes) : unframeHeader(header, bytes)
+      if (last?.schemaId === schemaId) return last.codec.decode(payload, onIncomplete)
+      return whenReady(this.#findCodec(schemaId, subject), (codec) => {
+        last = { schemaId, codec }
+        return codec.decode(payload, onIncomplete)
+      })
+    }
   }
 
   /** Returns the type with which `decode` reads the same arguments, or undefined if their schema is not Avro. */
@@ -176,10 +196,11 @@ export class TextSerde {
 
   async #compile(source: SchemaSource): Promise<Codec> {
     if (source.format === 'AVRO') {
-      const { AvroSchema, avroFromJson, avroToJson, checkLogicalTypes } =
+      const { AvroSchema, avroFromJson, checkLogicalTypes, hasCheckedTypes } =
         await import('./formats/avro.ts')
       const { buildAvroExample } = await import('./examples/avro.ts')
       const schema = new AvroSchema(source)
+      const isChecked = this.#isPlain && hasCheckedTypes(schema.root)
       return {
         buildExample: (options) => buildAvroExample(schema.root, options),
         avroType: schema.root,
@@ -187,13 +208,13 @@ export class TextSerde {
         createEncoder: () => (json) =>
           translateErrors('record', 'Invalid value', () => {
             const value = avroFromJson(schema.root, parse(json), this.#isPlain)
-            if (this.#isPlain) checkLogicalTypes(schema.root, value)
+            if (isChecked) checkLogicalTypes(schema.root, value)
             return schema.encode(value)
           }),
         decode: (payload, onIncomplete) => {
           if (source.ambiguousType !== undefined)
             onIncomplete?.(describeAmbiguousTypes(source.ambiguousType))
-          return stringifyJson(avroToJson(schema.root, schema.decode(payload), this.#isPlain))
+          return schema.toJson(payload, this.#isPlain, this.#output)
         },
       }
     }
@@ -223,7 +244,7 @@ export class TextSerde {
               `A value of field ${field} does not match its record's schema, so it is left out, or its invalid UTF-8 is replaced. Register the schema that the producer uses.`,
             )
           const { message, value } = schema.decode(payload, onMismatch)
-          return schema.toJson(message, value, message.fullName, onMismatch)
+          return Buffer.from(schema.toJson(message, value, message.fullName, onMismatch))
         },
       }
     }
@@ -238,23 +259,11 @@ export class TextSerde {
       buildExample: (options) => buildJsonExample(schema.root, options),
       resolveName: () => schema.recordName,
       createEncoder: () => (json) => {
-        const compact = compactJson(json)
-        schema.validate(compact)
+        const { value, compact } = parseAndCompact(json)
+        schema.validateValue(value, compact.length)
         return Buffer.from(compact)
       },
-      decode(payload) {
-        if (!isUtf8(payload)) throw new SerdeError('record', 'Invalid JSON: it is not UTF-8.')
-        return compactJson(payload.toString())
-      },
+      decode: compactJson,
     }
   }
-}
-
-/** Removes the whitespace from JSON text without rounding its numbers. */
-function compactJson(text: string): string {
-  return stringifyJson(translateErrors('record', 'Invalid JSON', () => parseJson(text, keepText)))
-}
-
-function keepText(text: string): JsonNumber {
-  return new JsonNumber(text)
 }

@@ -1,5 +1,6 @@
 // Confluent's wire format: a zero byte, the schema's ID in four bytes, and the payload. Since Confluent 8, a
 // record header may have the prefix instead, with a byte of 1 and the schema's GUID in place of the zero and the ID.
+import { Buffer } from 'node:buffer'
 import { toBuffer } from '@samsa/base'
 import { SerdeError } from './serde-error.ts'
 
@@ -83,22 +84,37 @@ export class VarintReader {
     return this.bytes.length - this.at
   }
 
-  /** Reads a zigzag varint. Values above 2^52 lose precision, but are far beyond any valid length. */
+  /** Reads a zigzag varint. Values above 2^53 lose precision, but are far beyond any valid length. */
   read(): number {
-    let value = 0
-    for (let index = 0, factor = 1; index < 10; index++, factor *= 128) {
-      this.skip(1)
-      const byte = this.bytes[this.at - 1]!
+    const first = this.bytes[this.skip(1)]!
+    if (first < 0x80) return (first >>> 1) ^ -(first & 1)
+    let value = (first >>> 1) & 0x3f
+    for (let index = 1, factor = 64; index < 10; index++, factor *= 128) {
+      const byte = this.bytes[this.skip(1)]!
       value += (byte & 0x7f) * factor
-      if (byte < 0x80) return value % 2 === 0 ? value / 2 : -(value + 1) / 2
+      if (byte < 0x80) return (first & 1) === 0 ? value : -value - 1
     }
     throw new SerdeError('record', 'The data has an integer of more than ten bytes.')
   }
 
-  skip(length: number): void {
+  /** Like `read`, but returns a bigint if a number would lose precision. */
+  readExactly(): number | bigint {
+    const start = this.at
+    const rounded = this.read()
+    if (Number.isSafeInteger(rounded)) return rounded
+    let zigzag = 0n
+    for (let at = this.at - 1; at >= start; at--)
+      zigzag = (zigzag << 7n) | BigInt(this.bytes[at]! & 0x7f)
+    return (zigzag >> 1n) ^ -(zigzag & 1n)
+  }
+
+  /** Returns the position of the skipped bytes. */
+  skip(length: number): number {
+    const start = this.at
     if (length < 0 || length > this.remaining)
       throw new SerdeError('record', 'The data is truncated, or was written with another schema.')
-    this.at += length
+    this.at = start + length
+    return start
   }
 }
 

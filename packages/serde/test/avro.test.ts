@@ -1,8 +1,9 @@
 import avsc from 'avsc'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { avroFromJson, AvroSchema, avroToJson } from '../src/formats/avro.ts'
-import { parseJson, stringifyJson } from '../src/json.ts'
+import { avroFromJson, AvroSchema } from '../src/formats/avro.ts'
+import { JsonOutput } from '../src/json-output.ts'
+import { parseJson } from '../src/json.ts'
 
 const compile = (schema: unknown) =>
   new AvroSchema({
@@ -119,8 +120,9 @@ test.for<[string, unknown, string, string]>([
   ['a negative zero', '"float"', '-0.0', '00000080'],
 ])('Avro with %s is read and written', ([, given, json, hex]) => {
   const schema = compile(given)
-  expect(stringifyJson(avroToJson(schema.root, schema.decode(Buffer.from(hex, 'hex')), true))).toBe(
-    json,
+  expect(schema.toJson(Buffer.from(hex, 'hex'), true).toString()).toBe(json)
+  expect(schema.decode(Buffer.from(hex, 'hex'))).toEqual(
+    avroFromJson(schema.root, parseJson(json), true),
   )
   expect(schema.encode(avroFromJson(schema.root, parseJson(json), true)).toString('hex')).toBe(hex)
 })
@@ -151,6 +153,38 @@ test('a block may have a negative count and a size', () => {
   expect(compile({ type: 'array', items: 'int' }).decode(Buffer.of(3, 4, 2, 4, 2, 6, 0))).toEqual([
     1, 2, 3,
   ])
+})
+
+test('a block with a negative count is printed too', () => {
+  const schema = compile({ type: 'array', items: 'int' })
+  expect(schema.toJson(Buffer.of(3, 4, 2, 4, 2, 6, 0), true).toString()).toBe('[1,2,3]')
+})
+
+test('strings of any bytes and longs of any size are printed exactly, and no later record changes them', () => {
+  const writer = compile({ type: 'array', items: record('R', { s: 'bytes', l: 'long' }) })
+  const reader = compile({ type: 'array', items: record('R', { s: 'string', l: 'long' }) })
+  const piece = fc.oneof(
+    fc.uint8Array(),
+    fc.string({ unit: 'binary' }).map((text) => Buffer.from(text)),
+    fc.nat(40_000).map((length) => Buffer.alloc(length, 'a"\\\n')),
+  )
+  const long = fc.tuple(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), fc.bigInt(0n, 63n))
+  const item = fc.record({
+    s: piece.map((bytes) => Buffer.from(bytes)),
+    l: long.map(([value, shift]) => value >> shift),
+  })
+  const output = new JsonOutput()
+  fc.assert(
+    fc.property(fc.array(fc.array(item, { maxLength: 3 }), { maxLength: 4 }), (values) => {
+      const encoded = values.map((items) => writer.encode(items))
+      const printed = encoded.map((payload) => reader.toJson(payload, true, output))
+      const expected = values.map((items) => {
+        const texts = items.map(({ s, l }) => `{"s":${JSON.stringify(s.toString())},"l":${l}}`)
+        return Buffer.from(`[${texts.join()}]`).toString('latin1')
+      })
+      expect(printed.map((json) => json.toString('latin1'))).toEqual(expected)
+    }),
+  )
 })
 
 test('a number that is too large for a float does not become infinity', () => {
@@ -215,12 +249,12 @@ const optionalPrice = () =>
         default: '0',
       },
     ],
-  }).root
+  })
 
 test("in Avro's JSON encoding, digits in a union are a decimal's bytes only if wrapped or a default", () => {
-  const root = optionalPrice()
+  const schema = optionalPrice()
   const read = (json: string) =>
-    stringifyJson(avroToJson(root, avroFromJson(root, parseJson(json), false), true))
+    schema.toJson(schema.encode(avroFromJson(schema.root, parseJson(json), false)), true).toString()
   expect(['{"d":"12.34"}', '{"d":{"bytes":"12"}}', '{}'].map(read)).toEqual([
     '{"d":12.34}',
     '{"d":125.94}',
@@ -231,7 +265,7 @@ test("in Avro's JSON encoding, digits in a union are a decimal's bytes only if w
 test.for([1.234, { bytes: 1.234 }])(
   'the error for the optional value %j says what is wrong',
   (d) => {
-    expect(() => avroFromJson(optionalPrice(), { d }, true)).toThrow(
+    expect(() => avroFromJson(optionalPrice().root, { d }, true)).toThrow(
       'Field d is not a decimal of 15 digits with 2 places',
     )
   },

@@ -141,7 +141,7 @@ export class SchemaRecords {
             reason,
           })
       }
-      return bytes && Buffer.from(await this.#serde.decode(bytes, undefined, subject, warn))
+      return bytes && this.#serde.createDecoder(subject, warn)(bytes)
     }
     let sizeBytes = 0
     for (const record of records) {

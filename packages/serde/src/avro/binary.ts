@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer'
 import avro from 'avsc'
 import { type Json, narrowInteger, setMember } from '../json.ts'
 import { measureAvro } from './measure.ts'
@@ -8,6 +9,9 @@ import {
   type RecordType,
   type UnionType,
 } from './model.ts'
+
+/** Encoded values share allocations of this size. The avsc library's `toBuffer` would allocate for each. */
+const SLAB_BYTES = 16_384
 
 type Members = Record<string, unknown>
 
@@ -28,6 +32,8 @@ export class AvroBinary {
   readonly #root: AvroType
   readonly #adapter: Adapter
   readonly #codec: avro.Type
+  #slab = Buffer.alloc(0)
+  #usedBytes = 0
 
   constructor(root: AvroType) {
     this.#root = root
@@ -39,7 +45,19 @@ export class AvroBinary {
   }
 
   encode(value: unknown): Buffer {
-    return this.#codec.toBuffer(this.#adapter.toAvsc(value))
+    const adapted = this.#adapter.toAvsc(value)
+    let start = this.#usedBytes
+    // The result is the end of the value, or minus the number of bytes that are lacking.
+    let end = this.#codec.encode(adapted, this.#slab, start)
+    if (end < 0) {
+      const sizeBytes = this.#slab.length - start - end
+      if (sizeBytes > SLAB_BYTES) return this.#codec.toBuffer(adapted)
+      this.#slab = Buffer.alloc(SLAB_BYTES)
+      start = this.#usedBytes = 0
+      end = this.#codec.encode(adapted, this.#slab, start)
+    }
+    this.#usedBytes = end
+    return this.#slab.subarray(start, end)
   }
 
   decode(payload: Buffer): unknown {

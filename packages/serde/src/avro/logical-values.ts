@@ -3,7 +3,14 @@
 import { parseTime } from '../filter/time-order.ts'
 import { SerdeError } from '../serde-error.ts'
 import { VarintReader } from '../wire.ts'
-import { type AvroType, branchNameOf, logicalTypeOf, precisionOf, printedScaleOf } from './model.ts'
+import {
+  type AvroType,
+  branchNameOf,
+  listInnerTypes,
+  logicalTypeOf,
+  precisionOf,
+  printedScaleOf,
+} from './model.ts'
 
 /** Java also reads `1-1-1-1-1`, which the specification and other languages do not. */
 export const UUID_TEXT: RegExp = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
@@ -15,6 +22,15 @@ const UNIT_NANOSECONDS: Readonly<Record<string, bigint>> = {
   micros: 1000n,
   nanos: 1n,
 }
+
+/** By logical type. Dates, timestamps and durations may have any value of their underlying type. */
+const CHECKS = new Map<string | undefined, (value: unknown, type: AvroType) => boolean>([
+  ['uuid', (value) => typeof value !== 'string' || UUID_TEXT.test(value)],
+  ['time-millis', (value) => Number(value) >= 0 && Number(value) < DAY_MS],
+  ['time-micros', (value) => Number(value) >= 0 && Number(value) < DAY_MS * 1000],
+  ['decimal', (value, type) => fitsPrecision(value as Buffer, precisionOf(type))],
+  ['big-decimal', (value) => isBigDecimal(value as Buffer)],
+])
 
 /** Says what a value of the type must be, to follow "is not" in an error. */
 export function describeExpected(type: AvroType): string {
@@ -73,28 +89,17 @@ export function checkLogicalTypes(type: AvroType, value: unknown, path: string =
   } else if ('element' in type) {
     for (const [name, item] of Object.entries(members))
       checkLogicalTypes(type.element, item, `${path}.${name}`)
-  } else if (!isAllowed(type, value)) {
+  } else if (CHECKS.get(logicalTypeOf(type))?.(value, type) === false) {
     const where = path === '' ? 'The value' : `Field ${path.slice(1, 200)}`
     throw new SerdeError('record', `${where} is not ${describeExpected(type)}.`)
   }
 }
 
-/** Dates, timestamps and durations may have any value of their underlying type. */
-function isAllowed(type: AvroType, value: unknown): boolean {
-  switch (logicalTypeOf(type) ?? '') {
-    case 'uuid':
-      return typeof value !== 'string' || UUID_TEXT.test(value)
-    case 'time-millis':
-      return Number(value) >= 0 && Number(value) < DAY_MS
-    case 'time-micros':
-      return Number(value) >= 0 && Number(value) < DAY_MS * 1000
-    case 'decimal':
-      return fitsPrecision(value as Buffer, precisionOf(type))
-    case 'big-decimal':
-      return isBigDecimal(value as Buffer)
-    default:
-      return true
-  }
+/** Whether `checkLogicalTypes` can reject a value of this type. */
+export function hasCheckedTypes(root: AvroType): boolean {
+  const types = new Set([root])
+  for (const type of types) for (const inner of listInnerTypes(type)) types.add(inner)
+  return types.values().some((type) => CHECKS.has(logicalTypeOf(type)))
 }
 
 function fitsPrecision(bytes: Buffer, precision: number): boolean {

@@ -27,7 +27,7 @@ export function measureAvro(root: AvroType, payload: Buffer): number {
       case 'boolean':
       case 'float':
       case 'double':
-        return reader.skip(FIXED_SIZES[type.kind])
+        return void reader.skip(FIXED_SIZES[type.kind])
       case 'int':
         return skipInt(reader)
       case 'long':
@@ -36,9 +36,9 @@ export function measureAvro(root: AvroType, payload: Buffer): number {
         return skipSymbol(reader, type.symbols.size)
       case 'bytes':
       case 'string':
-        return reader.skip(reader.read())
+        return void reader.skip(reader.read())
       case 'fixed':
-        return reader.skip(type.size)
+        return void reader.skip(type.size)
       case 'union':
         return skip(type.branches[reader.read()] ?? fail('a union has no such branch'), depth + 1)
       case 'record':

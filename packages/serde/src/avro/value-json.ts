@@ -1,4 +1,4 @@
-// Converts between Avro values and two styles of JSON. Avro's standard JSON encoding wraps a union's value in its type
+// Reads Avro values from two styles of JSON. Avro's standard JSON encoding wraps a union's value in its type
 // name, as in `{"string":"a"}`, and writes a decimal as bytes. The plain style wraps a value only if its union has
 // several non-null types, and writes a decimal as a number.
 import {
@@ -6,9 +6,10 @@ import {
   isJsonArray,
   isJsonObject,
   type Json,
-  JsonNumber,
+  type JsonObject,
   numberTextOf,
   readFloat,
+  setMember,
   shortenFloat,
 } from '../json.ts'
 import { SerdeError } from '../serde-error.ts'
@@ -17,49 +18,12 @@ import {
   type AvroType,
   branchNameOf,
   logicalTypeOf,
-  namesBranches,
   precisionOf,
   printedScaleOf,
+  type RecordType,
   type UnionType,
 } from './model.ts'
 import { type JsonNode, toPlainJson } from './schema-json.ts'
-
-export function avroToJson(type: AvroType, value: unknown, isPlain: boolean): Json {
-  const members = value as Record<string, unknown>
-  if (value === null) return null
-  if (type.kind === 'union') {
-    const branch = type.branches.find((each) => Object.hasOwn(members, branchNameOf(each)))!
-    const json = avroToJson(branch, members[branchNameOf(branch)], isPlain)
-    return isPlain && !namesBranches(type) ? json : { [branchNameOf(branch)]: json }
-  }
-  if (type.kind === 'record')
-    return Object.fromEntries(
-      [...type.fields.values()].map((field) => [
-        field.name,
-        avroToJson(field.type, members[field.name], isPlain),
-      ]),
-    )
-  if (type.kind === 'array')
-    return (value as unknown[]).map((item) => avroToJson(type.element, item, isPlain))
-  if (type.kind === 'map')
-    return Object.fromEntries(
-      Object.entries(members).map(([key, item]) => [key, avroToJson(type.element, item, isPlain)]),
-    )
-  if (Buffer.isBuffer(value)) {
-    const scale = isPlain ? printedScaleOf(type) : undefined
-    return scale === undefined ? value.toString('latin1') : formatDecimal(value, scale)
-  }
-  if (typeof value === 'number' && !Number.isFinite(value)) return String(value)
-  if (Object.is(value, -0)) return new JsonNumber('-0.0')
-  return type.kind === 'float' ? shortenFloat(value as number) : (value as Json)
-}
-
-function formatDecimal(bytes: Buffer, scale: number): JsonNumber {
-  const unscaled = BigInt.asIntN(bytes.length * 8, BigInt(`0x0${bytes.toString('hex')}`))
-  const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0')
-  const text = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`
-  return new JsonNumber(unscaled < 0n ? `-${text}` : text)
-}
 
 /** Converts text to the bytes of an Avro decimal; undefined unless it is a number within the scale and precision. */
 function parseDecimal(text: string, type: AvroType, scale: number): Buffer | undefined {
@@ -137,14 +101,16 @@ function chooseBranch(
   json: Json,
   isPlain: boolean,
 ): [AvroType | undefined, Json] {
-  const entries = isJsonObject(json) ? Object.entries(json) : []
-  const [name, inner = null] = entries.length === 1 ? entries[0]! : []
+  const keys = isJsonObject(json) ? Object.keys(json) : []
+  const name = keys.length === 1 ? keys[0] : undefined
+  const inner = name === undefined ? null : ((json as JsonObject)[name] ?? null)
   const named = branches.find(
     (each) => branchNameOf(each) === name && resembles(each, inner, isPlain),
   )
   // Avro never wraps a null, so `{"null":null}` is a map or a record if it can be.
   if (named !== undefined && named.kind !== 'null') return [named, inner]
   const fitting = branches.filter((each) => resembles(each, json, isPlain))
+  if (fitting.length === 1) return [fitting[0], json]
   const [only, ...others] = branches.filter(({ kind }) => kind !== 'null')
   // The only branch of an optional value can say what is wrong with it.
   if (fitting.length + others.length === 0 && named === undefined && only !== undefined)
@@ -170,43 +136,64 @@ export function avroFromJson(
   path: string = '',
   isDefault: boolean = false,
 ): unknown {
-  const read = (child: AvroType, member: Json, name: string): unknown =>
-    avroFromJson(child, member, isPlain, `${path}.${name}`, isDefault)
-  const fail = (problem: string): never => {
-    const where = path === '' ? 'The value' : `Field ${path.slice(1, 200)}`
-    throw new SerdeError('record', `${where} ${problem}.`)
-  }
   if (type.kind === 'union') {
     // Avro's JSON encoding wraps a union's bytes, except in a default, so a bare "12.34" is not the bytes of a decimal.
     const isBareNumber = !isDefault && typeof json === 'string' && /^-?\d+(\.\d+)?$/.test(json)
     const [branch, inner] = chooseBranch(type, json, isPlain || isBareNumber)
     if (branch === undefined)
-      return fail(`must be one of ${type.branches.map(branchNameOf).join(', ')}`)
+      return fail(path, `must be one of ${type.branches.map(branchNameOf).join(', ')}`)
     if (branch.kind === 'null') return null
     return {
       [branchNameOf(branch)]: avroFromJson(branch, inner, isPlain || isBareNumber, path, isDefault),
     }
   }
-  if (type.kind === 'array' && isJsonArray(json))
-    return json.map((item, index) => read(type.element, item, String(index)))
-  if (type.kind === 'map' && isJsonObject(json))
-    return Object.fromEntries(
-      Object.entries(json).map(([key, item]) => [key, read(type.element, item!, key)]),
-    )
-  if (type.kind === 'record' && isJsonObject(json)) {
-    const unknown = Object.keys(json).find((key) => !type.fields.has(key))
-    if (unknown !== undefined)
-      fail(`has the field ${unknown.slice(0, 100)}, which its schema lacks`)
-    const entries = [...type.fields.values()].map(({ name, type: child, default: fallback }) => {
-      const member = getMember(json, name)
-      if (member !== undefined) return [name, read(child, member, name)]
-      if (fallback === undefined) fail(`lacks the field ${name}`)
-      return [name, readAvroDefault(child, fallback!, `${path}.${name}`)]
-    })
-    return Object.fromEntries(entries)
+  if (type.kind === 'record' && isJsonObject(json))
+    return readRecord(type, json, isPlain, path, isDefault)
+  if (type.kind === 'array' && isJsonArray(json)) {
+    const items: unknown[] = []
+    for (const item of json)
+      items.push(avroFromJson(type.element, item, isPlain, `${path}.${items.length}`, isDefault))
+    return items
+  }
+  if (type.kind === 'map' && isJsonObject(json)) {
+    const map: Record<string, unknown> = {}
+    for (const key of Object.keys(json))
+      setMember(
+        map,
+        key,
+        avroFromJson(type.element, json[key]!, isPlain, `${path}.${key}`, isDefault),
+      )
+    return map
   }
   const value = readScalar(type, json, isPlain)
   if (value !== undefined) return value
   const advice = typeof json === 'string' ? suggestNumber(type, json) : undefined
-  return fail(`is not ${describeExpected(type)}${advice === undefined ? '' : `. ${advice}`}`)
+  return fail(path, `is not ${describeExpected(type)}${advice === undefined ? '' : `. ${advice}`}`)
+}
+
+function readRecord(
+  { fields }: RecordType,
+  json: JsonObject,
+  isPlain: boolean,
+  path: string,
+  isDefault: boolean,
+): Record<string, unknown> {
+  for (const key of Object.keys(json))
+    if (!fields.has(key)) fail(path, `has the field ${key.slice(0, 100)}, which its schema lacks`)
+  const record: Record<string, unknown> = {}
+  for (const { name, type, default: fallback } of fields.values()) {
+    const member = getMember(json, name)
+    if (member === undefined && fallback === undefined) fail(path, `lacks the field ${name}`)
+    const value =
+      member === undefined
+        ? readAvroDefault(type, fallback!, `${path}.${name}`)
+        : avroFromJson(type, member, isPlain, `${path}.${name}`, isDefault)
+    setMember(record, name, value)
+  }
+  return record
+}
+
+function fail(path: string, problem: string): never {
+  const where = path === '' ? 'The value' : `Field ${path.slice(1, 200)}`
+  throw new SerdeError('record', `${where} ${problem}.`)
 }

@@ -1,11 +1,13 @@
 import { AvroBinary } from '../avro/binary.ts'
 import type { AvroType } from '../avro/model.ts'
 import { parseAvroLeniently } from '../avro/parse.ts'
+import { AvroPrinter } from '../avro/print-json.ts'
+import { JsonOutput } from '../json-output.ts'
 import type { SchemaSource } from '../schema-source.ts'
 import { translateErrors } from '../serde-error.ts'
 
-export { checkLogicalTypes } from '../avro/logical-values.ts'
-export { avroFromJson, avroToJson } from '../avro/value-json.ts'
+export { checkLogicalTypes, hasCheckedTypes } from '../avro/logical-values.ts'
+export { avroFromJson } from '../avro/value-json.ts'
 
 /**
  * A compiled Avro schema. In its values a long is a number or a bigint, bytes are a Buffer, and a union is null or
@@ -15,6 +17,7 @@ export class AvroSchema {
   readonly root: AvroType
   readonly recordName: string | undefined
   readonly #binary: AvroBinary
+  readonly #printers = new Map<boolean, AvroPrinter>()
 
   constructor(source: SchemaSource) {
     const root = translateErrors('schema', 'Invalid Avro schema', () => parseAvroLeniently(source))
@@ -39,5 +42,16 @@ export class AvroSchema {
   decode(payload: Buffer): unknown {
     if (this.root.kind === 'bytes') return payload
     return translateErrors('record', 'Invalid Avro data', () => this.#binary.decode(payload))
+  }
+
+  /** Decodes a Kafka key or value to JSON in UTF-8, in the plain style or in Avro's JSON encoding. */
+  toJson(payload: Buffer, isPlain: boolean, output: JsonOutput = new JsonOutput()): Buffer {
+    return translateErrors('record', 'Invalid Avro data', () => {
+      let printer = this.#printers.get(isPlain)
+      if (printer === undefined)
+        this.#printers.set(isPlain, (printer = new AvroPrinter(this.root, isPlain)))
+      printer.print(payload, output.begin())
+      return output.finish()
+    })
   }
 }

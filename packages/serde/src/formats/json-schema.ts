@@ -56,13 +56,18 @@ export class JsonSchema {
 
   /** Throws `SerdeError` unless the text is JSON that matches the schema. Numbers are compared with all digits. */
   validate(text: string): void {
-    const { all } = this.root
     const rounded = translateErrors('record', 'Invalid JSON', () => JSON.parse(text) as Json)
+    const parse = (): Json => (LONG_NUMBER.test(text) ? parseJson(text) : rounded)
+    this.validateValue(translateErrors('record', 'Cannot validate the value', parse), text.length)
+  }
+
+  /** Like `validate` for JSON that is parsed already. `length` is that of its text. */
+  validateValue(value: Json, length: number): void {
+    const { all } = this.root
     const violation = translateErrors('record', 'Cannot validate the value', () => {
-      const value = LONG_NUMBER.test(text) ? parseJson(text) : rounded
-      const validator = new Validator(createRecordBudget(text.length), LINEAR_TIME)
+      const validator = new Validator(createRecordBudget(length), LINEAR_TIME)
       const validity = validator.accepts(all, value)
-      if (validity === undefined) return this.#backtrack(all, value, text.length)
+      if (validity === undefined) return this.#backtrack(all, value, length)
       return validity ? undefined : validator.violation!
     })
     if (violation === undefined) return

@@ -42,7 +42,8 @@ export function readMessage(
       fail(holder, form?.expected ?? 'an object', json)
     )
   const value: MessageValue = new Map()
-  for (const [key, member] of Object.entries(json)) {
+  for (const key of Object.keys(json)) {
+    const member = json[key]
     if (member === undefined) continue
     const field = type.byJsonKey.get(key)
     if (field === undefined)
@@ -164,6 +165,9 @@ function readScalar(kind: string, json: Json): Scalar | undefined {
       typeof json === 'string' && DECIMAL.test(json) ? new JsonNumber(json) : json,
       kind === 'float' ? 32 : 64,
     )
+  // Every integer type holds these.
+  if (typeof json === 'number' && json === (json & 0x7fff_ffff))
+    return kind.endsWith('64') ? BigInt(json) : json | 0
   const integer = Number.isSafeInteger(json)
     ? BigInt(json as number)
     : readWholeNumber(typeof json === 'string' ? json : (numberTextOf(json) ?? ''))

@@ -57,6 +57,7 @@ export interface FieldType extends Readonly<
   readonly requiresUtf8: boolean
   readonly zero: Scalar
   readonly jsonKey: string
+  readonly quotedJsonKey: string
 }
 
 export interface EnumType {
@@ -141,6 +142,7 @@ export function compileTypes(
         requiresUtf8: requiresUtf8(maps.get(message) ?? field),
         zero: zeroOf(field),
         jsonKey: keys[index]!,
+        quotedJsonKey: JSON.stringify(keys[index]),
       }
       type.fields.push(compiled)
       if (isRequired(field)) type.required.push(compiled)

@@ -42,20 +42,19 @@ export class JsonWriter {
     }
     const text = form?.write(value)
     return text === undefined
-      ? `{${this.#writeMembers(type, value, depth).join()}}`
+      ? `{${this.#writeMembers(type, value, depth, '')}}`
       : JSON.stringify(text)
   }
 
-  #writeMembers(type: MessageType, value: MessageValue, depth: number): string[] {
-    const members: string[] = []
+  /** Appends the members of an object to those in `head`. */
+  #writeMembers(type: MessageType, value: MessageValue, depth: number, head: string): string {
+    let text = head
     for (const field of type.fields) {
       const member = value.get(field.number)
-      if (member !== undefined && !isUnset(field, member))
-        members.push(
-          `${JSON.stringify(field.jsonKey)}:${this.#writeField(field, value, field.fullName, depth)}`,
-        )
+      if (member === undefined || isUnset(field, member)) continue
+      text += `${text === '' ? '' : ','}${field.quotedJsonKey}:${this.#writeField(field, value, field.fullName, depth)}`
     }
-    return members
+    return text
   }
 
   #writeField(field: FieldType, parent: MessageValue, holder: string, depth: number): string {
@@ -91,7 +90,7 @@ export class JsonWriter {
       return `{${head},"@value":"${bytes.toString('base64')}"}`
     if (specialFormOf(type) !== undefined)
       return `{${head},"value":${this.writeMessage(type, content, holder, depth + 1)}}`
-    return `{${[head, ...this.#writeMembers(type, content, depth + 1)].join()}}`
+    return `{${this.#writeMembers(type, content, depth + 1, head)}}`
   }
 
   #tryDecode(type: MessageType, bytes: Buffer): MessageValue | undefined {
