@@ -25,7 +25,8 @@ import { StopSignal } from '../records/stop-signal.ts'
 import { describeStall, createStallReporter } from '../connection/stall-reporter.ts'
 import { formatWriter, lineWriter, type RecordWriter } from '../records/writers.ts'
 
-const POLL_RECORDS_MAX = 5000
+/** Few enough that the objects of a poll's records are garbage before the next collection. */
+const POLL_RECORDS_MAX = 500
 const STDOUT = 1
 /** A short metadata refresh interval, so that a user who follows a topic soon sees records from added partitions. */
 const METADATA_MS_MAX = 10_000

@@ -34,6 +34,8 @@ const TOPIC_MS_MAX = 3000
  * topic's limit.
  */
 const BATCH_BYTES_MAX = 200_000
+/** Lets the slices of one read share a batch. */
+const LINGER_MS = 1
 const INTERRUPTED = 130
 /** How long records may still be acknowledged after Ctrl-C or SIGTERM. */
 const STOP_MS_MAX = 3000
@@ -200,7 +202,7 @@ async function produce(
   stop: StopSignal,
 ): Promise<number> {
   // Loaded lazily, so that `--help` and usage errors stay fast.
-  const [{ Admin, Producer }, { buildClientOptions }] = await Promise.all([
+  const [{ Admin, Producer, UnconfirmedWriteError }, { buildClientOptions }] = await Promise.all([
     import('@samsa/client'),
     import('../connection/connect.ts'),
   ])
@@ -227,10 +229,12 @@ async function produce(
     producer,
     countMax: given.count ?? Number.POSITIVE_INFINITY,
     stop,
-    onWritten: (positions) => {
-      if (given.output === 'text') return undefined
-      return terminal.print(positions.map((position) => `${JSON.stringify(position)}\n`).join(''))
-    },
+    onWritten:
+      given.output === 'text'
+        ? undefined
+        : (positions) =>
+            terminal.print(positions.map((each) => `${JSON.stringify(each)}\n`).join('')),
+    mayBeWritten: (error) => error instanceof UnconfirmedWriteError,
   })
   const admin = new Admin(client)
   let stopTimer: NodeJS.Timeout | undefined
@@ -253,6 +257,7 @@ function sendingSettings(given: ProduceArgs): Partial<ProducerOptions> {
     acks,
     codec: given.compression,
     batchBytesMax: BATCH_BYTES_MAX,
+    lingerMs: LINGER_MS,
     deliveryMsMax: given.timeout,
   }
 }

@@ -47,6 +47,7 @@ function escapingControls(terminal: Terminal): Terminal {
     input: () => terminal.input(),
     onStop: (stop) => terminal.onStop(stop),
     print: (data) => terminal.print(typeof data === 'string' ? escapeControls(data) : data),
+    printConfirmed: terminal.printConfirmed,
     printMessage: (text) => terminal.printMessage(escapeControls(text)),
     showStatus: showStatus && ((text) => showStatus(escapeUnprintable(text))),
     prompt: (question) => terminal.prompt(escapeUnprintable(question)),

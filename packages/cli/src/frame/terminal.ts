@@ -1,3 +1,4 @@
+import { createReadStream, fstatSync } from 'node:fs'
 import { afterSignalRepeats } from './signals.ts'
 import { describeSystemError } from './system-error.ts'
 import { ExitCode } from './exit-code.ts'
@@ -23,7 +24,7 @@ export interface Terminal {
    * Like `print`, but waits until the operating system has taken the data, and resolves with false if it has not.
    * Absent if `print` cannot fail.
    */
-  printConfirmed?(data: Uint8Array): Promise<boolean>
+  readonly printConfirmed?: ((data: Uint8Array) => Promise<boolean>) | undefined
   /** Writes a message to stderr and appends a newline. */
   printMessage(text: string): void
   /**
@@ -47,6 +48,9 @@ export interface Terminal {
   readonly environment: Readonly<Record<string, string | undefined>>
 }
 
+/** Each read of a file is a round trip to another thread, so it takes more than Node's 64 KiB. */
+export const FILE_READ_BYTES: number = 384 * 1024
+
 const signals = ['SIGINT', 'SIGTERM'] as const
 
 /** The process's real terminal. By default the process exits when the reader of stdout closes the pipe (`| head`). */
@@ -55,6 +59,7 @@ export function processTerminal(): Terminal {
   const output = new Output()
   // Ignore a failed write to stderr, because there is nowhere to report it.
   stderr.on('error', () => {})
+  let input: Input | undefined
   let hasStatus = false
   const showStatus = (text: string): void => {
     // A line that wraps could not be cleared.
@@ -75,7 +80,10 @@ export function processTerminal(): Terminal {
       stderr.write(`${line}\n`)
     },
     showStatus: stderr.isTTY && process.env['TERM'] !== 'dumb' ? showStatus : undefined,
-    input: () => stdin,
+    input: () =>
+      (input ??= fstatSync(0).isFile()
+        ? createReadStream('', { fd: 0, autoClose: false, highWaterMark: FILE_READ_BYTES })
+        : stdin),
     onStop(stop) {
       const onSignal = (): void => {
         const ignore = (): void => {}

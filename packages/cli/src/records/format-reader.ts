@@ -123,7 +123,7 @@ export class FormatReader implements RecordReader {
       const end = text === undefined ? -1 : input.indexOf(text, searched)
       if (end >= 0) {
         const bytes = input.take(end)
-        input.take(text!.length)
+        input.skip(text!.length)
         return bytes
       }
       if (this.#isEnd && isLast) return input.take(input.length)

@@ -3,15 +3,19 @@ import { readFile } from 'node:fs/promises'
 import type { ProducerRecord } from '@samsa/client'
 import { CommandError } from '../frame/command-error.ts'
 import { describeSystemError } from '../frame/system-error.ts'
+import { FILE_READ_BYTES } from '../frame/terminal.ts'
 import { RECORD_BYTES_MAX, recordTooLargeError } from './input-buffer.ts'
 import type { CommonFields, RecordReader } from './readers.ts'
 import { RecordInputError } from './record-error.ts'
 
-/** Records parsed from one chunk of input. */
+/** Input is parsed in slices of this size, so that the objects of its records are garbage before the next collection. */
+const SLICE_BYTES = 32_768
+
+/** Records parsed from one slice of input. */
 export interface InputBatch {
   readonly records: readonly ProducerRecord[]
   /** A label for the record at this index in error messages, such as `line 3`. */
-  nameOf(index: number): string
+  readonly nameOf: (index: number) => string
   /** The parse error, if invalid input follows these records. Parsing stops there. */
   readonly error?: CommandError
 }
@@ -40,11 +44,12 @@ export async function* parseRecords(
       count += records.length
     }
   }
-  for await (const chunk of chunks) {
-    const batch = batchOf((records) => reader.push(chunk, records))
-    yield batch
-    if (batch.error !== undefined) return
-  }
+  for await (const chunk of chunks)
+    for (let at = 0; at < chunk.length; at += SLICE_BYTES) {
+      const batch = batchOf((records) => reader.push(chunk.subarray(at, at + SLICE_BYTES), records))
+      yield batch
+      if (batch.error !== undefined) return
+    }
   yield batchOf((records) => reader.end(records))
 }
 
@@ -75,7 +80,11 @@ export async function* recordsInFiles(
 ): AsyncGenerator<InputBatch, void> {
   for (const path of paths) {
     try {
-      yield* parseRecords(createReadStream(path), newReader(), `${path}, `)
+      yield* parseRecords(
+        createReadStream(path, { highWaterMark: FILE_READ_BYTES }),
+        newReader(),
+        `${path}, `,
+      )
     } catch (error) {
       if (error instanceof CommandError) throw error
       unreadable(path)(error)

@@ -45,6 +45,13 @@ export class OutputBuffer {
     return taken
   }
 
+  /** Like `take`, but keeps the buffer, so the result is valid only until the next append. */
+  lend(): Uint8Array {
+    const lent = this.#bytes.subarray(0, this.#length)
+    this.#length = 0
+    return lent
+  }
+
   #reserve(count: number): void {
     const needed = this.#length + count
     if (needed <= this.#bytes.length) return

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import type { ProducerHeader } from '@samsa/client'
+import type { ProducerHeader, ProducerRecord } from '@samsa/client'
 import { CommandError } from '../frame/command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -96,9 +96,7 @@ async function* warnOfCrlf(
   for await (const batch of batches) {
     const index: number = hasWarned
       ? -1
-      : batch.records.findIndex(
-          ({ key, value }) => value?.at(-1) === CARRIAGE_RETURN || key?.at(-1) === CARRIAGE_RETURN,
-        )
+      : batch.records.findIndex(({ key, value }) => endsWithReturn(value) || endsWithReturn(key))
     if (index >= 0) {
       hasWarned = true
       terminal.printMessage(
@@ -107,6 +105,10 @@ async function* warnOfCrlf(
     }
     yield batch
   }
+}
+
+function endsWithReturn(bytes: ProducerRecord['key']): boolean {
+  return bytes?.[bytes.length - 1] === CARRIAGE_RETURN
 }
 
 function createReaderFactory(

@@ -41,6 +41,9 @@ export class EndOffsets {
    */
   readonly #knownAtMs: number | bigint
 
+  /** The last look-up of `isPastEnd`, because records come in runs of one partition. */
+  #last: (TopicPartition & { readonly end: number }) | undefined
+
   constructor(consumer: Consumer, bounds: ReadBounds) {
     this.#consumer = consumer
     this.#bounds = bounds
@@ -70,11 +73,15 @@ export class EndOffsets {
       // asked it to stop at the log end.
       this.#offsets.set(partitionNameOf(partition), endsAtEnd ? Math.min(end, offset) : offset)
     }
+    this.#last = undefined
   }
 
   isPastEnd({ topic, partition, offset }: ConsumedRecord): boolean {
-    if (this.#offsets.size === 0) return false
-    return offset >= (this.#offsets.get(partitionName(topic, partition)) ?? Infinity)
+    if (this.#last?.partition !== partition || this.#last.topic !== topic) {
+      const end = this.#offsets.get(partitionName(topic, partition)) ?? Infinity
+      this.#last = { topic, partition, end }
+    }
+    return offset >= this.#last.end
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { ProducerRecord } from '@samsa/client'
-import { InputBuffer } from './input-buffer.ts'
+import { indexOfBytes, InputBuffer } from './input-buffer.ts'
 import { parseJsonRecord } from './json-record.ts'
 import { RecordInputError } from './record-error.ts'
 
@@ -53,6 +53,14 @@ export class DelimitedReader implements RecordReader {
   }
 
   push(chunk: Uint8Array, records: ProducerRecord[]): void {
+    // Only the record that began in an earlier chunk is copied. That leaves the buffer empty, so it uses the rest in place.
+    const first = indexOfBytes(chunk, this.#delimiter)
+    const split = first < 0 ? chunk.length : first + this.#delimiter.length
+    this.#read(chunk.subarray(0, split), records)
+    this.#read(chunk.subarray(split), records)
+  }
+
+  #read(chunk: Uint8Array, records: ProducerRecord[]): void {
     const input = this.#input
     const { length } = this.#delimiter
     // Search only the new bytes for a delimiter, but start early enough to find one that spans two chunks.
@@ -62,7 +70,7 @@ export class DelimitedReader implements RecordReader {
       const end = input.indexOf(this.#delimiter, from)
       if (end < 0) return
       const piece = input.take(end)
-      input.take(length)
+      input.skip(length)
       from = 0
       this.#add(piece, records)
     }
@@ -101,7 +109,7 @@ export function lineParser(
     })
   }
   return (piece) => {
-    const at = (piece as Buffer).indexOf(keyDelimiter)
+    const at = indexOfBytes(piece, keyDelimiter)
     const key = at < 0 ? commonKey : readNull(piece.subarray(0, at))
     const value = readNull(at < 0 ? piece : piece.subarray(at + keyDelimiter.length))
     return { topic, partition, key, value, headers, timestamp }

@@ -8,7 +8,7 @@ import type { StopSignal } from './stop-signal.ts'
 import type { RecordWriter } from './writers.ts'
 
 const POLL_MS = 1000
-const FLUSH_BYTES = 65_536
+const FLUSH_BYTES = 131_072
 const COMMIT_MS = 5000
 /** After this many polls without an assignment, the user is notified that the group is still rebalancing. */
 const UNSETTLED_POLLS = 4
@@ -118,23 +118,30 @@ export class RecordPrinter {
   }
 
   async #print(records: readonly ConsumedRecord[]): Promise<void> {
-    const { ends, decode, matches, write, countMax, terminal } = this.#options
+    const { ends, decode, matches, write, countMax } = this.#options
     const output = this.#output
     try {
       for (const record of records) {
         if (this.#printed === countMax || ends.isPastEnd(record)) this.#markUnprinted(record)
         else {
-          const decoded = decode === undefined ? record : await decode(record)
+          const decoding = decode === undefined ? record : decode(record)
+          const decoded = decoding instanceof Promise ? await decoding : decoding
           if (matches?.(decoded) === false) continue
           write(decoded, output)
           this.#printed++
-          if (output.sizeBytes >= FLUSH_BYTES) await terminal.print(output.take())
+          if (output.sizeBytes >= FLUSH_BYTES) await this.#flush()
         }
       }
     } finally {
       // The records before one that cannot be decoded are printed too.
-      if (output.sizeBytes > 0) await terminal.print(output.take())
+      if (output.sizeBytes > 0) await this.#flush()
     }
+  }
+
+  /** Reuses the buffer if the terminal reports when it has been written, because every few new ones cost a full garbage collection. */
+  async #flush(): Promise<void> {
+    const { terminal } = this.#options
+    await (terminal.printConfirmed?.(this.#output.lend()) ?? terminal.print(this.#output.take()))
   }
 
   #markUnprinted({ topic, partition, offset }: ConsumedRecord): void {

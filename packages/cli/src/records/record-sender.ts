@@ -1,10 +1,12 @@
-import type { ClientError, DeliveryError, Producer, RecordPosition } from '@samsa/client'
+import type { ClientError, Producer, RecordPosition, SentRange } from '@samsa/client'
 import type { CommandError } from '../frame/command-error.ts'
 import type { InputBatch } from './inputs.ts'
 import type { StopSignal } from './stop-signal.ts'
 
-/** `samsa produce` stops reading input while the records of this many input chunks are unacknowledged. */
-const IN_FLIGHT_MAX = 8
+/** `samsa produce` stops reading input while records of this size are unacknowledged. */
+const IN_FLIGHT_BYTES_MAX = 2_097_152
+/** Counted for each record, so that the number of small ones is limited too. */
+const RECORD_OVERHEAD_BYTES = 24
 
 /** An input record that the broker did not acknowledge. */
 export interface UnwrittenRecord {
@@ -27,13 +29,25 @@ export interface RecordSenderOptions {
   readonly countMax: number
   readonly stop: StopSignal
   /** Called with the partitions and offsets of the written records, in input order. */
-  readonly onWritten: (positions: readonly RecordPosition[]) => Promise<void> | undefined
+  readonly onWritten:
+    | ((positions: readonly RecordPosition[]) => Promise<void> | undefined)
+    | undefined
+  /** Whether a record that failed with this error may be in the log. */
+  readonly mayBeWritten: (error: ClientError) => boolean
+}
+
+/** What an error message needs of a batch. Keeping its records until their response would burden the garbage collector. */
+interface BatchSummary extends Pick<InputBatch, 'nameOf'> {
+  readonly sizes: Int32Array
+  readonly totalBytes: number
+  readonly hasKeys: boolean
 }
 
 /** Sends an input's records to the cluster. Stops reading at the first failure. */
 export class RecordSender {
   readonly #options: RecordSenderOptions
   #readCount = 0
+  #inFlightBytes = 0
   writtenCount = 0
   readonly unwritten: FailedRecords = { count: 0, first: undefined }
   /** Failed records that the partition leader may nevertheless have appended. */
@@ -55,12 +69,20 @@ export class RecordSender {
       if (next === undefined || next.done === true) break
       const batch = this.#limit(next.value, countMax - this.#readCount)
       this.#readCount += batch.records.length
-      const sending = producer.sendAll(batch.records)
+      const sending = producer.sendInRanges(batch.records)
       // This empty handler only prevents an unhandled rejection. A send error is reported later, in input order.
       sending.catch(() => {})
-      last = last.then(() => this.#onSent(batch, sending))
+      const summary = summarize(batch)
+      last = last.then(async () => {
+        await this.#onSent(summary, sending)
+        this.#inFlightBytes -= summary.totalBytes
+        void inFlight.shift()
+      })
+      // A failure ends the loop at its next wait, and must not count as unhandled before that.
+      last.catch(() => stop.endWait())
       inFlight.push(last)
-      if (inFlight.length >= IN_FLIGHT_MAX) await inFlight.shift()
+      this.#inFlightBytes += summary.totalBytes
+      while (this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX) await inFlight[0]
       this.inputError = batch.error
       if (batch.error !== undefined || this.#readCount >= countMax) break
     }
@@ -69,39 +91,50 @@ export class RecordSender {
 
   #limit(batch: InputBatch, countMax: number): InputBatch {
     if (batch.records.length <= countMax) return batch
-    return { records: batch.records.slice(0, countMax), nameOf: (index) => batch.nameOf(index) }
+    return { records: batch.records.slice(0, countMax), nameOf: batch.nameOf }
   }
 
-  async #onSent(batch: InputBatch, sending: Promise<readonly RecordPosition[]>): Promise<void> {
-    try {
-      const positions = await sending
-      this.writtenCount += positions.length
-      await this.#options.onWritten(positions)
-    } catch (error) {
-      if (!isDeliveryError(error)) throw error
-      const written = error.positions.filter((position) => position !== undefined)
-      this.writtenCount += written.length
-      for (const failed of error.failed) {
-        const records = failed.mayBeWritten ? this.unconfirmed : this.unwritten
-        records.count++
-        records.first ??= unwrittenOf(batch, failed)
+  async #onSent(batch: BatchSummary, sending: Promise<readonly SentRange[]>): Promise<void> {
+    const { mayBeWritten, onWritten, stop } = this.#options
+    const ranges = await sending
+    for (const { topic, firstIndex, recordsCount, error } of ranges) {
+      if (error === undefined) {
+        this.writtenCount += recordsCount
+        continue
+      }
+      const failed = mayBeWritten(error) ? this.unconfirmed : this.unwritten
+      failed.count += recordsCount
+      failed.first ??= {
+        name: batch.nameOf(firstIndex),
+        topic,
+        sizeBytes: batch.sizes[firstIndex]!,
+        hasKeys: batch.hasKeys,
+        error,
       }
       // A record could not be produced, so stop waiting for more input.
-      this.#options.stop.endWait()
-      await this.#options.onWritten(written)
+      stop.endWait()
     }
+    await onWritten?.(ranges.flatMap(listPositions))
   }
 }
 
-function unwrittenOf(batch: InputBatch, failed: DeliveryError['failed'][number]): UnwrittenRecord {
-  const { index, error } = failed
-  const { topic, key, value } = batch.records[index]!
-  const sizeBytes = (key?.length ?? 0) + (value?.length ?? 0)
-  const hasKeys = batch.records.every((record) => record.key !== null && record.key !== undefined)
-  return { name: batch.nameOf(index), topic, sizeBytes, hasKeys, error }
+function summarize({ records, nameOf }: InputBatch): BatchSummary {
+  const sizes = new Int32Array(records.length)
+  let [totalBytes, hasKeys] = [0, true]
+  for (let index = 0; index < records.length; index++) {
+    const { key, value } = records[index]!
+    sizes[index] = (key?.length ?? 0) + (value?.length ?? 0)
+    totalBytes += RECORD_OVERHEAD_BYTES + sizes[index]!
+    hasKeys &&= key !== null && key !== undefined
+  }
+  return { nameOf, sizes, totalBytes, hasKeys }
 }
 
-/** Tests the error's name instead of using `instanceof`, because the client package is loaded lazily. */
-function isDeliveryError(error: unknown): error is DeliveryError {
-  return error instanceof Error && error.name === 'DeliveryError'
+function listPositions(range: SentRange): RecordPosition[] {
+  const { topic, partition, recordsCount, baseOffset, error } = range
+  return Array.from({ length: error === undefined ? recordsCount : 0 }, (_, step) => ({
+    topic,
+    partition,
+    offset: baseOffset < 0 ? -1 : baseOffset + step,
+  }))
 }

@@ -1,12 +1,13 @@
 import { isUtf8 } from 'node:buffer'
 import { readFile } from 'node:fs/promises'
-import { decodeTextFile, escapeControls, partitionName } from '@samsa/base'
+import { decodeTextFile, escapeControls, partitionName, toBuffer } from '@samsa/base'
 import type { ConsumedRecord, ProducerRecord } from '@samsa/client'
 import type {
   EncoderRequest,
   SchemaImport,
   SerdeError,
   SubjectError,
+  TextDecoder,
   TextEncoder,
   TextSerde,
 } from '@samsa/serde/text'
@@ -196,7 +197,9 @@ function decodeInput(json: string | Uint8Array): string {
   if (json.length === 0)
     throw new RecordInputError('empty input is not JSON. Remove it, or use -Z to write it as null')
   if (typeof json === 'string') return json
-  if (isUtf8(json)) return decodeTextFile(json)
+  const text = toBuffer(json).toString()
+  if (!text.includes('\uFFFD') || isUtf8(json))
+    return text.startsWith('\uFEFF') ? text.slice(1) : text
   throw new RecordInputError('the JSON is not UTF-8. Convert the input, for example with iconv')
 }
 
@@ -208,40 +211,40 @@ export async function encodeInput(
   const requests = await Promise.all(listParts(given).map((part) => readRequest(given, part)))
   if (requests.length === 0) return batches
   const serde = await openSerde(given)
-  const encoders = new Map<string, TextEncoder>()
+  const parts = requests.map((request) => ({ request, encoders: new Map<string, TextEncoder>() }))
+  const encode = async (batch: InputBatch): Promise<InputBatch> => {
+    const records: ProducerRecord[] = []
+    for (const { topic, partition, key, value, headers, timestamp } of batch.records) {
+      const record = { topic, partition, key, value, headers, timestamp }
+      for (const { request, encoders } of parts) {
+        const json = request.part === 'key' ? key : value
+        if (json === null || json === undefined) continue
+        try {
+          if (!encoders.has(topic))
+            encoders.set(topic, await serde.createEncoder({ ...request, topic }))
+          record[request.part] = encoders.get(topic)!.encode(decodeInput(json))
+        } catch (cause) {
+          const error =
+            explainForCommandLine(cause, given, request) ??
+            explain(cause, `${batch.nameOf(records.length)}, ${request.part}`)
+          return { ...batch, records, error }
+        }
+      }
+      records.push(record)
+    }
+    return { ...batch, records }
+  }
   return (async function* () {
     for await (const batch of batches) {
-      const records: ProducerRecord[] = []
-      for (let record of batch.records) {
-        for (const request of requests) {
-          const { topic, [request.part]: json } = record
-          if (json === null || json === undefined) continue
-          try {
-            const key = `${request.part} ${topic}`
-            if (!encoders.has(key))
-              encoders.set(key, await serde.createEncoder({ ...request, topic }))
-            const encoded = encoders.get(key)!.encode(decodeInput(json))
-            record = { ...record, [request.part]: encoded }
-          } catch (error) {
-            yield {
-              ...batch,
-              records,
-              error:
-                explainForCommandLine(error, given, request) ??
-                explain(error, `${batch.nameOf(records.length)}, ${request.part}`),
-            }
-            return
-          }
-        }
-        records.push(record)
-      }
-      yield { ...batch, records }
+      const encoded = await encode(batch)
+      yield encoded
+      if (encoded.error !== undefined) return
     }
   })()
 }
 
-/** Replaces a record's key and value with their JSON. Rejects with `CommandError`. */
-export type RecordDecoder = (record: ConsumedRecord) => Promise<ConsumedRecord>
+/** Replaces a record's key and value with their JSON. Throws or rejects with `CommandError`. */
+export type RecordDecoder = (record: ConsumedRecord) => ConsumedRecord | Promise<ConsumedRecord>
 
 /** A Long, and one binary UUID in 256, starts with a zero byte like a schema's ID, so the error would mislead. */
 function adviseRaw(part: Part, { length }: Uint8Array): string {
@@ -264,35 +267,39 @@ export async function createDecoder(
     print(warning)
   })
   const { findSchemaHeader } = await import('@samsa/serde/text')
-  return async (record) => {
-    const { topic, partition, offset } = record
-    const decoded = {
-      topic,
-      partition,
-      offset,
-      timestamp: record.timestamp,
-      exactTimestamp: record.exactTimestamp,
-      key: record.key,
-      value: record.value,
-      headers: record.headers,
-      leaderEpoch: record.leaderEpoch,
-      highWatermark: record.highWatermark,
-    }
-    for (const part of parts) {
+  const [first, second] = parts.map((part): RecordDecoder => {
+    const decoders = new Map<string, TextDecoder>()
+    return (record) => {
+      const { topic } = record
       const bytes = record[part]
+      if (bytes === null) return record
+      let decode = decoders.get(topic)
+      if (decode === undefined)
+        decoders.set(topic, (decode = serde.createDecoder(serde.findSubject(topic, part))))
       try {
-        if (bytes === null) continue
-        const header = findSchemaHeader(record.headers, part)
-        const subject = serde.findSubject(record.topic, part)
-        decoded[part] = Buffer.from(await serde.decode(bytes, header, subject))
-      } catch (error) {
-        throw explain(
-          error,
-          `cannot decode the ${part} at offset ${offset} of ${partitionName(topic, partition)}`,
-          adviseRaw(part, bytes!),
+        const json = decode(bytes, findSchemaHeader(record.headers, part))
+        if (!(json instanceof Promise)) return replacePart(record, part, json)
+        return json.then(
+          (loaded) => replacePart(record, part, loaded),
+          (error: unknown) => failToDecode(error, record, part),
         )
+      } catch (error) {
+        return failToDecode(error, record, part)
       }
     }
-    return decoded
+  })
+  if (second === undefined) return first
+  return (record) => {
+    const decoded = first!(record)
+    return decoded instanceof Promise ? decoded.then(second) : second(decoded)
   }
+}
+
+function replacePart(record: ConsumedRecord, part: Part, json: Uint8Array): ConsumedRecord {
+  return part === 'key' ? { ...record, key: json } : { ...record, value: json }
+}
+
+function failToDecode(error: unknown, record: ConsumedRecord, part: Part): never {
+  const where = `offset ${record.offset} of ${partitionName(record.topic, record.partition)}`
+  throw explain(error, `cannot decode the ${part} at ${where}`, adviseRaw(part, record[part]!))
 }

@@ -5,7 +5,7 @@ export class StopSignal {
   reason: StopReason | undefined = undefined
   /** Called on Ctrl-C or SIGTERM, even if stdout was closed earlier. */
   onInterrupt: (() => void) | undefined = undefined
-  #endWait: (() => void) | undefined = undefined
+  #endWait: ((value: undefined) => void) | undefined = undefined
   readonly #undo: () => void
 
   constructor(terminal: Terminal) {
@@ -26,7 +26,8 @@ export class StopSignal {
     // Avoid `Promise.race`: racing against a promise that stays pending until the command stops would leak memory
     // on every call.
     return new Promise((resolve, reject) => {
-      this.#endWait = () => resolve(undefined)
+      // V8 would allocate an arrow function here in the old generation, from where it would keep the value alive.
+      this.#endWait = resolve
       promise.then(resolve, reject)
       if (this.reason !== undefined) resolve(undefined)
     })
@@ -34,7 +35,7 @@ export class StopSignal {
 
   /** Wakes the CLI command if it is waiting in `StopSignal.race`, without asking it to stop. */
   endWait(): void {
-    this.#endWait?.()
+    this.#endWait?.(undefined)
   }
 
   /** Removes the handlers, so that a signal exits the process again. */
