@@ -5,7 +5,7 @@ import { type Load, measure, measureOwn, startSides } from '../runner/measure.ts
 import { defineOptions } from '../runner/options.ts'
 import { measureSeconds, readIdleMegabytes } from '../runner/process-stats.ts'
 import type { Figures } from '../runner/results.ts'
-import type { Benchmark } from '../runner/run.ts'
+import { type Benchmark, isChosen } from '../runner/run.ts'
 import { own, progress } from '../runner/scope.ts'
 import { tabulateForManual } from '../runner/tables.ts'
 import { SAMSA, startDev } from '../sides/brokers.ts'
@@ -22,10 +22,11 @@ const options = defineOptions({
 })
 
 export const benchmark: Benchmark = {
-  about: `Measures the start time and memory of Samsa's schema registry, and compares its lookups by ID with those of AxonOps Schema
+  about: `Measures the start time and memory of Samsa's schema registry, and compares its lookups by ID and of latest versions with those of AxonOps Schema
 Registry, which is written in Go and here keeps its schemas only in memory. Takes about 3 minutes, and needs Go.`,
   options: [options, samsaOptions],
   plan: { rounds: 5, seconds: 2, warmSeconds: 3, warmSecondsMax: 15 },
+  parts: ['start', 'lookups', 'latest'],
   async run() {
     const properties = {
       listeners: `http://${HOST}:0`,
@@ -50,11 +51,12 @@ Registry, which is written in Go and here keeps its schemas only in memory. Take
         'Idle memory (RSS), MB': await readIdleMegabytes(samsa.pid, IDLE_MS),
       }
     }
-    await measureOwn('Start', restart, {
-      label: '{figure}',
-      plan: { warmSeconds: 0 },
-      targets: { 'Ready, ms': '≤ 500', 'Idle memory (RSS), MB': '≤ 100' },
-    })
+    if (isChosen('start'))
+      await measureOwn('Start', restart, {
+        label: '{figure}',
+        plan: { warmSeconds: 0 },
+        targets: { 'Ready, ms': '≤ 500', 'Idle memory (RSS), MB': '≤ 100' },
+      })
     const sides = await startSides({
       [SAMSA]: () => ({ url: samsa.url, pids: [samsa.pid], ids }),
       async AxonOps() {
@@ -62,13 +64,26 @@ Registry, which is written in Go and here keeps its schemas only in memory. Take
         return { url, pids: [pid], ids: await registerSchemas(url) }
       },
     })
-    await measure({
-      name: 'Lookups',
-      label: '{figure}',
-      sides,
-      load: openLookups,
-      targets: { 'Lookups by ID per second': '≥ 0.5×' },
-    })
+    if (isChosen('lookups'))
+      await measure({
+        name: 'Lookups',
+        label: '{figure}',
+        sides,
+        load: (side) => openLookups(side, 'Lookups by ID per second', (id) => `/schemas/ids/${id}`),
+        targets: { 'Lookups by ID per second': '≥ 1.2×' },
+      })
+    // Samsa asks Kafka for the end of its topic first, so that it returns what any instance has registered.
+    if (isChosen('latest'))
+      await measure({
+        name: 'Latest versions',
+        sides,
+        load: (side) =>
+          openLookups(
+            side,
+            'lookups per second',
+            (_, index) => `/subjects/${markerOf(index)}/versions/latest`,
+          ),
+      })
   },
   record: (results) => ({ registry: tabulateForManual(results, SAMSA, 'AxonOps') }),
 }
@@ -100,18 +115,14 @@ async function registerSchemas(url: string): Promise<number[]> {
   return ids
 }
 
-function openLookups({
-  ids,
-  pids,
-  url,
-}: {
-  ids: readonly number[]
-  pids: readonly number[]
-  url: string
-}): Load {
+function openLookups(
+  { ids, pids, url }: { ids: readonly number[]; pids: readonly number[]; url: string },
+  figure: string,
+  pathOf: (id: number, index: number) => string,
+): Load {
   const { host } = new URL(url)
-  const requests = ids.map((id) =>
-    Buffer.from(`GET /schemas/ids/${id} HTTP/1.1\r\nHost: ${host}\r\n\r\n`),
+  const requests = ids.map((id, index) =>
+    Buffer.from(`GET ${pathOf(id, index)} HTTP/1.1\r\nHost: ${host}\r\n\r\n`),
   )
   const markers = ids.map((_, index) => markerOf(index))
   return async (seconds) => {
@@ -122,6 +133,6 @@ function openLookups({
       (response, index) => response.includes(markers[index]!),
     )
     const { 'requests/s': rate, ...others } = await run(seconds)
-    return { 'Lookups by ID per second': rate, ...others }
+    return { [figure]: rate, ...others }
   }
 }
