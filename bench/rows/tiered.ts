@@ -193,10 +193,13 @@ async function compareStores(
     label: `${name}, {side}: {figure}`,
     sides: await startProducerNodes(isFixed),
     plan: { warmSeconds: 0, warmRounds: warmSeconds > 0 ? 1 : 0 },
-    load: (node) => (_, isWarmUp) =>
-      isWarmUp || !isFixed
-        ? produce(node, PRODUCE_SHAPE, seconds)
-        : produce(node, shape, 2 * seconds),
+    async load(node) {
+      if (node.isTiered) await withScope(() => awaitFirstCopy(node))
+      return (_, isWarmUp) =>
+        isWarmUp || !isFixed
+          ? produce(node, PRODUCE_SHAPE, seconds)
+          : produce(node, shape, 2 * seconds)
+    },
     // The manual takes the first row of a name, so each store's comparison with the plain node comes first.
     comparisons: STORE_NAMES.flatMap((store) => [
       { side: store, base: PLAIN, targets },
@@ -206,6 +209,20 @@ async function compareStores(
       { side: store, base: store + EARLIER },
     ]),
   })
+}
+
+/** A new node copies nothing in its first seconds, so the first side would otherwise be warmed up without uploads. */
+async function awaitFirstCopy(node: ProducerNode): Promise<void> {
+  const { name } = await openTopic(node, 1, {
+    'segment.bytes': String(2 ** 20),
+    'remote.storage.enable': 'true',
+  })
+  await fillTopic(node.address, name, { ...PRODUCE_SHAPE, partitions: 1 }, { batchesEach: 100 })
+  await waitUntil('the node copies segments', async () => (await readCopiedBytes(node, name)) > 0)
+}
+
+async function readCopiedBytes(node: StoreNode, topic: string): Promise<number> {
+  return (await node.readMetrics()).get(`${COPIED_METRIC}{topic="${topic}"}`) ?? 0
 }
 
 /** Each round has a new topic, whose deletion ends the uploads before the next side is measured. */
@@ -227,9 +244,7 @@ async function produce(
     runShape(shape, target, { ...TIMING, seconds }),
     curlsTo && rate && uploadAtFixedRate(curlsTo, rate, TIMING.leadInSeconds + seconds),
   ])
-  const readCopiedBytes = async (): Promise<number> =>
-    (await node.readMetrics()).get(`${COPIED_METRIC}{topic="${name}"}`) ?? 0
-  let copiedBytes = await readCopiedBytes()
+  let copiedBytes = await readCopiedBytes(node, name)
   const batchBytes = buildShapeBatch(shape, 0).length
   const batches = (await readEndOffsets(target.admin!, [name], shape.partitions)).map(
     (end) => end / shape.recordsPerBatch - 1,
@@ -241,7 +256,7 @@ async function produce(
   // At a fixed rate, the CPU time also includes the copies that were running at the end.
   const pollsMax = isTiered && rate !== undefined ? COPY_POLL.countMax : 0
   for (let polls = 0; polls < pollsMax && copiedBytes < closedBytes; polls++)
-    copiedBytes = await delay(COPY_POLL.intervalMs).then(readCopiedBytes)
+    copiedBytes = await delay(COPY_POLL.intervalMs).then(() => readCopiedBytes(node, name))
   return {
     ...figures,
     'closed segments copied by the end, %': copiedPercent,
