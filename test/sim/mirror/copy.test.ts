@@ -567,6 +567,30 @@ describe('a problem on the target', () => {
       expect((await reader.poll(0)).map(({ nextOffset }) => nextOffset)).toEqual([1, 2])
     }))
 
+  test('a reader divides a Fetch among the partitions that have a backlog', () =>
+    inCopyWorld(
+      async ({ a }) => {
+        const partitions = [0, 1, 2]
+        await a.admin.createPartitions([{ name: 't', partitions: partitions.length }])
+        const value = 'x'.repeat(16_000)
+        await a.write(
+          numbers(0, 100).map(() => partitions.map((partition) => ({ partition, value }))),
+        )
+        const { topicId } = await a.admin.describeTopic('t')
+        const sizes = { fetchBytesMax: 800_000, partitionFetchBytesMax: 800_000 }
+        const reader = new BatchReader({ ...a.options, ...sizes, bufferedBytesMax: 1 })
+        await reader.seek(
+          partitions.map((partition) => ({ topic: 't', partition, topicId, offset: 0 })),
+        )
+        // The first responses show the size of each partition's batches.
+        for (const _ of partitions) await reader.poll(10_000)
+        const fetched = await reader.poll(10_000)
+        reader.close()
+        expect(fetched.map(({ batches }) => batches.length)).toEqual([16, 16, 16])
+      },
+      { tinyDeliveryChance: 0 },
+    ))
+
   test('a partition that the target lacks waits, and the others do not', () =>
     inCopyWorld(async (world) => {
       await world.a.admin.createPartitions([{ name: 't', partitions: 2 }])

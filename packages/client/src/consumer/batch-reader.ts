@@ -19,6 +19,10 @@ import { ResponsePool } from './response-pool.ts'
 
 /** Charged for each result, so that the number of results without records is limited too. */
 const RESULT_OVERHEAD_BYTES = 256
+/** A partition's share of a Fetch has at least this size, so that the broker's reads stay large. */
+const SHARE_BYTES_MIN = 256 * 1024
+/** It also has room for this many batches, because a broker may send the part of one more that fits. */
+const SHARE_BATCHES_MIN = 16
 
 /** Why a partition is no longer fetched. `BatchReader.seek` resumes it. */
 export type FetchStop =
@@ -69,6 +73,7 @@ export class BatchReader {
     })
     this.#fetcher = new Fetcher(this.#cluster, this.#settings, () => this.#onChange(), {
       isFull: () => this.#bufferedBytes >= this.#settings.bufferedBytesMax,
+      divide: (states) => divideFetch(states, this.#settings),
       accept: (state, result) => this.#accept(state, result),
     })
   }
@@ -160,7 +165,26 @@ export class BatchReader {
     this.#bufferedBytes += (result.records?.sizeBytes ?? 0) + RESULT_OVERHEAD_BYTES
     state.position = state.fetchOffset = read.nextOffset
     state.lastFetchedEpoch = read.lastEpoch
+    // A response without batches may mean that the next one exceeds the partition's share.
+    state.batchBytes =
+      read.batches.reduce((max, { sizeBytes }) => Math.max(max, sizeBytes), 0) || Infinity
     if (read.stop !== undefined) state.pause()
+  }
+}
+
+/**
+ * Divides a Fetch among the partitions that have a backlog. Otherwise a few of them would fill each response, and a
+ * caller that produces the batches would send small requests, because a Produce has only one batch of each partition.
+ */
+function divideFetch(
+  states: readonly PartitionState[],
+  { fetchBytesMax, partitionFetchBytesMax }: ConsumerSettings,
+): void {
+  const behindCount = states.filter((it) => it.fetchOffset < it.highWatermark).length
+  const shareBytes = Math.max(SHARE_BYTES_MIN, Math.floor(fetchBytesMax / behindCount))
+  for (const state of states) {
+    const bytes = Math.max(shareBytes, SHARE_BATCHES_MIN * state.batchBytes)
+    state.bytesMax = Math.min(bytes, partitionFetchBytesMax)
   }
 }
 

@@ -18,6 +18,8 @@ export interface FetchPosition extends TopicPartition {
   readonly topicId?: Uuid | undefined
   /** The request's `lastFetchedEpoch`. */
   readonly epochToCheck?: number
+  /** Replaces the session's limit for this partition, from the next change of its position on. */
+  readonly bytesMax?: number | undefined
 }
 
 /** The parts of a Fetch request that depend on its session. */
@@ -38,6 +40,7 @@ interface SessionPartition {
   leaderEpoch: number
   readonly topicId: Uuid | undefined
   readonly lastFetchedEpoch: number
+  readonly bytesMax: number
 }
 
 /**
@@ -80,7 +83,16 @@ export class FetchSession {
       const known = this.#known.get(name)
       const isSame = known?.fetchOffset === fetchOffset && known.leaderEpoch === leaderEpoch
       if (isSame && known.lastFetchedEpoch === lastFetchedEpoch) continue
-      const now = { topic, topicId, partition, fetchOffset, leaderEpoch, lastFetchedEpoch }
+      const { bytesMax = this.#partitionBytesMax } = position
+      const now = {
+        topic,
+        topicId,
+        partition,
+        fetchOffset,
+        leaderEpoch,
+        lastFetchedEpoch,
+        bytesMax,
+      }
       this.#known.set(name, now)
       changed.push(now)
     }
@@ -128,14 +140,13 @@ export class FetchSession {
       const { topic, partition, fetchOffset, leaderEpoch, lastFetchedEpoch } = each
       let entry = topics.get(topic)
       if (entry === undefined) topics.set(topic, (entry = fetchRequestTopic(nameOf(each))))
-      const partitionMaxBytes = this.#partitionBytesMax
       entry.partitions.push(
         fetchRequestTopicPartition({
           partition,
           currentLeaderEpoch: leaderEpoch,
           fetchOffset,
           lastFetchedEpoch,
-          partitionMaxBytes,
+          partitionMaxBytes: each.bytesMax,
         }),
       )
     }

@@ -53,6 +53,8 @@ interface BrokerFetch {
 /** Takes fetched data in place of the fetcher's own buffer, and advances the partition's `fetchOffset`. */
 export interface FetchSink {
   isFull(): boolean
+  /** Sets the `bytesMax` of the partitions that are about to share a Fetch. */
+  divide(states: readonly PartitionState[]): void
   accept(state: PartitionState, result: FetchResponseTopicPartition): void
 }
 
@@ -248,6 +250,7 @@ export class Fetcher {
       // serve the fetch as a follower, and might not have the requested offset.
       const wanted = states.filter(({ leaderEpoch }, index) => leaderEpoch === epochs[index])
       if (wanted.length === 0) return undefined
+      this.#sink?.divide(wanted)
       const hasIds = (wanted[0]!.topicId ?? ZERO_UUID) !== ZERO_UUID
       const version = connection.versionOf(fetchApi, hasIds ? 13 : 12)
       const request = fetchRequest({

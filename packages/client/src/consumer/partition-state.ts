@@ -37,6 +37,10 @@ export class PartitionState implements TopicPartition {
   /** Where to start reading (earliest, latest or a timestamp), while the offset for that still has to be looked up. */
   resetTo: OffsetAt | undefined = undefined
   highWatermark = -1
+  /** The size of the largest batch in the last response; Infinity if it had none. */
+  batchBytes: number = Infinity
+  /** The limit of the partition's next fetch, if it differs from `partitionFetchBytesMax`. */
+  bytesMax: number | undefined = undefined
   /** The error that blocks this partition until the application seeks. */
   failure: Error | undefined = undefined
   /** The number of consecutive failed attempts to fetch this partition or look up its offset. */
