@@ -58,7 +58,7 @@ export function crc32cOfRanges(
   count: number,
   skippedBytes: number,
 ): number[] {
-  const wasm = checksum instanceof WasmChecksum ? checksum.wasm : undefined
+  const wasm = wasmOf(checksum)
   const sums = new Array<number>(count)
   let loadedStart = 0
   let intactStart = 0
@@ -84,6 +84,11 @@ export function crc32cOfRanges(
     intactStart = end + WASM_CRC_OVERRUN_BYTES
   }
   return sums
+}
+
+/** Returns the checksum's WebAssembly instance, if it has created one. */
+export function wasmOf(checksum: Checksum): WasmCrc32c | undefined {
+  return checksum instanceof WasmChecksum ? checksum.wasm : undefined
 }
 
 class PortableChecksum implements Checksum {

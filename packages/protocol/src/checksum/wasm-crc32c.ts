@@ -25,19 +25,22 @@ export function supportsWasmCrc32c(): boolean {
 
 /** An instance of crc32c.wat. The constructor throws if the runtime lacks SIMD or cannot reserve the memory. */
 export class WasmCrc32c {
-  readonly #memory: Uint8Array
+  /** The loaded bytes, which the caller may change before it sums them. */
+  readonly input: Uint8Array
+  readonly inputView: DataView
   readonly #crc32c: Exports['crc32c']
 
   constructor() {
     const instance = new WebAssembly.Instance(new WebAssembly.Module(crc32cModule), {})
     const { memory, crc32c } = instance.exports as unknown as Exports
-    this.#memory = new Uint8Array(memory.buffer)
+    this.input = new Uint8Array(memory.buffer, INPUT_POSITION)
+    this.inputView = new DataView(memory.buffer, INPUT_POSITION)
     this.#crc32c = crc32c
   }
 
   /** Copies at most `WASM_CRC_BYTES_MAX` bytes into the module. */
   load(bytes: Uint8Array, start: number, end: number): void {
-    copyRange(bytes, start, end, this.#memory, INPUT_POSITION)
+    copyRange(bytes, start, end, this.input, 0)
   }
 
   /**

@@ -1,16 +1,12 @@
 import { BrokerError, type LeaderEpoch, NO_OFFSET, type Offset, offset } from '@samsa/base'
 import {
-  ATTRIBUTES_OFFSET,
   BatchBuffer,
   BatchHeader,
-  batchSizeAt,
   BatchWalker,
   type Checksum,
-  crc32cOfRanges,
   ensureValid,
-  MAGIC_OFFSET,
   MAGIC_V2,
-  RECORD_BATCH_OVERHEAD,
+  skipValidBatches,
 } from '@samsa/protocol'
 import type { FollowerLog } from './truncation.ts'
 
@@ -56,21 +52,15 @@ export function checkFetched(
   let sizeBytes = 0
   let hasGap = false
   let fault = ''
-  const ranges = listBatches(bytes)
-  const count = ranges.ends.length
-  const isVerified = (ranges.ends.at(-1) ?? 0) <= verifiedBytes
-  const crcs = isVerified
-    ? undefined
-    : crc32cOfRanges(checksum, bytes, ranges, count, ATTRIBUTES_OFFSET)
+  const validBytes = skipValidBatches(checksum, bytes, verifiedBytes)
   const buffer = new BatchBuffer(bytes)
   const batch = new BatchHeader()
   for (let index = 0; sizeBytes < bytes.length; index++) {
-    if (index < count) batch.read(buffer, sizeBytes)
-    if (index === count || (crcs !== undefined && crcs[index] !== (batch.crc | 0))) {
+    if (sizeBytes === validBytes) {
       fault = describeUnreadable(bytes, sizeBytes, checksum)
       break
     }
-    const { baseOffset, lastOffset } = batch
+    const { baseOffset, lastOffset } = batch.read(buffer, sizeBytes)
     const isReachingIn = baseOffset < nextOffset && lastOffset >= nextOffset
     if (isEmpty && index === 0 && (isReachingIn || lastOffset > offsetMax)) {
       restartOffset = baseOffset
@@ -86,20 +76,6 @@ export function checkFetched(
   }
   const accepted = sizeBytes === bytes.length ? bytes : bytes.subarray(0, sizeBytes)
   return { bytes: accepted, restartOffset, hasGap, fault }
-}
-
-/** Lists the whole batches with a magic 2 header, up to the first bytes that are something else. */
-function listBatches(bytes: Uint8Array): { starts: number[]; ends: number[] } {
-  const starts: number[] = []
-  const ends: number[] = []
-  for (let at = 0; ;) {
-    const sizeBytes = batchSizeAt(bytes, at, bytes.length)
-    if (sizeBytes < RECORD_BATCH_OVERHEAD || bytes[at + MAGIC_OFFSET] !== MAGIC_V2)
-      return { starts, ends }
-    starts.push(at)
-    at += sizeBytes
-    ends.push(at)
-  }
 }
 
 /** Says why there is no valid magic 2 batch at `position`, or returns '' if it is only incomplete. */
