@@ -12,6 +12,7 @@ import { installKafka, whyKafkaIsMissing } from '../peers/kafka.ts'
 import type { ClusterProcesses } from '../support/cluster-processes.ts'
 import { count, parseCommandLine, print } from '../support/command-line.ts'
 import { eventually } from '../support/eventually.ts'
+import { testThreadsConfigs } from '../support/network-threads.ts'
 import { temporaryDirectory } from '../support/temporary-directory.ts'
 import { JavaConsumer, JavaProducer } from './cluster/java-clients.ts'
 import { checkHistories } from './cluster/check-histories.ts'
@@ -181,4 +182,4 @@ async function runAndCheck(cluster: ClusterProcesses): Promise<void> {
   if (counts.size > 0) throw new Error('the client histories contain anomalies')
 }
 
-await runCampaign(kills, [], runAndCheck, { launcher })
+await runCampaign(kills, testThreadsConfigs, runAndCheck, { launcher })

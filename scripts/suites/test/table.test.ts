@@ -42,6 +42,15 @@ test('CI runs every simulation, with seeds that follow from the commit', () => {
     expect([name, always, size]).toEqual([name, true, expect.stringMatching(/^--seed \d+ /)])
 })
 
+test('for every change, CI runs a real cluster and third-party clients with network threads', () => {
+  const threaded = suites.filter(({ command }) => command.startsWith('SAMSA_TEST_NETWORK_THREADS='))
+  const parts = threaded.flatMap((suite) => listParts(suite, repository))
+  expect(planRun(parts, [], 0).required.map(({ name, suite }) => name || suite.name)).toEqual([
+    'test/compat/clients.test.ts',
+    'threads-failover',
+  ])
+})
+
 test('changed test files come first, then the suites take turns, and other seeds reach other parts', () => {
   const parts = ['a', 'b'].flatMap((name) => {
     const suite = {
