@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { setImmediate } from 'node:timers'
 import { RequestGuard } from '@samsa/monitor'
 import { BodyReader } from './body-reader.ts'
 import { applyCors } from './cors.ts'
@@ -70,6 +71,7 @@ export class Dispatcher {
   readonly #guard: RequestGuard
   readonly #reader: BodyReader
   readonly #validator = new Validator()
+  #ready: (readonly [Call, HttpResponse])[] = []
 
   constructor(options: HttpServerOptions) {
     this.#options = options
@@ -146,7 +148,7 @@ export class Dispatcher {
       call.body = undefined
       call.bodyText = ''
     }
-    if (!(result instanceof Promise)) return this.#respond(call, result)
+    if (!(result instanceof Promise)) return this.#respondSoon(call, result)
     result.then(
       (response) => this.#respond(call, response),
       (error: unknown) => this.#fail(call, error),
@@ -177,6 +179,27 @@ export class Dispatcher {
 
   #fail(call: Call, error: unknown): void {
     this.#respond(call, this.#options.formatError(error))
+  }
+
+  /**
+   * Writes the responses of one turn of the event loop together. Otherwise a client or proxy with many connections
+   * falls asleep between two of them, and waking it costs more than a simple request.
+   */
+  #respondSoon(call: Call, response: HttpResponse): void {
+    if (this.#ready.push([call, response]) === 1) setImmediate(() => this.#respondToReady())
+  }
+
+  #respondToReady(): void {
+    const ready = this.#ready
+    this.#ready = []
+    for (const [call, response] of ready) {
+      try {
+        this.#respond(call, response)
+      } catch {
+        // A response that cannot be written, such as one with an invalid header, must not end the process.
+        if (!call.response.writableEnded) call.response.destroy()
+      }
+    }
   }
 
   #respond(
