@@ -2,12 +2,17 @@ import { assert, type Clock, cloneBytes, copyBytes, queueMicrotask } from '@sams
 import { type Message, NO_PAYLOAD, PAYLOAD_BYTES_MAX, RingReader, RingWriter } from './ring.ts'
 
 export interface LinkOptions {
-  readonly clock: Pick<Clock, 'endOfTurn'>
+  readonly clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>
   readonly outbound: SharedArrayBuffer
   readonly inbound: SharedArrayBuffer
   /** Calls the other thread's `Link.onWake`. */
   readonly wakePeer: () => void
   readonly handler: LinkHandler
+  /**
+   * How long a sleeping peer may be left asleep while this thread handles more events of its event loop turn. By default
+   * it is woken after the current event.
+   */
+  readonly gatherMsMax?: number
 }
 
 export interface LinkHandler {
@@ -28,12 +33,19 @@ export class Link {
   /** Messages that did not fit into the ring, oldest first. The sockets' flow control bounds their size. */
   #backlog: Message[] = []
   #isWakeDue = false
+  /** Until when messages are gathered for the wake at the end of this turn; −1 if there are none. */
+  #gatherUntilMs = -1
   #isCheckDue = false
   #isClosed = false
 
   readonly #wakePeer = (): void => {
     this.#isWakeDue = false
     if (!this.#isClosed && this.#writer.takeReaderSleeps()) this.#options.wakePeer()
+  }
+
+  readonly #endGathering = (): void => {
+    this.#gatherUntilMs = -1
+    this.#wakePeer()
   }
 
   readonly #checkAgain = (): void => {
@@ -78,7 +90,7 @@ export class Link {
 
   commit(kind: number, socketId: number, first = 0, second = 0, third = 0): void {
     this.#writer.commit(kind, socketId, first, second, third)
-    if (this.#isWakeDue) return
+    if (this.#isWakeDue || this.#gathers()) return
     this.#isWakeDue = true
     queueMicrotask(this.#wakePeer)
   }
@@ -98,6 +110,18 @@ export class Link {
   close(): void {
     this.#isClosed = true
     this.#backlog = []
+  }
+
+  /** Returns true if the wake can wait for the end of this turn. */
+  #gathers(): boolean {
+    const { clock, gatherMsMax } = this.#options
+    if (gatherMsMax === undefined) return false
+    const nowMs = clock.monotonicMs()
+    if (nowMs < this.#gatherUntilMs) return true
+    const isFirst = this.#gatherUntilMs < 0
+    this.#gatherUntilMs = nowMs + gatherMsMax
+    if (isFirst) clock.endOfTurn(this.#endGathering)
+    return isFirst
   }
 
   #scheduleCheck(): void {

@@ -22,6 +22,8 @@ const SLOW_READ_MS = 5
 const READ_TURN_MS_MAX = 10
 /** Delay before a partly received frame is reported. Most frames are complete by then and need no report. */
 const PARTIAL_FRAME_REPORT_MS = 20
+/** Waking the main thread costs it as much as several requests, so it is woken once for all sockets that have input. */
+const GATHER_MS_MAX = 0.25
 /** Limit on the buffers that a thread keeps for reuse. A socket's output needs only a few at a time. */
 const RETAINED_BYTES_MAX = 4 * 1024 * 1024
 
@@ -56,7 +58,14 @@ export class ThreadProgram implements SocketHost {
     const { clock, files } = port
     const { commands, events, arena } = port.setup as ThreadSetup
     const wakePeer = (): void => port.wake()
-    this.link = new Link({ clock, outbound: events, inbound: commands, wakePeer, handler: this })
+    this.link = new Link({
+      clock,
+      outbound: events,
+      inbound: commands,
+      wakePeer,
+      handler: this,
+      gatherMsMax: GATHER_MS_MAX,
+    })
     this.arena = new Arena(arena.byteLength)
     this.memory = arena
     this.output = {

@@ -55,15 +55,19 @@ test('a reader cannot sleep while a message waits, and is woken once for each sl
 })
 
 /** Two linked ends. Their wake-ups and end-of-turn callbacks wait in `pending`, for the test to run in any order. */
-function createPair() {
+function createPair(gatherMsMax?: number) {
   const rings = [allocateRing(RING_BYTES), allocateRing(RING_BYTES)]
   const pending: (() => void)[] = []
   const received: string[][] = [[], []]
-  const counts = { wakes: 0 }
+  const counts = { wakes: 0, nowMs: 0 }
   const links: Link[] = [0, 1].map(
     (end) =>
       new Link({
-        clock: { endOfTurn: (callback) => void pending.push(callback) },
+        clock: {
+          endOfTurn: (callback) => void pending.push(callback),
+          monotonicMs: () => counts.nowMs,
+        },
+        ...(end === 0 && gatherMsMax !== undefined && { gatherMsMax }),
         outbound: rings[end]!,
         inbound: rings[1 - end]!,
         wakePeer() {
@@ -84,8 +88,9 @@ test('in any order of sends, wake-ups and turns, every message arrives once and 
   await fc.assert(
     fc.asyncProperty(
       fc.array(fc.oneof(send, fc.nat()), { maxLength: 60, size: 'max' }),
-      async (steps) => {
-        const { links, pending, received, settle } = createPair()
+      fc.constantFrom(undefined, 3),
+      async (steps, gatherMsMax) => {
+        const { counts, links, pending, received, settle } = createPair(gatherMsMax)
         const expected: string[][] = [[], []]
         let socketId = 0
         for (const step of steps) {
@@ -102,6 +107,7 @@ test('in any order of sends, wake-ups and turns, every message arrives once and 
               payload.fill(0)
             }
           }
+          counts.nowMs++
           await Promise.resolve()
         }
         await settle()
@@ -121,6 +127,21 @@ test('a sleeping end is woken once for many messages, and an end that has just r
   await settle()
   expect(received[1]).toHaveLength(6)
   expect(counts.wakes).toBe(1)
+})
+
+test('an end that gathers wakes its peer at the end of the turn, or earlier if the turn is long', async () => {
+  const { links, received, counts, settle } = createPair(10)
+  await settle()
+  const sendAt = async (nowMs: number): Promise<number> => {
+    counts.nowMs = nowMs
+    links[0]!.send(1, nowMs)
+    await Promise.resolve()
+    return counts.wakes
+  }
+  expect([await sendAt(0), await sendAt(9)]).toEqual([0, 0])
+  await settle()
+  expect([counts.wakes, received[1]!.length]).toEqual([1, 2])
+  expect([await sendAt(100), await sendAt(110)]).toEqual([1, 2])
 })
 
 test('a closed link neither sends nor reads', async () => {
