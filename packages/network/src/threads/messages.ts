@@ -86,10 +86,20 @@ export interface SentTlsSettings extends Omit<TlsSettings, 'peerRules'> {
  * memory.
  */
 export const READ_WINDOW_BYTES = 131_072
-/** Maximum output that the main thread passes to a network thread before the kernel has accepted it. */
-export const WRITE_WINDOW_BYTES = 262_144
-/** The write window while many sockets of a thread are backed up. Writes are acknowledged in steps of this size. */
-export const SMALL_WRITE_WINDOW_BYTES = 32_768
+/** Writes are acknowledged in steps of this size. A socket with this much unacknowledged output is backed up. */
+export const WRITE_STEP_BYTES = 32_768
+
+/**
+ * Returns the most output that the main thread passes to a network thread for one socket, before the kernel has accepted
+ * it. It is also what a consumer can get in one turn of the main thread, so it must keep up with the producers' input.
+ * The more sockets of the thread are backed up, the more output stays on the main thread, where the memory budget counts
+ * it.
+ */
+export function computeWriteWindow(backedUpCount: number): number {
+  if (backedUpCount <= 2) return 2_097_152
+  return backedUpCount <= 32 ? 262_144 : WRITE_STEP_BYTES
+}
+
 /** Progress is acknowledged in steps of this fraction of a window, so that most requests need no acknowledgement. */
 export const ACKNOWLEDGED_FRACTION = 0.25
 

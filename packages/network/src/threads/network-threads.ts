@@ -3,7 +3,7 @@ import type { Address, Clock, HandshakeHandlers, Logger, Net, NetThreads } from 
 import type { Socket, Timer, TlsHandshake, TlsSettings } from '@samsa/base'
 import { NetworkThread } from './network-thread.ts'
 
-const RING_BYTES = 1024 * 1024
+const RING_BYTES = 2 * 1024 * 1024
 /** Limit on a thread's memory for assembled frames. If it is full, the main thread receives further frames itself. */
 const ARENA_BYTES_MAX = 64 * 1024 * 1024
 /** A thread without connections is stopped after this long, which frees its memory. */

@@ -8,7 +8,7 @@ import {
   Event,
   frameWeight,
   READ_WINDOW_BYTES,
-  SMALL_WRITE_WINDOW_BYTES,
+  WRITE_STEP_BYTES,
 } from './messages.ts'
 import { NO_PAYLOAD, PAYLOAD_BYTES_MAX } from './ring.ts'
 import { type OutputHandlers, type OutputResources, ThreadOutput } from './thread-output.ts'
@@ -140,7 +140,7 @@ export class ServedSocket implements SocketHandlers, OutputHandlers {
 
   onWritten(sizeBytes: number): void {
     this.#unreportedWrittenBytes += sizeBytes
-    if (this.#unreportedWrittenBytes < SMALL_WRITE_WINDOW_BYTES) return
+    if (this.#unreportedWrittenBytes < WRITE_STEP_BYTES) return
     this.#host.link.send(Event.WRITTEN, this.#id, this.#unreportedWrittenBytes)
     this.#unreportedWrittenBytes = 0
   }

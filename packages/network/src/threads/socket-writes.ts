@@ -1,10 +1,7 @@
 import { copyBytes, type FileRange, type NetError, queueMicrotask } from '@samsa/base'
 import type { Link } from './link.ts'
-import { Command, SMALL_WRITE_WINDOW_BYTES, WRITE_WINDOW_BYTES } from './messages.ts'
+import { Command, computeWriteWindow, WRITE_STEP_BYTES } from './messages.ts'
 import { PAYLOAD_BYTES_MAX } from './ring.ts'
-
-/** Beyond this many backed-up sockets, output stays on the main thread, where the memory budget counts it. */
-const BACKED_UP_MAX = 32
 
 interface ByteWrite {
   readonly kind: 'bytes'
@@ -34,7 +31,7 @@ export interface WritesHost {
 
 /**
  * Passes one socket's output from the main thread to its network thread. Bytes count as written once they are copied
- * into the link, which extends the kernel's send buffer by `WRITE_WINDOW_BYTES`. So the caller's buffers are never
+ * into the link, which extends the kernel's send buffer by a write window. So the caller's buffers are never
  * shared, and a small response needs no acknowledgement. A file range is done only when the network thread says so.
  */
 export class SocketWrites {
@@ -147,9 +144,9 @@ export class SocketWrites {
   }
 
   #countUnacknowledged(bytes: number): void {
-    if (this.#unacknowledgedBytes >= SMALL_WRITE_WINDOW_BYTES) this.#host.backedUpCount--
+    if (this.#unacknowledgedBytes >= WRITE_STEP_BYTES) this.#host.backedUpCount--
     this.#unacknowledgedBytes += bytes
-    if (this.#unacknowledgedBytes >= SMALL_WRITE_WINDOW_BYTES) this.#host.backedUpCount++
+    if (this.#unacknowledgedBytes >= WRITE_STEP_BYTES) this.#host.backedUpCount++
   }
 
   #enqueue(write: ByteWrite | FileWrite): void {
@@ -162,8 +159,7 @@ export class SocketWrites {
   #copy(write: ByteWrite): boolean {
     const { link } = this.#host
     while (write.leftBytes > 0) {
-      const windowBytes =
-        this.#host.backedUpCount > BACKED_UP_MAX ? SMALL_WRITE_WINDOW_BYTES : WRITE_WINDOW_BYTES
+      const windowBytes = computeWriteWindow(this.#host.backedUpCount)
       if (this.#unacknowledgedBytes >= windowBytes) return false
       const into = link.reserve(Math.min(write.leftBytes, PAYLOAD_BYTES_MAX, windowBytes))
       if (into === undefined) {

@@ -4,6 +4,9 @@ import type { FileRange, FileSend, FileSpan, InlineIoBudget, Lease } from '@sams
 import type { MemoryPool, Piece, Socket, TransferDone } from '@samsa/base'
 import { type ChunkBuffers, PieceSender } from '../connection/piece-sender.ts'
 
+/** Output is sent and reported in parts of about this size, so that the main thread sees the progress of a slow peer. */
+const SEND_BYTES = 262_144
+
 /** The resources for sending that all sockets of a network thread share. */
 export interface OutputResources {
   readonly clock: Clock
@@ -30,7 +33,7 @@ export class ThreadOutput {
   readonly #handlers: OutputHandlers
   readonly #sender: PieceSender
   #queue: (Lease | BorrowedSpan)[] = []
-  #sendingCount = 0
+  #isSending = false
   #isSendDue = false
 
   readonly #sendSoon = (): void => {
@@ -50,7 +53,7 @@ export class ThreadOutput {
   }
 
   get isIdle(): boolean {
-    return this.#queue.length === 0 && this.#sendingCount === 0
+    return this.#queue.length === 0 && !this.#isSending
   }
 
   /** Queues a copy of the bytes. */
@@ -79,10 +82,15 @@ export class ThreadOutput {
   }
 
   #send(): void {
-    const items = this.#queue
-    if (items.length === 0 || this.#sender.isBusy) return
-    this.#queue = []
-    this.#sendingCount++
+    const queue = this.#queue
+    if (queue.length === 0 || this.#isSending) return
+    let count = 0
+    for (let sizeBytes = 0; count < queue.length && sizeBytes < SEND_BYTES; count++) {
+      const item = queue[count]!
+      if (!(item instanceof BorrowedSpan)) sizeBytes += item.bytes.length
+    }
+    const items = queue.splice(0, count)
+    this.#isSending = true
     const pieces = items.map((item): Piece => (item instanceof BorrowedSpan ? item : item.bytes))
     this.#sender.send(pieces, () => this.#sent(items))
   }
@@ -96,7 +104,7 @@ export class ThreadOutput {
         item.release()
       }
     }
-    this.#sendingCount--
+    this.#isSending = false
     this.#handlers.onWritten(sizeBytes)
     if (this.isIdle) this.#handlers.onIdle()
     else this.#send()

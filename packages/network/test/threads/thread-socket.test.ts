@@ -8,7 +8,7 @@ import {
 } from '@samsa/testkit/conformance'
 import { describe, expect, test } from 'vitest'
 import { ChunkBuffers, PieceSender } from '../../src/connection/piece-sender.ts'
-import { READ_WINDOW_BYTES, WRITE_WINDOW_BYTES } from '../../src/threads/messages.ts'
+import { computeWriteWindow, READ_WINDOW_BYTES } from '../../src/threads/messages.ts'
 import { PAYLOAD_BYTES_MAX } from '../../src/threads/ring.ts'
 import { ThreadWorld, withThreads } from '../support/thread-world.ts'
 
@@ -42,15 +42,33 @@ describe('flow control', () => {
       async (world) => {
         const [stuck, other] = [await acceptOne(world), await acceptOne(world)]
         stuck.near.socket.pause()
-        const writtenBytes = keepWriting(stuck.far, pattern(10_000), 100)
+        const writtenBytes = keepWriting(stuck.far, pattern(10_000), 300)
         await world.sleep(100)
-        expect(writtenBytes()).toBeGreaterThan(WRITE_WINDOW_BYTES - 10_000)
-        expect(writtenBytes()).toBeLessThan(WRITE_WINDOW_BYTES + TCP_WINDOW_BYTES + 10_000)
+        expect(writtenBytes()).toBeGreaterThan(computeWriteWindow(1) - 10_000)
+        expect(writtenBytes()).toBeLessThan(computeWriteWindow(1) + TCP_WINDOW_BYTES + 10_000)
         keepWriting(other.far, pattern(10_000), 100)
         await other.near.has(1_000_000)
         stuck.near.socket.resume()
-        await stuck.near.has(1_000_000)
+        await stuck.near.has(3_000_000)
         expect(world.program.output.memory.leasedBytes).toBe(0)
+      },
+      { settings },
+    ),
+  )
+
+  test(
+    'a thread buffers less for each peer, the more peers do not read',
+    withThreads(
+      async (world) => {
+        for (let count = 0; count < 40; count++) {
+          const { near, far } = await acceptOne(world)
+          near.socket.pause()
+          far.socket.write([new Uint8Array(3_000_000)], () => {})
+        }
+        await world.sleep(100)
+        const { leasedBytes } = world.program.output.memory
+        expect(leasedBytes).toBeGreaterThan(2 * computeWriteWindow(1))
+        expect(leasedBytes).toBeLessThan(14_000_000)
       },
       { settings },
     ),
@@ -278,7 +296,7 @@ describe('the end of a thread', () => {
         near.socket.pause()
         const range = { file: held.file, position: 0, sizeBytes: 500_000 }
         far.socket.writeFile!(range, () => held.release())
-        const outcome = far.write(pattern(1_000_000))
+        const outcome = far.write(pattern(3_000_000))
         await world.sleep(100)
         expect(world.threaded.heldPaths).toEqual(['/data/segment'])
         world.threaded.threads.running[0]!.kill()
