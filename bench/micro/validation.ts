@@ -3,7 +3,6 @@
  * parts. The batches are in shared memory, as in a Produce request.
  */
 import {
-  ATTRIBUTES_OFFSET,
   BatchBuffer,
   BatchValidator,
   BatchView,
@@ -33,9 +32,10 @@ function buildSharedBatch(shape: WorkloadShape, index: number): BatchView {
 
 function validate(buffer: BatchBuffer): void {
   const { length } = buffer.bytes
-  const crc = tools.checksum.crc32c(buffer.bytes, ATTRIBUTES_OFFSET, length) | 0
-  const outcome = validator.beginAt(buffer, 0, length, crc, DEFAULT_APPEND_RULES, nowMs)
-  if (outcome !== undefined) throw new Error(`a batch of the benchmark was ${outcome.kind}`)
+  const checks = validator.check(buffer, { starts: [0], ends: [length] })
+  if (validator.acceptChecked(buffer, 0, length, checks, DEFAULT_APPEND_RULES, nowMs)) return
+  const { kind } = validator.begin(buffer.bytes, DEFAULT_APPEND_RULES, nowMs)
+  if (kind !== 'accepted') throw new Error(`a batch of the benchmark was ${kind}`)
 }
 
 function decompress(batch: BatchView): void {

@@ -47,7 +47,7 @@ const layers = 'base protocol security monitor log raft config network metadata 
 /** The files and folders of `log`, from the lowest layer up. Each imports only itself and those before it. */
 const logLayers = (
   'bytes.ts errors.ts config.ts metrics.ts offset-range.ts job/ files/ space/ cache/ epoch/ checkpoint/ meta/ options.ts ' +
-  'environment.ts index/ segment/ loss/ append-table.ts tier-types.ts types.ts producer/ recovery/ core/ append/ read/ tier/ repair/ ' +
+  'environment.ts index/ segment/ loss/ append.ts tier-types.ts types.ts producer/ recovery/ core/ append/ read/ tier/ repair/ ' +
   'partition/ check/ clean/ move/ manager/ inspect/ index.ts'
 ).split(' ')
 

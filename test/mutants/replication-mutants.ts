@@ -39,7 +39,7 @@ export const replicationMutants: readonly Mutant[] = [
     likeliestSuite: 'cluster simulation',
     likeliestSeed: 4,
     file: `${replica}/produce/produce-operation.ts`,
-    find: 'table.errorCodes[row] = waiters.errorCode',
+    find: 'append.errorCode = waiters.errorCode',
     replace: 'continue',
   },
   {
@@ -65,8 +65,8 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'replicated-batches-get-the-current-epoch',
     file: 'packages/log/src/append/apply-plan.ts',
-    find: "if (table.origin !== 'replication') assignOffsets",
-    replace: 'assignOffsets',
+    find: "if (append.owner.origin !== 'replication') append.assignOffsets",
+    replace: 'append.assignOffsets',
   },
   {
     name: 'follower-stays-with-its-old-leader',
@@ -122,7 +122,7 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'follower-forgets-producers',
     file: 'packages/log/src/append/commit-append.ts',
     find: 'else if (header.hasProducerId)',
-    replace: "else if (header.hasProducerId && table.origin !== 'replication')",
+    replace: "else if (header.hasProducerId && append.owner.origin !== 'replication')",
   },
   {
     name: 'offsets-count-before-their-commit',

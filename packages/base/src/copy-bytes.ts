@@ -54,7 +54,20 @@ export function isInSharedMemory(bytes: Uint8Array): boolean {
   return bytes.buffer instanceof SharedArrayBuffer
 }
 
-export function totalLength(pieces: readonly Uint8Array[]): number {
+/** Bytes in memory. A `Uint8Array` is one, but costs several times as much to create and to locate. */
+export interface MemoryRange {
+  readonly buffer: ArrayBufferLike
+  readonly byteOffset: number
+  readonly length: number
+}
+
+/** Returns a view of the same memory. */
+export function viewOf(range: MemoryRange): Uint8Array {
+  if (range instanceof Uint8Array) return range
+  return new Uint8Array(range.buffer, range.byteOffset, range.length)
+}
+
+export function totalLength(pieces: readonly MemoryRange[]): number {
   let sizeBytes = 0
   for (const piece of pieces) sizeBytes += piece.length
   return sizeBytes

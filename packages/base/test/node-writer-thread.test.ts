@@ -11,10 +11,14 @@ const WAIT = { timeout: 30_000 }
 
 afterEach(() => void vi.restoreAllMocks())
 
-async function openLogDirectory(workerUrl = WORKER_URL) {
+async function openLogDirectory(workerUrl = WORKER_URL, threadsMax = 1) {
   const root = fs.mkdtempSync(join(tmpdir(), 'samsa-writer-'))
   const failures: Error[] = []
-  const disk = new NodeDisk(undefined, { workerUrl, onFailure: (error) => failures.push(error) })
+  const disk = new NodeDisk(undefined, {
+    workerUrl,
+    threadsMax: () => threadsMax,
+    onFailure: (error) => failures.push(error),
+  })
   const lock = await disk.lockDirectory(root)
   let released: Promise<void> | undefined
   const release = (): Promise<void> => (released ??= lock.release())
@@ -83,6 +87,36 @@ test('bulk writes from many blocks of shared memory, mixed with other memory, re
   )
   expect(read().equals(Buffer.concat(twice))).toBe(true)
   expect(countPoolWrites()).toBe(0)
+})
+
+test('further writer threads start only when the first is behind, up to the limit, and end with the directory', async () => {
+  const { write, read, release, startThread } = await openLogDirectory(WORKER_URL, 3)
+  const exits: Promise<unknown>[] = []
+  const onWorker = (worker: Worker): void =>
+    void exits.push(new Promise((resolve) => worker.once('exit', resolve)))
+  process.on('worker', onWorker)
+  onTestFinished(() => void process.off('worker', onWorker))
+  await startThread()
+  for (let count = 0; count < 20; count++) await write([Buffer.alloc(500_000)], 0)
+  expect(exits).toHaveLength(1)
+
+  const wrongRounds: number[] = []
+  let round = 0
+  const writeBurst = async (): Promise<void> => {
+    const pieces = Array.from({ length: 12 }, (_, index) =>
+      Buffer.alloc(500_000, `${round},${index};`),
+    )
+    round++
+    await Promise.all(pieces.map((piece, index) => write([piece], index * piece.length)))
+    if (!read().equals(Buffer.concat(pieces))) wrongRounds.push(round)
+  }
+  await vi.waitFor(async () => {
+    await writeBurst()
+    expect(exits).toHaveLength(3)
+  }, WAIT)
+  for (let count = 0; count < 10; count++) await writeBurst()
+  await release()
+  expect([await Promise.all(exits), wrongRounds]).toEqual([[0, 0, 0], []])
 })
 
 test('a bulk write is in the file when it completes, also at a position beyond 4 GiB', async () => {

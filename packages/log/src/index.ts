@@ -1,4 +1,4 @@
-export { type AppendOrigin, type AppendOwner, AppendTable } from './append-table.ts'
+export { type AppendOrigin, type AppendOwner, Append } from './append.ts'
 export type {
   ActiveProducer,
   AppendDone,

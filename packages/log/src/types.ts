@@ -13,7 +13,7 @@ import type {
   VolumeStatus,
 } from '@samsa/base'
 import type { EpochEndOffset } from '@samsa/protocol'
-import type { AppendOrigin, AppendTable } from './append-table.ts'
+import type { Append, AppendOrigin } from './append.ts'
 import type { CorruptBatch } from './segment/corrupt-batches.ts'
 import type { Loss } from './loss/loss.ts'
 import type { LostRecords } from './loss/lost-records.ts'
@@ -221,7 +221,7 @@ export interface PartitionLog {
    */
   append(entry: AppendEntry, done: AppendDone): boolean
   /** Like `append`, for one partition of a request. */
-  enqueue(table: AppendTable, row: number): boolean
+  enqueue(append: Append): boolean
 
   /** Reads local batches. An offset below `localLogStartOffset` gives OFFSET_OUT_OF_RANGE. */
   read(startOffset: Offset, options: ReadOptions, done: ReadDone): void
@@ -283,7 +283,7 @@ export interface PartitionLog {
   /** Returns one producer's state, which excludes queued appends. The object changes with later appends. */
   activeProducer(producerId: ProducerId): ActiveProducer | undefined
   /** Returns false if a client must retry a batch later, because the node lacks the memory for its producer's state. */
-  admitProducer(table: AppendTable, row: number, client: ClientIdentity): boolean
+  admitProducer(append: Append, client: ClientIdentity): boolean
   readonly producerCount: number
   /** The latest batch of the oldest open transaction. */
   readonly oldestTransactionWrite: TransactionWrite | undefined

@@ -1,5 +1,5 @@
 import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs'
-import { DiskError, leaderEpoch, offset } from '@samsa/base'
+import { DiskError, leaderEpoch, offset, viewOf } from '@samsa/base'
 import type { AppendOutcome, PartitionLog } from '@samsa/log'
 import { BatchView, ErrorCode } from '@samsa/protocol'
 import { ManualClock } from '@samsa/testkit/by-hand'
@@ -443,7 +443,7 @@ test('a short write is continued although the open file cache needed room during
   const writev = disk.writev.bind(disk)
   disk.writev = (file, [piece], position, done) => {
     disk.writev = writev
-    writev(file, [piece!.subarray(0, 10)], position, done)
+    writev(file, [viewOf(piece!).subarray(0, 10)], position, done)
     for (let count = 0; count < 1000; count += 1) files.use(new LogFile('other'))
     files.evict()
   }

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { InlineIoBudget, offset } from '@samsa/base'
+import { InlineIoBudget, offset, viewOf } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { TAIL_BLOCK_BYTES } from '../src/cache/tail-block.ts'
 import { TailCache } from '../src/cache/tail-cache.ts'
@@ -8,13 +8,14 @@ import { TailChunks } from '../src/cache/tail-chunks.ts'
 import { FileTable, LogFile } from '../src/files/file-table.ts'
 import { type Job, JobRunner } from '../src/job/job-runner.ts'
 import { CheckpointWriter } from '../src/manager/checkpoint-writer.ts'
-import { AppendTable } from '../src/append-table.ts'
-import { AppendQueue } from '../src/append/append-queue.ts'
+import type { Append } from '../src/append.ts'
+import { AppendQueue, createAppend } from '../src/append/append-queue.ts'
 import { piecesAfter } from '../src/append/group-write.ts'
 import { ReadHints } from '../src/core/read-hints.ts'
 import type { Segment } from '../src/segment/segment.ts'
 import { SettableClock } from './support/clock.ts'
 import { LogFixture } from './support/log-fixture.ts'
+import { entryOf } from './support/plan-state.ts'
 
 test('a block that a reader holds is not recycled, and nothing is cached when all are held', () => {
   const cache = new TailCache(2 * TAIL_BLOCK_BYTES)
@@ -172,29 +173,27 @@ test('a long job yields to the event loop between its steps', async () => {
 
 test('the append queue returns entries in order and releases their bytes', () => {
   const queue = new AppendQueue()
-  const taken: number[] = []
-  const table = new AppendTable('raft', 8000, { onSettled: () => {} })
-  const take = (): void => {
-    taken.push(queue.rows[queue.head]!)
-    queue.shift()
-  }
-  let pushed = 0
+  const pushed: Append[] = []
+  const taken: Append[] = []
   for (let round = 0; round < 4000; round += 1) {
-    for (let more = round % 3; more >= 0; more -= 1) {
-      table.setBytes(pushed, new Uint8Array(1))
-      queue.push(table, pushed++)
+    for (let more = round % 5; more >= 0; more -= 1) {
+      pushed.push(createAppend(entryOf(new Uint8Array(1)), () => {}))
+      queue.push(pushed.at(-1)!)
     }
-    take()
+    taken.push(...queue.take(1 + (round % 2)))
+    expect(queue.sizeBytes).toBe(pushed.length - taken.length)
   }
-  while (queue.length > 0) take()
-  expect(taken).toEqual(Array.from({ length: pushed }, (_, index) => index))
-  expect([queue.sizeBytes, queue.tables.includes(table)]).toEqual([0, false])
+  taken.push(...queue.take(queue.length))
+  expect(pushed.filter((append, index) => taken[index] !== append)).toEqual([])
+  expect([queue.sizeBytes, queue.appends]).toEqual([0, []])
 })
 
 test('the rest of a short write starts at the first unwritten byte', () => {
   const pieces = [Buffer.from('abc'), Buffer.from('de'), Buffer.from('fghi')]
   for (let bytes = 0; bytes < 9; bytes += 1) {
-    expect(Buffer.concat(piecesAfter(pieces, bytes)).toString()).toBe('abcdefghi'.slice(bytes))
+    expect(Buffer.concat(piecesAfter(pieces, bytes).map(viewOf)).toString()).toBe(
+      'abcdefghi'.slice(bytes),
+    )
   }
 })
 

@@ -1,8 +1,8 @@
 /** The append planner as a function: the log's state, the queue and its limits go in, and results come out. */
-import { ErrorCode } from '@samsa/protocol'
+import { NO_OFFSET } from '@samsa/base'
+import { BatchBuffer, ErrorCode } from '@samsa/protocol'
 import { expect, test, vi } from 'vitest'
-import { type AppendOrigin, type AppendOwner, AppendTable } from '../src/append-table.ts'
-import { AppendQueue } from '../src/append/append-queue.ts'
+import { Append as LogAppend, type AppendOrigin, type AppendOwner } from '../src/append.ts'
 import { applyPlan } from '../src/append/apply-plan.ts'
 import { planAppend } from '../src/append/plan-append.ts'
 import { findProducerLimits, type ProducerLimits } from '../src/append/producer-limits.ts'
@@ -98,23 +98,25 @@ const CASES: Record<string, PlanCase> = {
   },
 }
 
-/** Returns a queue whose front is not at index 0, as after an earlier write. */
-function queueOf(appends: readonly Append[], owner: AppendOwner): AppendQueue {
-  const queue = new AppendQueue()
-  for (const [origin, bytes] of [client(0), ...appends]) {
-    const table = new AppendTable(origin, 1, owner)
-    table.setBytes(0, bytes)
-    queue.push(table, 0)
-  }
-  queue.shift()
-  return queue
+function queueOf(
+  appends: readonly Append[],
+  owner: Omit<AppendOwner, 'origin' | 'transactionVersion'>,
+): LogAppend[] {
+  return appends.map(
+    ([origin, bytes]) =>
+      new LogAppend(
+        { ...owner, origin, transactionVersion: 0 },
+        0,
+        new BatchBuffer(bytes),
+        0,
+        bytes.length,
+      ),
+  )
 }
 
-function resultOf(table: AppendTable): Result {
-  const errorCode = table.errorCodes[0]
-  if (errorCode === undefined) return 'next write'
-  if (table.isDuplicate(0)) return `duplicate of ${table.baseOffsets[0]!}`
-  if (errorCode === ErrorCode.NONE) return table.baseOffsets[0]!
+function resultOf({ baseOffset, errorCode, isDuplicate }: LogAppend): Result {
+  if (isDuplicate) return `duplicate of ${baseOffset}`
+  if (errorCode === ErrorCode.NONE) return baseOffset === NO_OFFSET ? 'next write' : baseOffset
   return Object.entries(ErrorCode).find(([, code]) => code === errorCode)![0] as Result
 }
 
@@ -137,7 +139,7 @@ test.each(Object.entries(CASES))('%s', (_, { written = [], queued, limits = [], 
   expect(copyInputs()).toEqual(before)
   expect(planAppend(state, queue, limits, 1000)).toEqual(plan)
   expect(applyPlan(queue, plan)).toHaveLength(plan.acceptedCount)
-  expect(queue.tables.slice(queue.head).map((table) => resultOf(table!))).toEqual(rest.results)
+  expect(queue.map(resultOf)).toEqual(rest.results)
   expect(plan.results).toHaveLength(rest.results.filter((it) => it !== 'next write').length)
   expect(plan.acceptedCount).toBe(rest.results.filter((it) => typeof it === 'number').length)
   expect(called).not.toHaveBeenCalled()
@@ -148,16 +150,20 @@ test("only the batches of clients' new producers get a sequence limit", () => {
   learn(state, sequenced(0))
   const isNew = client(5, 1, { producerId: 8 })
   const owner = { mayLimitFirstSequences: true, limitFirstSequence: () => 2, onSettled() {} }
-  const queue = queueOf(
-    [client(1), ['client', batchOf()], ['coordinator', isNew[1]], isNew, isNew],
-    owner,
-  )
+  const queued: Append[] = [
+    client(1),
+    ['client', batchOf()],
+    ['coordinator', isNew[1]],
+    isNew,
+    isNew,
+  ]
+  const queue = queueOf(queued, owner)
   expect([...findProducerLimits(state.producerState, queue, 4)]).toEqual([
     undefined,
     undefined,
     undefined,
     { firstSequenceMax: 2 },
   ])
-  owner.mayLimitFirstSequences = false
-  expect(findProducerLimits(state.producerState, queue, 4)).toEqual([])
+  const unlimited = queueOf(queued, { ...owner, mayLimitFirstSequences: false })
+  expect(findProducerLimits(state.producerState, unlimited, 4)).toEqual([])
 })

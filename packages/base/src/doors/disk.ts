@@ -1,3 +1,4 @@
+import type { MemoryRange } from '../copy-bytes.ts'
 import { BrokerError } from '../errors.ts'
 
 /**
@@ -93,7 +94,7 @@ export interface Disk {
    */
   writev(
     file: FileDescriptor,
-    pieces: readonly Uint8Array[],
+    pieces: readonly MemoryRange[],
     position: number,
     done: TransferDone,
     isBulk?: boolean,

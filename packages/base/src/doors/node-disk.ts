@@ -3,6 +3,7 @@ import { isAbsolute, resolve as resolvePath } from 'node:path'
 import process from 'node:process'
 import { isMainThread } from 'node:worker_threads'
 
+import { type MemoryRange, viewOf } from '../copy-bytes.ts'
 import { queueMicrotask } from '../microtask.ts'
 import { DiskError, PRIVATE_DIRECTORY_MODE, PRIVATE_FILE_MODE } from './disk.ts'
 import type {
@@ -36,7 +37,8 @@ import { type OpenFile, OpenFiles, withSlash } from './open-files.ts'
 import { PoolShare } from './pool-share.ts'
 import { SyncScheduler } from './sync-scheduler.ts'
 import { setImmediate } from './node-timers.ts'
-import { type FileWrite, WriterThread } from './node-writer-thread.ts'
+import type { FileWrite } from './node-writer-thread.ts'
+import { type WriterOptions, Writers } from './node-writers.ts'
 
 /** For fewer partitions, their own fsyncs take less time than other programs' data may add to a `syncfs`. */
 const SYNCFS_SUBDIRECTORIES_MIN = 200
@@ -53,17 +55,6 @@ const openFlags: Readonly<Record<OpenMode, number>> = {
  * machine.
  */
 const SYNC_UNSUPPORTED_CODES: readonly string[] = ['EINVAL', 'ENOTSUP']
-
-export interface WriterOptions {
-  /** A module that calls `runDiskThread`. Without one, bulk writes and bursts of short calls run on the thread pool too. */
-  readonly workerUrl: URL | undefined
-  /** Reports that a writer thread is starting, which means that the disk is under heavy load. */
-  readonly onStart?: () => void
-  /** Reports that a writer thread has failed. No write is lost: the thread pool takes over for good. */
-  readonly onFailure: (error: Error) => void
-  /** Reports that a file thread has failed. Its unfinished calls fail, and the thread pool takes the later ones. */
-  readonly onFileThreadFailure?: (error: Error) => void
-}
 
 interface LockedDirectory {
   /** The directory's path, with a slash at the end. */
@@ -84,12 +75,10 @@ export class NodeDisk implements Disk {
   readonly #files = new OpenFiles()
   readonly #syncs: SyncScheduler<OpenFile>
   readonly #calls: LazySystemCalls
-  /** The writer threads by log directory, so that a blocked disk does not delay the writes to other disks. */
-  readonly #writers = new Map<string, WriterThread>()
+  readonly #writers: Writers
   #directories: readonly LockedDirectory[] = []
   readonly #unlimited = new PoolShare(Infinity)
   readonly #directoryCallsMax: number
-  #writerOptions: WriterOptions | undefined
 
   /**
    * If no loader for native system calls is given, `writeBack` does nothing and the kernel decides when to write
@@ -107,7 +96,9 @@ export class NodeDisk implements Disk {
     this.#calls = new LazySystemCalls(loadSystemCalls)
     this.#syncs = new SyncScheduler((file, done) => issueSync(this.#fs, file, done), flushesMax)
     // On Windows, descriptors are those of `WindowsFileSystem`, which another thread cannot use.
-    this.#writerOptions = this.#isWindows ? undefined : writer
+    this.#writers = new Writers(this.#isWindows ? undefined : writer, (directory, write) =>
+      this.#writeInShare(directory, write),
+    )
   }
 
   async open(path: string, mode: OpenMode): Promise<FileDescriptor> {
@@ -284,7 +275,7 @@ export class NodeDisk implements Disk {
 
   writev(
     file: FileDescriptor,
-    pieces: readonly Uint8Array[],
+    pieces: readonly MemoryRange[],
     position: number,
     done: TransferDone,
     isBulk = false,
@@ -302,7 +293,8 @@ export class NodeDisk implements Disk {
       return thread.submit(['write', file, bytes, position], onWritten)
     }
     const write = { file, pieces, position, done: onWritten }
-    if (!isBulk || this.#writerFor(open.domain.path)?.offer(write) !== true)
+    const directory = open.domain.path
+    if (!isBulk || !this.#files.isRoot(directory) || !this.#writers.offer(directory, write))
       this.#writeInShare(open.path, write)
   }
 
@@ -365,35 +357,12 @@ export class NodeDisk implements Disk {
     share.enter(() => this.#writeOnPool({ ...write, done }))
   }
 
-  #writeOnPool({ file, pieces, position, done }: FileWrite): void {
+  #writeOnPool({ file, pieces: ranges, position, done }: FileWrite): void {
+    const pieces = ranges.map(viewOf)
     const first = pieces[0]
     if (first === undefined) setImmediate(done, null, 0)
     else if (pieces.length === 1) this.#fs.write(file, first, 0, first.length, position, done)
     else this.#fs.writev(file, pieces, position, done)
-  }
-
-  #writerFor(directory: string): WriterThread | undefined {
-    return this.#writers.get(directory) ?? this.#startWriter(directory)
-  }
-
-  /** Starts a writer thread, unless the directory is not a locked log directory or threads are unavailable. */
-  #startWriter(directory: string): WriterThread | undefined {
-    const options = this.#writerOptions
-    if (options?.workerUrl === undefined || !this.#files.isRoot(directory)) return undefined
-    const onExit = (failure: Error | undefined, unfinished: readonly FileWrite[]): void => {
-      this.#writers.delete(directory)
-      for (const write of unfinished) this.#writeInShare(directory, write)
-      if (failure === undefined) return
-      this.#writerOptions = undefined
-      options.onFailure(failure)
-    }
-    options.onStart?.()
-    try {
-      this.#writers.set(directory, new WriterThread(options.workerUrl, onExit))
-    } catch (error) {
-      onExit(error as Error, [])
-    }
-    return this.#writers.get(directory)
   }
 
   datasync(file: FileDescriptor, syncClass: SyncClass, done: DiskDone): void {
@@ -459,7 +428,7 @@ export class NodeDisk implements Disk {
         this.#files.removeRoot(path)
         this.#directories = this.#directories.filter((other) => other !== directory)
         directory.thread?.end()
-        this.#writers.get(withSlash(path))?.stop()
+        this.#writers.stop(withSlash(path))
         await directory.fileSystem?.close()
         await lock.release()
       },
@@ -467,7 +436,7 @@ export class NodeDisk implements Disk {
   }
 
   #newFileThread(): FileThread | undefined {
-    const { workerUrl, onFileThreadFailure = () => {} } = this.#writerOptions ?? {}
+    const { workerUrl, onFileThreadFailure = () => {} } = this.#writers.options ?? {}
     // When a worker exits, Node.js closes the descriptors that the worker opened and did not close itself. Those that
     // a file thread had closed would by then belong to other files.
     return workerUrl && isMainThread ? new FileThread(workerUrl, onFileThreadFailure) : undefined

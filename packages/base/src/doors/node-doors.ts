@@ -1,10 +1,11 @@
 import type { Doors } from './doors.ts'
 import { NodeClock } from './node-clock.ts'
 import { NodeCompute, type NodeComputeOptions } from './node-compute.ts'
-import { NodeDisk, type WriterOptions } from './node-disk.ts'
+import { NodeDisk } from './node-disk.ts'
 import type { SystemCalls } from './node-file-sending.ts'
 import { NodeNet, type NodeNetOptions } from './node-net.ts'
 import { NodeRandom } from './node-random.ts'
+import type { WriterOptions } from './node-writers.ts'
 
 export interface NodeDoorsOptions {
   readonly compute?: NodeComputeOptions
@@ -27,16 +28,19 @@ export interface NodeDoors extends Doors {
  * closed its listeners, connections, files and timers, call `compute.close()` to stop the worker threads.
  */
 export function createNodeDoors(options: NodeDoorsOptions = {}): NodeDoors {
+  const net = new NodeNet({ loadSystemCalls: options.loadSystemCalls, ...options.net })
+  // One writer thread can write about as much as one network thread can receive.
+  const threadsMax = (): number => net.threads()?.runningCount ?? 0
   return {
     clock: new NodeClock(),
     random: new NodeRandom(),
     disk: new NodeDisk(
       options.loadSystemCalls,
-      options.writer,
+      options.writer && { threadsMax, ...options.writer },
       options.flushesMax,
       options.directoryCallsMax,
     ),
-    net: new NodeNet({ loadSystemCalls: options.loadSystemCalls, ...options.net }),
+    net,
     compute: new NodeCompute(options.compute),
   }
 }

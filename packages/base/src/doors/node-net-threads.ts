@@ -49,6 +49,7 @@ export function canMoveSockets(): boolean {
 }
 
 export class NodeNetThreads implements NetThreads {
+  runningCount = 0
   readonly #workerUrl: URL
 
   /** The worker module must call `runNetThread`. */
@@ -57,7 +58,14 @@ export class NodeNetThreads implements NetThreads {
   }
 
   start(setup: unknown, handlers: NetThreadHandlers): NetThread {
-    return new NodeNetThread(this.#workerUrl, setup, handlers)
+    this.runningCount++
+    return new NodeNetThread(this.#workerUrl, setup, {
+      ...handlers,
+      onExit: (failure) => {
+        this.runningCount--
+        handlers.onExit(failure)
+      },
+    })
   }
 }
 

@@ -2,7 +2,7 @@ import net from 'node:net'
 import { hostname } from 'node:os'
 
 import { assert } from '../errors.ts'
-import type { Address, ListenOptions, Listener, Net, NetThreads, Socket } from './net.ts'
+import type { Address, ListenOptions, Listener, Net, Socket } from './net.ts'
 import { AcceptedSocket, type AcceptedSocketHost, type TcpHandle } from './node-accepted-socket.ts'
 import { FileSending, LazySystemCalls, type SystemCalls } from './node-file-sending.ts'
 import { listenEverywhere, systemResolver, type HostResolver } from './node-listener.ts'
@@ -53,7 +53,7 @@ export class NodeNet implements Net {
   readonly #calls: LazySystemCalls
   readonly #lookUp: HostResolver
   readonly #holdsProcess: boolean
-  readonly #threadUrl: URL | undefined
+  readonly #threads: NodeNetThreads | undefined
   readonly #acceptedMax: number
   readonly #onRejected: () => void
   #acceptedCount = 0
@@ -63,7 +63,8 @@ export class NodeNet implements Net {
     this.#acceptedMax = options.acceptedMax ?? Infinity
     this.#lookUp = options.lookUp ?? systemResolver
     this.#holdsProcess = options.holdsProcess ?? true
-    this.#threadUrl = options.threadUrl
+    const { threadUrl } = options
+    this.#threads = threadUrl && canMoveSockets() ? new NodeNetThreads(threadUrl) : undefined
     this.#onRejected = options.onRejected ?? (() => {})
     this.#calls = new LazySystemCalls(options.loadSystemCalls)
     this.#buffer =
@@ -97,9 +98,8 @@ export class NodeNet implements Net {
     return this.#tls
   }
 
-  threads(): NetThreads | undefined {
-    if (this.#threadUrl === undefined || !canMoveSockets()) return undefined
-    return new NodeNetThreads(this.#threadUrl)
+  threads(): NodeNetThreads | undefined {
+    return this.#threads
   }
 
   /** Takes over a connection that another thread has accepted. */

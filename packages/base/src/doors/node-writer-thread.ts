@@ -1,7 +1,7 @@
 import { getSystemErrorMap } from 'node:util'
 import { Worker } from 'node:worker_threads'
 
-import { copyBytes, totalLength } from '../copy-bytes.ts'
+import { copyBytes, type MemoryRange, totalLength, viewOf } from '../copy-bytes.ts'
 import { queueMicrotask } from '../microtask.ts'
 import type { FileDescriptor } from './disk.ts'
 import { clearInterval, setImmediate, setInterval } from './node-timers.ts'
@@ -28,7 +28,7 @@ const YOUNG_GENERATION_MB_MAX = 2
 
 export interface FileWrite {
   readonly file: FileDescriptor
-  readonly pieces: readonly Uint8Array[]
+  readonly pieces: readonly MemoryRange[]
   readonly position: number
   readonly done: (error: NodeJS.ErrnoException | null, bytes: number) => void
 }
@@ -48,12 +48,16 @@ export type WriterExit = (failure: Error | undefined, unfinished: readonly FileW
  * and its part of the buffer is reused only after that.
  */
 export class WriterThread {
+  /** Total size of the submitted writes whose callbacks have not run yet. */
+  pendingBytes = 0
   readonly #memory = allocateWriterMemory(BUFFER_BYTES)
   readonly #int32s = new Int32Array(this.#memory.bytes.buffer)
   readonly #blocks: ArrayBufferLike[] = []
   readonly #worker: Worker
   /** The submitted writes whose callbacks have not run yet, oldest first. */
   readonly #pending: FileWrite[] = []
+  /** The size of each slot's write. */
+  readonly #writeSizes = new Int32Array(SLOTS)
   /** The number of writes whose callbacks have run, as an int32. */
   #finished = 0
   /** The index in the shared buffer after the newest pending write's data. */
@@ -89,28 +93,32 @@ export class WriterThread {
     worker.unref()
   }
 
+  get isRunning(): boolean {
+    return this.#state === 'running'
+  }
+
   /** Submits a write. Returns false if the thread is not running or has no room; the caller must then write it. */
   offer(write: FileWrite): boolean {
     // One slot stays free for the command to exit.
-    if (this.#state !== 'running' || this.#pending.length >= SLOTS - 1) return false
-    let sizeBytes = totalLength(write.pieces)
-    if (sizeBytes === 0 || sizeBytes > WRITE_BYTES_MAX) return false
-    const references =
-      sizeBytes >= REFERENCED_BYTES_MIN * write.pieces.length
-        ? this.#refer(write.pieces)
-        : undefined
-    if (references !== undefined) sizeBytes = REFERENCE_BYTES * write.pieces.length
+    if (!this.isRunning || this.#pending.length >= SLOTS - 1) return false
+    const { pieces } = write
+    const writeBytes = totalLength(pieces)
+    if (writeBytes === 0 || writeBytes > WRITE_BYTES_MAX) return false
+    const isReferred = writeBytes >= REFERENCED_BYTES_MIN * pieces.length && this.#share(pieces)
+    const sizeBytes = isReferred ? REFERENCE_BYTES * pieces.length : writeBytes
     const start = this.#reserve(sizeBytes)
     if (start < 0) return false
-    if (references === undefined) this.#copy(write.pieces, start)
-    else this.#int32s.set(references, start / 4)
+    if (isReferred) this.#refer(pieces, start)
+    else this.#copy(pieces, start)
     const { files, hasReferences, positions, sizes, starts } = this.#memory
     const slot = this.#submitted() & (SLOTS - 1)
     files[slot] = write.file
     positions[slot] = write.position
     starts[slot] = start
     sizes[slot] = sizeBytes
-    hasReferences[slot] = references === undefined ? 0 : 1
+    hasReferences[slot] = isReferred ? 1 : 0
+    this.#writeSizes[slot] = writeBytes
+    this.pendingBytes += writeBytes
     this.#pending.push(write)
     this.#scheduleWake()
     return true
@@ -128,26 +136,38 @@ export class WriterThread {
     return (this.#finished + this.#pending.length) | 0
   }
 
-  /** Returns references by which the thread can read the pieces in place, or undefined if they must be copied. */
-  #refer(pieces: readonly Uint8Array[]): number[] | undefined {
-    const references: number[] = []
-    for (const { buffer, byteOffset, length } of pieces) {
-      let block = this.#blocks.indexOf(buffer)
-      if (block < 0) {
-        if (!(buffer instanceof SharedArrayBuffer) || this.#blocks.length === BLOCKS_MAX)
-          return undefined
-        block = this.#blocks.push(buffer) - 1
-        this.#worker.postMessage(buffer)
-      }
-      references.push(block, byteOffset, length)
+  /** Gives the thread the pieces' memory, so that it can read them in place. Returns false if they must be copied. */
+  #share(pieces: readonly MemoryRange[]): boolean {
+    for (const { buffer } of pieces) {
+      if (this.#indexOfBlock(buffer) >= 0) continue
+      if (!(buffer instanceof SharedArrayBuffer) || this.#blocks.length === BLOCKS_MAX) return false
+      this.#blocks.push(buffer)
+      this.#worker.postMessage(buffer)
     }
-    return references
+    return true
   }
 
-  #copy(pieces: readonly Uint8Array[], start: number): void {
+  #refer(pieces: readonly MemoryRange[], start: number): void {
+    const int32s = this.#int32s
+    let at = start / 4
+    for (const { buffer, byteOffset, length } of pieces) {
+      int32s[at++] = this.#indexOfBlock(buffer)
+      int32s[at++] = byteOffset
+      int32s[at++] = length
+    }
+  }
+
+  /** `indexOf` is a call that costs more than this loop over a few blocks. */
+  #indexOfBlock(buffer: ArrayBufferLike): number {
+    let index = this.#blocks.length - 1
+    while (index >= 0 && this.#blocks[index] !== buffer) index--
+    return index
+  }
+
+  #copy(pieces: readonly MemoryRange[], start: number): void {
     let at = start
     for (const piece of pieces) {
-      copyBytes(piece, this.#memory.bytes, at)
+      copyBytes(viewOf(piece), this.#memory.bytes, at)
       at += piece.length
     }
   }
@@ -206,7 +226,9 @@ export class WriterThread {
     const { counters, results } = this.#memory
     const completed = Atomics.load(counters, COMPLETED)
     while (this.#finished !== completed) {
-      const result = results[this.#finished & (SLOTS - 1)]!
+      const slot = this.#finished & (SLOTS - 1)
+      const result = results[slot]!
+      this.pendingBytes -= this.#writeSizes[slot]!
       const { done } = this.#pending.shift()!
       this.#finished = (this.#finished + 1) | 0
       try {

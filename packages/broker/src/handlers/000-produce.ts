@@ -100,7 +100,7 @@ function serve(
   context: NodeContext,
 ): Admission<RequestOutcome<ProduceResponse>> {
   const requester = new NodeRequester(context)
-  const requestError = validateProduceRequest(request, requester)
+  const requestError = validateProduceRequest(request, requester, context.batchChecks)
   if (requestError !== undefined) {
     if (request.acks === ACKS_NONE) return respondWith(CLOSE_CONNECTION)
     return respondWith(errorResponse(request, requestError))

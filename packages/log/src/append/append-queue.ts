@@ -1,77 +1,72 @@
-import { RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
-import { AppendTable } from '../append-table.ts'
+import { BatchBuffer } from '@samsa/protocol'
 import type { AppendDone, AppendEntry, AppendOutcome } from '../types.ts'
+import { Append, type AppendOwner } from '../append.ts'
 
-/** Capacity that an empty queue retains. Larger arrays are released. */
-const KEPT_MAX = 1024
+const NO_APPENDS: readonly Append[] = []
 
-/**
- * A log's queued appends: row `rows[i]` of `tables[i]`, for `head ≤ i < tail`. The slots are reused, because the
- * queue is usually empty and allocating new arrays would cost more than the append.
- */
+/** A log's queued appends, oldest first. */
 export class AppendQueue {
-  tables: (AppendTable | undefined)[] = []
-  rows: number[] = []
-  head = 0
-  tail = 0
   sizeBytes = 0
-  /** Keeps the compiler from removing the reads of `prefetchHeaders`. */
+  /** Keeps the compiler from removing the reads of `prefetch`. */
   prefetched = 0
+  /** Each write gets a new array, because V8 must record every new object that is stored in an old one. */
+  #appends: Append[] | undefined = undefined
+
+  get appends(): readonly Append[] {
+    return this.#appends ?? NO_APPENDS
+  }
 
   get length(): number {
-    return this.tail - this.head
+    return this.#appends?.length ?? 0
   }
 
-  push(table: AppendTable, row: number): void {
-    this.tables[this.tail] = table
-    this.rows[this.tail] = row
-    this.tail += 1
-    this.sizeBytes += table.sizeOf(row)
+  push(append: Append): void {
+    if (this.#appends === undefined) this.#appends = [append]
+    else this.#appends.push(append)
+    this.sizeBytes += append.sizeBytes
   }
 
-  /** Loads the first appends' headers into the CPU's cache. In a loop this short, the cache misses overlap. */
-  prefetchHeaders(count: number): void {
-    for (let index = this.head; index < this.head + count; index++) {
-      const { buffers, starts } = this.tables[index]!
-      const row = this.rows[index]!
-      const { view } = buffers[row]!
-      this.prefetched ^=
-        view.getInt8(starts[row]!) ^ view.getInt8(starts[row]! + RECORD_BATCH_OVERHEAD - 1)
+  /** Loads the oldest appends into the CPU's cache. In a loop this short, the cache misses overlap. */
+  prefetch(countMax: number): void {
+    const { appends } = this
+    const count = Math.min(countMax, appends.length)
+    let sum = 0
+    for (let index = 0; index < count; index++) {
+      const append = appends[index]!
+      const { baseOffset, baseSequence, maxTimestamp } = append.batchAt(append.start)
+      sum += append.row + append.logStartOffset + baseOffset + baseSequence + maxTimestamp
     }
+    this.prefetched = sum | 0
   }
 
-  /** Removes the oldest append. The queue must not be empty. */
-  shift(): void {
-    this.sizeBytes -= this.tables[this.head]!.sizeOf(this.rows[this.head]!)
-    this.tables[this.head] = undefined
-    this.head += 1
-    if (this.head >= KEPT_MAX && this.head * 2 >= this.tail) {
-      this.tables = this.tables.slice(this.head, this.tail)
-      this.rows = this.rows.slice(this.head, this.tail)
-    } else if (this.head < this.tail) return
-    this.tail -= this.head
-    this.head = 0
+  /** Removes and returns the oldest appends. */
+  take(count: number): readonly Append[] {
+    const appends = this.#appends ?? []
+    if (count < appends.length) {
+      const taken = appends.splice(0, count)
+      for (const append of taken) this.sizeBytes -= append.sizeBytes
+      return taken
+    }
+    this.#appends = undefined
+    this.sizeBytes = 0
+    return appends
   }
 }
 
-/** Returns a table with the entry as its only row. */
-export function tableOf(entry: AppendEntry, done: AppendDone): AppendTable {
-  const table: AppendTable = new AppendTable(entry.origin, 1, {
-    onSettled: () => done(outcomeOf(table, 0)),
-  })
-  table.transactionVersion = entry.transactionVersion ?? 0
-  table.setBytes(0, entry.bytes)
-  table.leaderEpochs[0] = entry.leaderEpoch
-  return table
+export function createAppend(entry: AppendEntry, done: AppendDone): Append {
+  const { bytes, origin, transactionVersion = 0 } = entry
+  const owner: AppendOwner = {
+    origin,
+    transactionVersion,
+    onSettled: (append) => done(outcomeOf(append)),
+  }
+  const append = new Append(owner, 0, new BatchBuffer(bytes), 0, bytes.length)
+  append.leaderEpoch = entry.leaderEpoch
+  return append
 }
 
-export function outcomeOf(table: AppendTable, row: number): AppendOutcome {
-  return {
-    errorCode: table.errorCodes[row]!,
-    baseOffset: table.baseOffsets[row]!,
-    lastOffset: table.lastOffsets[row]!,
-    logAppendTimeMs: table.logAppendTimesMs[row]!,
-    logStartOffset: table.logStartOffsets[row]!,
-    isDuplicate: table.isDuplicate(row),
-  }
+/** Returns a copy of the result, which does not keep the appended bytes in memory. */
+export function outcomeOf(append: Append): AppendOutcome {
+  const { errorCode, baseOffset, lastOffset, logAppendTimeMs, logStartOffset, isDuplicate } = append
+  return { errorCode, baseOffset, lastOffset, logAppendTimeMs, logStartOffset, isDuplicate }
 }

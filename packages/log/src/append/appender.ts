@@ -1,16 +1,10 @@
 import { assert, type DiskError, type Offset, type SyncClass, type TurnJob } from '@samsa/base'
-import {
-  BATCH_LENGTH_OFFSET,
-  CLUSTER_METADATA,
-  ErrorCode,
-  LOG_OVERHEAD,
-  RECORD_BATCH_OVERHEAD,
-} from '@samsa/protocol'
+import { CLUSTER_METADATA, ErrorCode, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { LogDiskFullError, LogTooManyFilesError } from '../errors.ts'
 import { isFullDisk } from '../files/disk-faults.ts'
 import { CLOSED } from '../files/file-table.ts'
-import type { AppendTable } from '../append-table.ts'
 import { ActiveSegmentWatch } from './active-segment-watch.ts'
+import type { Append } from '../append.ts'
 import { AppendQueue } from './append-queue.ts'
 import { applyPlan } from './apply-plan.ts'
 import { commitAppend } from './commit-append.ts'
@@ -73,16 +67,16 @@ export class Appender implements TurnJob {
     return this.#queue.sizeBytes
   }
 
-  enqueue(table: AppendTable, row: number): boolean {
-    assert(isWhole(table, row), 'appended bytes must be whole, validated batches')
+  enqueue(append: Append): boolean {
+    assert(isWhole(append), 'appended bytes must be whole, validated batches')
     const { environment } = this.#core
-    this.#queue.push(table, row)
+    this.#queue.push(append)
     if (this.#isBusy) this.#beginWait()
     else if (!this.#isGathering) {
       this.#isGathering = true
       environment.gathering.add(this)
     }
-    environment.gathering.count(table.sizeOf(row))
+    environment.gathering.count(append.sizeBytes)
     return this.#queue.sizeBytes <= environment.limits.partitionAppendQueueBytesMax
   }
 
@@ -159,7 +153,6 @@ export class Appender implements TurnJob {
 
   #appendGroup(): void {
     const core = this.#core
-    const queue = this.#queue
     if (core.isOffline) return this.#rejectAll()
     const { space } = core.identity.directory
     if (space.isFull && space.rejectsAppends(core.identity.topic)) {
@@ -168,12 +161,12 @@ export class Appender implements TurnJob {
     }
     if (!isAppendable(core.segment)) return this.#wait(this.#open())
     if (this.watch.isOverdue) return this.#wait(this.watch.check())
-    const countMax = Math.min(queue.length, core.bounds.groupPiecesMax)
-    queue.prefetchHeaders(countMax)
-    const limits = findProducerLimits(core.producerState, queue, countMax)
-    const plan = planAppend(core, queue, limits, core.environment.clock.wallMs())
+    const { appends } = this.#queue
+    this.#queue.prefetch(core.bounds.groupPiecesMax)
+    const limits = findProducerLimits(core.producerState, appends, core.bounds.groupPiecesMax)
+    const plan = planAppend(core, appends, limits, core.environment.clock.wallMs())
     if (plan.results.length === 0) return this.#wait(this.#roll())
-    const pieces = applyPlan(queue, plan)
+    const pieces = applyPlan(appends, plan)
     if (pieces.length === 0) return this.#settle(plan.results.length)
     this.#writingCount = plan.results.length
     this.#isBusy = true
@@ -235,7 +228,8 @@ export class Appender implements TurnJob {
     assert(count > 0, 'a log write completed, but no append was in progress')
     if (error !== null) return this.#wait(this.#undo(count, error))
     this.watch.noteWrite()
-    commitAppend(this.#core, this.#queue, count)
+    this.#queue.prefetch(count)
+    commitAppend(this.#core, this.#queue.appends, count)
     if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(count))
     this.#host.onAppended()
     this.#settle(count)
@@ -288,30 +282,26 @@ export class Appender implements TurnJob {
   }
 
   #reject(count: number): void {
-    const { tables, rows, head } = this.#queue
-    for (let index = head; index < head + count; index++)
-      tables[index]!.setError(rows[index]!, ErrorCode.KAFKA_STORAGE_ERROR)
+    const { appends } = this.#queue
+    for (let index = 0; index < count; index++)
+      appends[index]!.setError(ErrorCode.KAFKA_STORAGE_ERROR)
     this.#settle(count)
   }
 
   /** Makes the results of the appends at the front of the queue final, in order. */
   #settle(count: number): void {
-    const queue = this.#queue
     const { logStartOffset } = this.#core
     this.#writingCount = 0
     let sizeBytes = 0
     let recordCount = 0
-    for (let left = count; left > 0; left--) {
-      const table = queue.tables[queue.head]!
-      const row = queue.rows[queue.head]!
-      queue.shift()
-      if (table.origin !== 'replication' && table.isAccepted(row)) {
-        sizeBytes += table.sizeOf(row)
-        recordCount += table.lastOffsets[row]! - table.baseOffsets[row]! + 1
+    for (const append of this.#queue.take(count)) {
+      if (append.owner.origin !== 'replication' && append.isAccepted) {
+        sizeBytes += append.sizeBytes
+        recordCount += append.lastOffset - append.baseOffset + 1
       }
       try {
-        if (table.errorCodes[row] !== ErrorCode.NONE) table.owner.onRejected?.(row)
-        table.settle(row, logStartOffset)
+        if (append.errorCode !== ErrorCode.NONE) append.owner.onRejected?.(append)
+        append.settle(logStartOffset)
       } catch (error) {
         this.#onCallbackFailed(error)
       }
@@ -332,14 +322,13 @@ export class Appender implements TurnJob {
 }
 
 /**
- * Whether a row consists of whole batches. This is checked when it is queued, so that the error goes to the caller that
+ * Whether an append consists of whole batches. This is checked when it is queued, so that the error goes to the caller that
  * passed the bytes.
  */
-function isWhole(table: AppendTable, row: number): boolean {
-  const { view } = table.buffers[row]!
-  const end = table.ends[row]!
-  for (let at = table.starts[row]!; end - at >= RECORD_BATCH_OVERHEAD;) {
-    const sizeBytes = LOG_OVERHEAD + view.getInt32(at + BATCH_LENGTH_OFFSET)
+function isWhole(append: Append): boolean {
+  const { end } = append
+  for (let at = append.start; end - at >= RECORD_BATCH_OVERHEAD;) {
+    const { sizeBytes } = append.batchAt(at)
     if (sizeBytes < RECORD_BATCH_OVERHEAD) break
     at += sizeBytes
     if (at === end) return true

@@ -1,35 +1,25 @@
-import { BATCH_LENGTH_OFFSET, LAST_OFFSET_DELTA_OFFSET, LOG_OVERHEAD } from '@samsa/protocol'
-import type { AppendTable } from '../append-table.ts'
-import type { AppendQueue } from './append-queue.ts'
+import type { MemoryRange } from '@samsa/base'
+import type { Append } from '../append.ts'
 import type { AppendPlan } from './plan-append.ts'
 
 /**
- * Copies a plan's results into the tables of its appends, and sets the offsets and leader epochs of the accepted
- * batches. Returns the bytes to write.
+ * Copies a plan's results into its appends, and sets the offsets and leader epochs of the accepted batches. Returns the
+ * bytes to write.
  */
-export function applyPlan({ tables, rows, head }: AppendQueue, plan: AppendPlan): Uint8Array[] {
-  const pieces = new Array<Uint8Array>(plan.acceptedCount)
+export function applyPlan(appends: readonly Append[], plan: AppendPlan): MemoryRange[] {
+  const pieces = new Array<MemoryRange>(plan.acceptedCount)
   let pieceCount = 0
   for (let index = 0; index < plan.results.length; index++) {
-    const { errorCode, baseOffset, lastOffset, logAppendTimeMs, isDuplicate } = plan.results[index]!
-    const table = tables[head + index]!
-    const row = rows[head + index]!
-    table.setOffsets(row, baseOffset, lastOffset, logAppendTimeMs)
-    table.errorCodes[row] = errorCode
-    if (isDuplicate) table.markDuplicate(row)
-    if (!table.isAccepted(row)) continue
-    if (table.origin !== 'replication') assignOffsets(table, row)
-    pieces[pieceCount++] = table.bytesOf(row)
+    const result = plan.results[index]!
+    const append = appends[index]!
+    append.errorCode = result.errorCode
+    append.baseOffset = result.baseOffset
+    append.lastOffset = result.lastOffset
+    append.logAppendTimeMs = result.logAppendTimeMs
+    append.isDuplicate = result.isDuplicate
+    if (!append.isAccepted) continue
+    if (append.owner.origin !== 'replication') append.assignOffsets()
+    pieces[pieceCount++] = append.range
   }
   return pieces
-}
-
-function assignOffsets(table: AppendTable, row: number): void {
-  const buffer = table.buffers[row]!
-  let nextOffset: number = table.baseOffsets[row]!
-  for (let at = table.starts[row]!; at < table.ends[row]!;) {
-    buffer.setOffsets(at, nextOffset, table.leaderEpochs[row]!)
-    nextOffset += buffer.view.getInt32(at + LAST_OFFSET_DELTA_OFFSET) + 1
-    at += LOG_OVERHEAD + buffer.view.getInt32(at + BATCH_LENGTH_OFFSET)
-  }
 }

@@ -1,10 +1,10 @@
-import { DiskError } from '@samsa/base'
+import { DiskError, type MemoryRange, viewOf } from '@samsa/base'
 import { CLUSTER_METADATA, isInternalTopic } from '@samsa/protocol'
 import { isFullDisk } from '../files/disk-faults.ts'
 import { CLOSED } from '../files/file-table.ts'
 import type { LogCore } from '../core/log-core.ts'
 
-const NO_PIECES: readonly Uint8Array[] = []
+const NO_PIECES: readonly MemoryRange[] = []
 
 /**
  * Writes a group of queued appends to the end of the active segment: synchronously if it is small
@@ -37,7 +37,7 @@ export class GroupWrite {
    * Starts writing a group of appends to the active segment, whose log file must be open. The completion callback
    * may be called before this returns.
    */
-  start(pieces: readonly Uint8Array[], sizeBytes: number): void {
+  start(pieces: readonly MemoryRange[], sizeBytes: number): void {
     const { environment, segment } = this.#core
     this.#pieces = pieces
     this.#position = segment.sizeBytes
@@ -54,7 +54,8 @@ export class GroupWrite {
     const descriptor = environment.files.use(segment.log)
     try {
       while (this.#left > 0) {
-        this.#advance(environment.disk.writevNow(descriptor, this.#pieces, this.#position))
+        const pieces = this.#pieces.map(viewOf)
+        this.#advance(environment.disk.writevNow(descriptor, pieces, this.#position))
       }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
@@ -115,13 +116,13 @@ export class GroupWrite {
 }
 
 /** Returns the parts of the buffers that remain to be written after a partial write. */
-export function piecesAfter(pieces: readonly Uint8Array[], bytes: number): Uint8Array[] {
-  const rest: Uint8Array[] = []
+export function piecesAfter(pieces: readonly MemoryRange[], bytes: number): MemoryRange[] {
+  const rest: MemoryRange[] = []
   let skip = bytes
   for (const piece of pieces) {
     if (skip >= piece.length) skip -= piece.length
     else {
-      rest.push(skip === 0 ? piece : piece.subarray(skip))
+      rest.push(skip === 0 ? piece : viewOf(piece).subarray(skip))
       skip = 0
     }
   }

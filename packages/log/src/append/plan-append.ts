@@ -6,14 +6,13 @@
  * such as a duplicate, a new epoch or a marker, starts the next write.
  */
 import { NO_OFFSET, type Offset, type ProducerId } from '@samsa/base'
-import { BatchHeader, BatchView, ErrorCode } from '@samsa/protocol'
-import type { AppendTable } from '../append-table.ts'
+import { type BatchSummary, BatchView, ErrorCode } from '@samsa/protocol'
 import type { AppendState } from '../core/append-state.ts'
 import { checkProducerData, checkProducerMarker } from '../producer/check-producer.ts'
 import { endTransactionMarkerOf } from '../producer/control-marker.ts'
 import { isNextSequence, ProducerEntry } from '../producer/producer-entry.ts'
 import type { AppendOutcome } from '../types.ts'
-import type { AppendQueue } from './append-queue.ts'
+import type { Append } from '../append.ts'
 import type { ProducerLimit, ProducerLimits } from './producer-limits.ts'
 
 const RELATIVE_OFFSET_MAX = 0x7fffffff
@@ -36,23 +35,21 @@ export interface AppendPlan {
 /** An append is written, waits for the next write, or has its result without being written. */
 type Decision = 'write' | 'wait' | AppendResult
 
-/** A pure function: it changes none of its arguments, and never calls a table's owner. See `applyPlan`. */
+/** A pure function: it changes no state or result, and never calls an append's owner. See `applyPlan`. */
 export function planAppend(
   state: AppendState,
-  queue: AppendQueue,
+  appends: readonly Append[],
   limits: ProducerLimits,
   nowMs: number,
 ): AppendPlan {
-  const { bounds } = state
-  const { tables, rows, head } = queue
-  const end = Math.min(queue.tail, head + bounds.groupPiecesMax)
-  const isReplicated = tables[head]!.origin === 'replication'
+  const count = Math.min(appends.length, state.bounds.groupPiecesMax)
+  const isReplicated = appends[0]!.owner.origin === 'replication'
   const planner = new AppendPlanner(state, nowMs)
-  for (let index = head; index < end; index++) {
-    const table = tables[index]!
+  for (let index = 0; index < count; index++) {
+    const append = appends[index]!
     // The planner does not follow the producers of replicated batches.
-    if ((table.origin === 'replication') !== isReplicated) break
-    if (!planner.add(table, rows[index]!, limits[index - head])) break
+    if ((append.owner.origin === 'replication') !== isReplicated) break
+    if (!planner.add(append, limits[index])) break
   }
   return planner
 }
@@ -73,7 +70,7 @@ class PlannedProducers {
     return index
   }
 
-  add(batch: BatchHeader, isFromClient: boolean): void {
+  add(batch: BatchSummary, isFromClient: boolean): void {
     const index = this.indexOf(batch.producerId)
     if (index === this.count) this.count++
     this.#ids[index] = batch.producerId
@@ -82,7 +79,7 @@ class PlannedProducers {
     this.#lastSequences[index] = isFromClient && !batch.isControl ? batch.lastSequence : NaN
   }
 
-  isContinuedBy(index: number, batch: BatchHeader): boolean {
+  isContinuedBy(index: number, batch: BatchSummary): boolean {
     return (
       !batch.isControl &&
       batch.producerEpoch === this.#epochs[index] &&
@@ -92,8 +89,7 @@ class PlannedProducers {
   }
 }
 
-// Planning is synchronous, so all logs share these.
-const header = new BatchHeader()
+// Planning is synchronous, so all logs share this.
 const planned = new PlannedProducers()
 
 class AppendPlanner implements AppendPlan {
@@ -118,28 +114,28 @@ class AppendPlanner implements AppendPlan {
   }
 
   /** Returns false if the append must wait for the next write. */
-  add(table: AppendTable, row: number, limit: ProducerLimit | undefined): boolean {
-    const decision = this.#decide(table, row, limit)
+  add(append: Append, limit: ProducerLimit | undefined): boolean {
+    const decision = this.#decide(append, limit)
     if (decision === 'wait') return false
-    this.results.push(decision === 'write' ? this.#accept(table, row) : decision)
+    this.results.push(decision === 'write' ? this.#accept(append) : decision)
     return true
   }
 
-  #decide(table: AppendTable, row: number, limit: ProducerLimit | undefined): Decision {
+  #decide(append: Append, limit: ProducerLimit | undefined): Decision {
     const { bounds } = this.#state
-    const { origin } = table
-    const sizeBytes = table.sizeOf(row)
+    const { origin } = append.owner
+    const { sizeBytes } = append
     if (this.sizeBytes > 0 && this.sizeBytes + sizeBytes > bounds.groupBytesMax) return 'wait'
     // The limit may have been higher when the leader accepted a replicated batch.
     if (sizeBytes > bounds.segmentBytes && origin !== 'replication')
       return reject(ErrorCode.RECORD_LIST_TOO_LARGE)
     let nextOffset = this.#endOffset
-    if ((table.expectedOffsets?.get(row) ?? nextOffset) !== nextOffset)
+    if ((append.expectedOffset ?? nextOffset) !== nextOffset)
       return reject(ErrorCode.OFFSET_OUT_OF_RANGE)
 
     let maxTimestamp = -1
-    for (let at = table.starts[row]!; at < table.ends[row]!; at += header.sizeBytes) {
-      header.read(table.buffers[row]!, at)
+    for (let at = append.start; at < append.end;) {
+      const header = append.batchAt(at)
       if (origin === 'replication') {
         if (header.baseOffset < nextOffset) return reject(ErrorCode.OFFSET_OUT_OF_RANGE)
         nextOffset = header.baseOffset
@@ -147,30 +143,26 @@ class AppendPlanner implements AppendPlan {
         // KRaft assigns offsets in advance and its later batches depend on them, so the log cannot renumber one.
         return reject(ErrorCode.OFFSET_OUT_OF_RANGE)
       } else if (header.hasProducerId) {
-        const decision = this.#checkProducer(table, row, at, limit)
+        const decision = this.#checkProducer(append, at, limit)
         if (decision !== 'write') return decision
       }
       nextOffset += header.lastOffsetDelta + 1
       maxTimestamp = Math.max(maxTimestamp, header.maxTimestamp)
+      at += header.sizeBytes
     }
     return this.#fitsSegment(sizeBytes, nextOffset - 1, maxTimestamp) ? 'write' : 'wait'
   }
 
-  /** Checks the batch in `header`. */
-  #checkProducer(
-    table: AppendTable,
-    row: number,
-    position: number,
-    limit: ProducerLimit | undefined,
-  ): Decision {
+  #checkProducer(append: Append, position: number, limit: ProducerLimit | undefined): Decision {
+    const header = append.batchAt(position)
     const { producerId, isControl } = header
-    const isFromClient = table.origin === 'client'
+    const isFromClient = append.owner.origin === 'client'
     const index = planned.indexOf(producerId)
     if (index < planned.count)
       return isFromClient && planned.isContinuedBy(index, header) ? 'write' : 'wait'
 
     const marker = isControl
-      ? endTransactionMarkerOf(new BatchView(table.buffers[row]!.bytes, position))
+      ? endTransactionMarkerOf(new BatchView(append.buffer.bytes, position))
       : undefined
     // A commit marker would also commit a transaction that has lost its own, and new records would be aborted with it.
     const needsAbort = header.isTransactional && this.#state.mayLackMarker?.(producerId) === true
@@ -180,9 +172,9 @@ class AppendPlanner implements AppendPlan {
     if (limit?.isRefusedAfterEviction === true) return reject(ErrorCode.NOT_ENOUGH_REPLICAS)
 
     const entry = this.#state.producers.get(producerId) ?? UNKNOWN_PRODUCER
-    if (!isControl) return checkData(isFromClient, entry, limit?.firstSequenceMax)
+    if (!isControl) return checkData(header, isFromClient, entry, limit?.firstSequenceMax)
     if (marker === undefined) return 'write'
-    const errorCode = checkProducerMarker(entry, header, marker, table.transactionVersion)
+    const errorCode = checkProducerMarker(entry, header, marker, append.owner.transactionVersion)
     return errorCode === ErrorCode.NONE ? 'write' : reject(errorCode)
   }
 
@@ -199,14 +191,12 @@ class AppendPlanner implements AppendPlan {
     return this.#indexRoom > 0 && ageMs <= bounds.segmentMs - segment.rollJitterMs
   }
 
-  #accept(table: AppendTable, row: number): AppendResult {
-    const { origin } = table
-    const buffer = table.buffers[row]!
-    // `header` still has the append's last batch.
-    const isOneBatch = header.sizeBytes === table.sizeOf(row)
+  #accept(append: Append): AppendResult {
+    const { origin } = append.owner
     let baseOffset = NO_OFFSET
-    for (let at = table.starts[row]!; at < table.ends[row]!; at += header.sizeBytes) {
-      if (!isOneBatch) header.read(buffer, at)
+    let logAppendTimeMs = -1
+    for (let at = append.start; at < append.end;) {
+      const header = append.batchAt(at)
       if (origin === 'replication') this.#endOffset = header.baseOffset
       else if (header.hasProducerId) planned.add(header, origin === 'client')
       if (baseOffset === NO_OFFSET) baseOffset = this.#endOffset as Offset
@@ -215,20 +205,22 @@ class AppendPlanner implements AppendPlan {
       this.#endOffset += header.lastOffsetDelta + 1
       this.#indexRoom--
       this.sizeBytes += header.sizeBytes
+      logAppendTimeMs = header.isLogAppendTime ? header.maxTimestamp : -1
+      at += header.sizeBytes
     }
     this.acceptedCount++
     return {
       errorCode: ErrorCode.NONE,
       baseOffset,
       lastOffset: (this.#endOffset - 1) as Offset,
-      logAppendTimeMs: header.isLogAppendTime ? header.maxTimestamp : -1,
+      logAppendTimeMs,
       isDuplicate: false,
     }
   }
 }
 
-/** Checks the data batch in `header`. */
 function checkData(
+  header: BatchSummary,
   isFromClient: boolean,
   entry: ProducerEntry,
   firstSequenceMax: number | undefined,

@@ -1,7 +1,6 @@
-import { BatchHeader, NO_PRODUCER_EPOCH } from '@samsa/protocol'
-import type { AppendTable } from '../append-table.ts'
+import { NO_PRODUCER_EPOCH } from '@samsa/protocol'
 import type { ProducerState } from '../producer/producer-state.ts'
-import type { AppendQueue } from './append-queue.ts'
+import type { Append } from '../append.ts'
 
 /** What limits a client's append, beyond its producer's entry in the log. */
 export interface ProducerLimit {
@@ -11,13 +10,11 @@ export interface ProducerLimit {
   readonly isRefusedAfterEviction?: boolean
 }
 
-/** A column with a row for each append, from the front of the queue. Most rows are empty. */
+/** The limit of each append, from the front of the queue. Most have none. */
 export type ProducerLimits = readonly (ProducerLimit | undefined)[]
 
 const NO_LIMITS: ProducerLimits = []
 const REFUSED: ProducerLimit = { isRefusedAfterEviction: true }
-
-const header = new BatchHeader()
 
 /**
  * Finds the limits of up to `countMax` queued appends. They depend on the time, and on rejections and evictions since an
@@ -28,34 +25,31 @@ const header = new BatchHeader()
  */
 export function findProducerLimits(
   producerState: ProducerState,
-  { tables, rows, head, length }: AppendQueue,
+  appends: readonly Append[],
   countMax: number,
 ): ProducerLimits {
   const { hasEvicted } = producerState
-  const count = Math.min(length, countMax)
+  const count = Math.min(appends.length, countMax)
   let limits: (ProducerLimit | undefined)[] | undefined
   for (let index = 0; index < count; index++) {
-    const table = tables[head + index]!
-    if (table.origin !== 'client') continue
-    if (!hasEvicted && table.owner.mayLimitFirstSequences !== true) continue
-    const limit = findLimit(producerState, table, rows[head + index]!)
+    const { owner } = appends[index]!
+    if (owner.origin !== 'client') continue
+    if (!hasEvicted && owner.mayLimitFirstSequences !== true) continue
+    const limit = findLimit(producerState, appends[index]!)
     if (limit !== undefined) (limits ??= new Array<ProducerLimit | undefined>(count))[index] = limit
   }
   return limits ?? NO_LIMITS
 }
 
-function findLimit(
-  producerState: ProducerState,
-  table: AppendTable,
-  row: number,
-): ProducerLimit | undefined {
+function findLimit(producerState: ProducerState, append: Append): ProducerLimit | undefined {
   let hasNewProducer = false
-  for (let at = table.starts[row]!; at < table.ends[row]!; at += header.sizeBytes) {
-    if (!header.read(table.buffers[row]!, at).hasProducerId) continue
+  for (let at = append.start; at < append.end; at += append.batchAt(at).sizeBytes) {
+    const header = append.batchAt(at)
+    if (!header.hasProducerId) continue
     if (producerState.refusesAfterEviction(header)) return REFUSED
     const epoch = producerState.producers.get(header.producerId)?.producerEpoch ?? NO_PRODUCER_EPOCH
     hasNewProducer ||= epoch === NO_PRODUCER_EPOCH
   }
-  const firstSequenceMax = hasNewProducer ? table.owner.limitFirstSequence?.(row) : undefined
+  const firstSequenceMax = hasNewProducer ? append.owner.limitFirstSequence?.(append) : undefined
   return firstSequenceMax === undefined ? undefined : { firstSequenceMax }
 }

@@ -1,7 +1,7 @@
 import type { ClientIdentity, LeaderEpoch, Offset, ProducerId, Uuid } from '@samsa/base'
 import type { EpochEndOffset } from '@samsa/protocol'
 import type { CorruptBatch } from '../segment/corrupt-batches.ts'
-import type { AppendTable } from '../append-table.ts'
+import type { Append } from '../append.ts'
 import type { BlockedRetention } from '../segment/blocked-retention.ts'
 import type { LogConfig } from '../config.ts'
 import type { Loss } from '../loss/loss.ts'
@@ -127,9 +127,10 @@ export class LogProperties {
     return this.core.producers.get(producerId)
   }
 
-  admitProducer(table: AppendTable, row: number, client: ClientIdentity): boolean {
+  admitProducer(append: Append, client: ClientIdentity): boolean {
+    if (append.hasSummary && !append.batchAt(append.start).hasProducerId) return true
     const { producerState } = this.core
-    return producerState.admitsAll || producerState.admit(table.bytesOf(row), client, this.topic)
+    return producerState.admitsAll || producerState.admit(append.bytes, client, this.topic)
   }
 
   get producerCount(): number {

@@ -31,8 +31,8 @@ import type {
 } from '../types.ts'
 import { abortedTransactions } from '../core/aborted-transactions.ts'
 import { adoptFiles } from '../core/adopt-files.ts'
-import type { AppendTable } from '../append-table.ts'
-import { tableOf } from '../append/append-queue.ts'
+import type { Append } from '../append.ts'
+import { createAppend } from '../append/append-queue.ts'
 import { Appender, type AppendHost } from '../append/appender.ts'
 import { closeLog, type SharedClose } from '../core/close-log.ts'
 import { withAbortedTransactions } from '../read/committed-read.ts'
@@ -130,11 +130,11 @@ export class Log extends LogProperties implements PartitionLog, AppendHost, Dire
   }
 
   append(entry: AppendEntry, done: AppendDone): boolean {
-    return this.#appender.enqueue(tableOf(entry, done), 0)
+    return this.#appender.enqueue(createAppend(entry, done))
   }
 
-  enqueue(table: AppendTable, row: number): boolean {
-    return this.#appender.enqueue(table, row)
+  enqueue(append: Append): boolean {
+    return this.#appender.enqueue(append)
   }
 
   read(startOffset: Offset, options: ReadOptions, done: ReadDone): void {

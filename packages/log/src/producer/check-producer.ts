@@ -1,4 +1,4 @@
-import { type HeaderFields, checkMarker, ErrorCode, NO_PRODUCER_EPOCH } from '@samsa/protocol'
+import { type SummaryFields, checkMarker, ErrorCode, NO_PRODUCER_EPOCH } from '@samsa/protocol'
 import type { EndTransactionMarker } from './control-marker.ts'
 import { isNextSequence, type ProducerEntry, SEQUENCE_MAX } from './producer-entry.ts'
 
@@ -20,7 +20,7 @@ import { isNextSequence, type ProducerEntry, SEQUENCE_MAX } from './producer-ent
  */
 export function checkProducerData(
   entry: ProducerEntry,
-  batch: HeaderFields,
+  batch: SummaryFields,
   isFromClient: boolean,
   firstSequenceMax: number = SEQUENCE_MAX,
 ): number {
@@ -33,7 +33,7 @@ export function checkProducerData(
 
 function isInSequence(
   entry: ProducerEntry,
-  batch: HeaderFields,
+  batch: SummaryFields,
   firstSequenceMax: number,
 ): boolean {
   if (entry.producerEpoch === NO_PRODUCER_EPOCH) return batch.baseSequence <= firstSequenceMax
@@ -44,7 +44,7 @@ function isInSequence(
 /** Checks a commit or abort marker against its producer's entry, and returns the error code. */
 export function checkProducerMarker(
   entry: ProducerEntry,
-  { producerEpoch }: HeaderFields,
+  { producerEpoch }: SummaryFields,
   { coordinatorEpoch }: EndTransactionMarker,
   transactionVersion: number,
 ): number {

@@ -6,7 +6,7 @@
  * Timestamps cannot tell a retry from a new batch, because KafkaJS sets them again for each attempt.
  */
 import { offset, type ProducerId, producerId } from '@samsa/base'
-import type { HeaderFields } from '@samsa/protocol'
+import type { SummaryFields } from '@samsa/protocol'
 import { ProducerEntry } from './producer-entry.ts'
 
 /** The bounds of all producers that a partition has evicted. */
@@ -84,7 +84,7 @@ export function decodeBounds(entries: readonly ProducerEntry[]): EvictedProducer
 /** Whether a batch may already be in the log, although its producer's entry does not show it. */
 export function mayBeRetry(
   evicted: EvictedProducers,
-  batch: HeaderFields,
+  batch: SummaryFields,
   entry: ProducerEntry | undefined,
 ): boolean {
   const isWithinBounds =

@@ -1,5 +1,5 @@
 import { NO_OFFSET, type Offset, type ProducerId } from '@samsa/base'
-import { type HeaderFields, NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP } from '@samsa/protocol'
+import { type SummaryFields, NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP } from '@samsa/protocol'
 
 /** Batches kept per producer for duplicate detection (KIP-98; at most 5 requests in flight). */
 export const PRODUCER_BATCHES_MAX = 5
@@ -116,7 +116,7 @@ export class ProducerEntry {
   }
 
   /** Returns the earlier batch that has the same producer epoch and sequences. */
-  findDuplicate(batch: HeaderFields): ProducerBatch | undefined {
+  findDuplicate(batch: SummaryFields): ProducerBatch | undefined {
     const { baseSequence, lastSequence } = batch
     if (batch.producerEpoch !== this.producerEpoch || baseSequence === NO_SEQUENCE) return undefined
     const { batches } = this

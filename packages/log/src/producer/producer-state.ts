@@ -1,5 +1,5 @@
 import { type ClientIdentity, NO_OFFSET, type Offset, offset, type ProducerId } from '@samsa/base'
-import { type HeaderFields, BatchView, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { type SummaryFields, BatchView, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { ActiveProducer, TransactionWrite } from '../types.ts'
 import { endTransactionMarkerOf } from './control-marker.ts'
@@ -113,7 +113,7 @@ export class ProducerState implements ProducerHolder {
    * Whether a client's batch may be the retry of an evicted producer, or must not overtake one. The batch was admitted
    * before it was queued, but its producer may have been evicted since.
    */
-  refusesAfterEviction(batch: HeaderFields): boolean {
+  refusesAfterEviction(batch: SummaryFields): boolean {
     if (this.#evicted === undefined || this.#memory === undefined) return false
     const { baseSequence, producerId } = batch
     const entry = this.#producers.get(producerId)
@@ -124,7 +124,7 @@ export class ProducerState implements ProducerHolder {
     )
   }
 
-  #refuseIfRetry(batch: HeaderFields, entry: ProducerEntry | undefined): boolean {
+  #refuseIfRetry(batch: SummaryFields, entry: ProducerEntry | undefined): boolean {
     if (this.#evicted === undefined || !mayBeRetry(this.#evicted, batch, entry)) return false
     this.#retrying ??= new RecentIds(IN_FLIGHT_MS_MAX)
     this.#retrying.add(batch.producerId, this.#memory!.clock.monotonicMs())
@@ -243,7 +243,7 @@ export class ProducerState implements ProducerHolder {
   }
 
   /** Like `replay`, for a data batch with a producer ID. The caller advances `endOffset`. */
-  addData(batch: HeaderFields, nowSeconds?: number): void {
+  addData(batch: SummaryFields, nowSeconds?: number): void {
     const known = this.#producers.get(batch.producerId)
     const entry = known ?? this.#create(batch.producerId)
     entry.moveToEpoch(batch.producerEpoch)

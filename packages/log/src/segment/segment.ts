@@ -1,5 +1,5 @@
 import { offset as asOffset, type Offset } from '@samsa/base'
-import type { HeaderFields } from '@samsa/protocol'
+import type { SummaryFields } from '@samsa/protocol'
 import { CheckedRanges } from './checked-ranges.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -178,7 +178,7 @@ export class Segment {
   }
 
   /** Adds the segment's next batch to its timestamps, and to its indexes if an entry is due. */
-  indexBatch(batch: HeaderFields, position: number, indexIntervalBytes: number): void {
+  indexBatch(batch: SummaryFields, position: number, indexIntervalBytes: number): void {
     const { lastOffset, maxTimestamp } = batch
     if (position === 0) this.firstTimestamp = Math.max(NO_FIRST_TIMESTAMP, maxTimestamp)
     this.noteTimestamp(maxTimestamp, lastOffset)

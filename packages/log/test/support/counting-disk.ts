@@ -1,4 +1,4 @@
-import { DiskError } from '@samsa/base'
+import { DiskError, type MemoryRange, viewOf } from '@samsa/base'
 import type {
   Disk,
   DiskDone,
@@ -129,12 +129,12 @@ export class CountingDisk implements Disk {
 
   writev(
     file: FileDescriptor,
-    pieces: readonly Uint8Array[],
+    pieces: readonly MemoryRange[],
     position: number,
     done: TransferDone,
   ): void {
     const go = (): void => {
-      const shortened = this.#shorten(pieces)
+      const shortened = this.#shorten(pieces.map(viewOf))
       if (shortened === undefined) {
         setImmediate(() => done(this.#failure('write', file, 'DISK_FULL'), 0))
       } else this.below.writev(file, shortened, position, done)

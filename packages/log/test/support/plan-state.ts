@@ -1,8 +1,8 @@
 import { leaderEpoch, offset } from '@samsa/base'
 import { BatchView } from '@samsa/protocol'
 import type { AppendState } from '../../src/core/append-state.ts'
-import type { AppendOrigin } from '../../src/append-table.ts'
-import { AppendQueue, outcomeOf, tableOf } from '../../src/append/append-queue.ts'
+import type { AppendOrigin } from '../../src/append.ts'
+import { createAppend, outcomeOf } from '../../src/append/append-queue.ts'
 import { applyPlan } from '../../src/append/apply-plan.ts'
 import { planAppend } from '../../src/append/plan-append.ts'
 import { findProducerLimits } from '../../src/append/producer-limits.ts'
@@ -64,14 +64,12 @@ export function planOf(
   batches: readonly Uint8Array[],
   origin: AppendOrigin = 'client',
 ): { readonly takenCount: number; readonly outcomes: readonly AppendOutcome[] } {
-  const tables = batches.map((bytes) => tableOf(entryOf(bytes, origin), () => {}))
-  const queue = new AppendQueue()
-  for (const table of tables) queue.push(table, 0)
-  const limits = findProducerLimits(state.producerState, queue, state.bounds.groupPiecesMax)
-  const plan = planAppend(state, queue, limits, 1000)
-  applyPlan(queue, plan)
+  const appends = batches.map((bytes) => createAppend(entryOf(bytes, origin), () => {}))
+  const limits = findProducerLimits(state.producerState, appends, state.bounds.groupPiecesMax)
+  const plan = planAppend(state, appends, limits, 1000)
+  applyPlan(appends, plan)
   const takenCount = plan.results.length
-  return { takenCount, outcomes: tables.slice(0, takenCount).map((table) => outcomeOf(table, 0)) }
+  return { takenCount, outcomes: appends.slice(0, takenCount).map(outcomeOf) }
 }
 
 /** Updates the producer state as if the batch had been appended at its base offset. */

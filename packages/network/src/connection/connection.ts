@@ -357,7 +357,7 @@ export class Connection implements ConnectionInfo {
       for (const slot of slots) slot.sentFromMs = nowMs
     }
     const first = slots[0] as ResponseSlot
-    const pieces = slots.length === 1 ? first.pieces : slots.flatMap((slot) => slot.pieces)
+    const pieces = slots.length === 1 ? first.pieces : joinPieces(slots)
     if (pieces.length === 0) return this.#written(slots)
     this.#sender.send(pieces, () => this.#written(slots), this.memory?.sendsInSlices)
   }
@@ -412,4 +412,11 @@ export class Connection implements ConnectionInfo {
     this.#closeCallbacks.clear()
     for (const callback of callbacks) callback()
   }
+}
+
+/** `flatMap` takes ten times as long. */
+function joinPieces(slots: readonly ResponseSlot[]): Piece[] {
+  const pieces: Piece[] = []
+  for (const slot of slots) for (const piece of slot.pieces) pieces.push(piece)
+  return pieces
 }

@@ -7,9 +7,9 @@ const PREFIX_BYTES = 4
 const PEEKED_BYTES = 6
 /** Smaller frames cost the main thread less to copy and check than to borrow from a network thread's memory. */
 const ASSEMBLED_BYTES_MIN = 1024
-/** Room for batch checks: one number for this many bytes of the frame, plus a minimum. */
-const FRAME_BYTES_PER_CHECK = 128
-const CHECKS_MIN = 64
+/** Room for batch checks: one number for this many bytes of the frame, which suffices for batches of 200 bytes. */
+const FRAME_BYTES_PER_CHECK = 16
+const CHECKS_MAX = 8192
 
 /** The memory and the batch checks that all sockets of a network thread share. */
 export interface FrameWorkspace {
@@ -128,5 +128,5 @@ export class FrameAssembler {
 }
 
 function checksCapacity(frameBytes: number): number {
-  return CHECKS_MIN + Math.floor(frameBytes / FRAME_BYTES_PER_CHECK)
+  return Math.min(CHECKS_MAX, Math.floor(frameBytes / FRAME_BYTES_PER_CHECK))
 }

@@ -172,12 +172,8 @@ export class Writer {
 
   int64(value: number): void {
     if (!Number.isSafeInteger(value)) return this.#int64Beyond(value)
-    this.#ensure(8)
-    const at = this.#position
-    // V8 stops inlining a `setInt32` call for good once it has had to truncate a value.
-    this.#view.setInt32(at, ((value - (value >>> 0)) / TWO_32) | 0)
-    this.#view.setInt32(at + 4, value | 0)
-    this.#position = at + 8
+    this.#put32((value | 0) === value ? value >> 31 : (value - (value >>> 0)) / TWO_32)
+    this.#put32(value)
   }
 
   int64Wide(value: bigint): void {
@@ -389,14 +385,23 @@ export class Writer {
 
   #put16(value: number): void {
     this.#ensure(2)
-    this.#view.setInt16(this.#position, value)
-    this.#position += 2
+    const chunk = this.#chunk
+    const at = this.#position
+    chunk[at] = value >> 8
+    chunk[at + 1] = value
+    this.#position = at + 2
   }
 
+  /** Does not use `DataView`, whose methods V8 stops inlining for good after one deoptimization at the call. */
   #put32(value: number): void {
     this.#ensure(4)
-    this.#view.setInt32(this.#position, value | 0)
-    this.#position += 4
+    const chunk = this.#chunk
+    const at = this.#position
+    chunk[at] = value >> 24
+    chunk[at + 1] = value >> 16
+    chunk[at + 2] = value >> 8
+    chunk[at + 3] = value
+    this.#position = at + 4
   }
 
   /**

@@ -1,59 +1,62 @@
-import type { RecordWalk } from './walker.ts'
+import type { ProducerId } from '@samsa/base'
+import { BatchSummary, type SummaryFields } from './batch-header.ts'
 
 /**
- * The format in which a network thread passes the results of its batch checks to the main thread: a list of entries
- * of equal length, sorted by position. Each entry starts with the position and size of one partition's records field
- * in the frame. The main thread uses an entry only for exactly those bytes, so the two threads need not agree on how
- * the frame is parsed.
+ * The results of checking a frame's batches: a list of entries of equal length, sorted by position. A network thread
+ * passes them to the main thread in this format. Each entry starts with the position and size of one partition's records
+ * field in the frame. An entry is used only for exactly those bytes, so the two threads need not agree on how the frame
+ * is parsed.
  */
 const POSITION = 0
 const SIZE_BYTES = 1
 
-const DECOMPRESSED_BYTES = 2
-const NULL_KEYS = 3
-const MIN_TIMESTAMP_DELTA = 4
-const MAX_TIMESTAMP_DELTA = 5
-const MAX_TIMESTAMP_INDEX = 6
+// The entry of a produced batch has everything that the main thread needs to append it.
+const ATTRIBUTES = 2
+const LAST_OFFSET_DELTA = 3
+const MAX_TIMESTAMP = 4
+const PRODUCER_ID = 5
+const PRODUCER_EPOCH = 6
+const BASE_SEQUENCE = 7
+const DECOMPRESSED_BYTES = 8
+const NULL_KEYS = 9
+const SMALLEST_TIMESTAMP = 10
+const LARGEST_TIMESTAMP = 11
 /** Number of values in the entry for a batch of a Produce request. */
-export const PRODUCED_ENTRY_LENGTH = 7
+export const PRODUCED_ENTRY_LENGTH = 12
 
 const VERIFIED_BYTES = 2
 /** Number of values in the entry for a partition of a Fetch response. */
 export const FETCHED_ENTRY_LENGTH = 3
 
-/** The totals of a scan over a batch's records that a topic's key and timestamp rules need. */
-export type RecordStatistics = Readonly<
-  Pick<
-    RecordWalk,
-    'nullKeys' | 'minTimestampDelta' | 'maxTimestampDelta' | 'maxTimestampIndex' | 'isWide'
-  >
->
-
-/**
- * A produced batch that a network thread has checked: its CRC is valid, its records are well formed, and their offset
- * deltas are 0, 1, 2 …
- */
-export interface CheckedBatch extends RecordStatistics {
+/** The totals over a batch's records that a topic's rules apply to. */
+export class RecordTotals {
   /** Size of the records after decompression; 0 if the batch is not compressed. */
-  readonly decompressedBytes: number
+  decompressedBytes = 0
+  nullKeys = 0
+  smallestTimestamp = 0
+  largestTimestamp = 0
 }
 
-/** Writes the entry for a valid batch of a Produce request at index `at`. `batch` must be a view of `frame`. */
+/** Writes the entry for a produced batch, which passes every check that does not depend on its topic, at index `at`. */
 export function writeProducedEntry(
   checks: Float64Array,
   at: number,
-  frame: Uint8Array,
-  batch: Uint8Array,
-  decompressedBytes: number,
-  statistics: RecordStatistics,
+  position: number,
+  batch: SummaryFields,
+  totals: RecordTotals,
 ): void {
-  checks[at + POSITION] = batch.byteOffset - frame.byteOffset
-  checks[at + SIZE_BYTES] = batch.length
-  checks[at + DECOMPRESSED_BYTES] = decompressedBytes
-  checks[at + NULL_KEYS] = statistics.nullKeys
-  checks[at + MIN_TIMESTAMP_DELTA] = statistics.minTimestampDelta
-  checks[at + MAX_TIMESTAMP_DELTA] = statistics.maxTimestampDelta
-  checks[at + MAX_TIMESTAMP_INDEX] = statistics.maxTimestampIndex
+  checks[at + POSITION] = position
+  checks[at + SIZE_BYTES] = batch.sizeBytes
+  checks[at + ATTRIBUTES] = batch.attributes
+  checks[at + LAST_OFFSET_DELTA] = batch.lastOffsetDelta
+  checks[at + MAX_TIMESTAMP] = batch.maxTimestamp
+  checks[at + PRODUCER_ID] = batch.producerId
+  checks[at + PRODUCER_EPOCH] = batch.producerEpoch
+  checks[at + BASE_SEQUENCE] = batch.baseSequence
+  checks[at + DECOMPRESSED_BYTES] = totals.decompressedBytes
+  checks[at + NULL_KEYS] = totals.nullKeys
+  checks[at + SMALLEST_TIMESTAMP] = totals.smallestTimestamp
+  checks[at + LARGEST_TIMESTAMP] = totals.largestTimestamp
 }
 
 /** Writes the entry for a partition of a Fetch response at index `at`. `records` must be a view of `frame`. */
@@ -69,39 +72,56 @@ export function writeFetchedEntry(
   checks[at + VERIFIED_BYTES] = verifiedBytes
 }
 
-/** Looks up what a network thread found out about the batches of a frame. Valid until the frame is released. */
+/** Looks up the results of checking a frame's batches. Valid as long as the frame and the results are unchanged. */
 export class BatchChecks {
-  readonly #memory: ArrayBufferLike
-  readonly #framePosition: number
+  readonly #frame: Uint8Array
   readonly #checks: Float64Array
-  /** A view that is known to share the frame's memory. Reading `buffer` is slow. */
-  #knownView: Uint8Array | undefined
+  readonly #length: number
+  /** A view that is known to share the frame's memory, and its position in the frame. Reading `buffer` is slow. */
+  #knownView: Uint8Array
+  #knownPosition = 0
+  /** The entry after the last one found, because batches are usually looked up in order. */
+  #next = 0
 
-  /** `checks` must hold exactly the values that the frame checker wrote for `frame`. */
-  constructor(frame: Uint8Array, checks: Float64Array) {
-    this.#memory = frame.buffer
-    this.#framePosition = frame.byteOffset
+  /** `length` is the number of values that were written for `frame`. */
+  constructor(frame: Uint8Array, checks: Float64Array, length: number = checks.length) {
+    this.#frame = this.#knownView = frame
     this.#checks = checks
+    this.#length = length
   }
 
-  /** Returns the result for a partition's records in a Produce request; undefined if they were not checked. */
-  findProduced(
-    bytes: Uint8Array,
-    start: number = 0,
-    end: number = bytes.length,
-  ): CheckedBatch | undefined {
-    const at = this.#find(bytes, start, end, PRODUCED_ENTRY_LENGTH)
-    if (at < 0) return undefined
+  /** Returns the index of the entry for a partition's records in a Produce request; −1 if they have none. */
+  findProduced(bytes: Uint8Array, start: number = 0, end: number = bytes.length): number {
+    return this.#find(bytes, start, end, PRODUCED_ENTRY_LENGTH)
+  }
+
+  attributesAt(entry: number): number {
+    return this.#checks[entry + ATTRIBUTES]! | 0
+  }
+
+  /** The base offset and the leader epoch are left for the log to assign. */
+  readSummary(entry: number): BatchSummary {
     const checks = this.#checks
+    const batch = new BatchSummary()
     // `| 0` keeps V8 from storing these integers as boxed floating-point numbers, here and wherever they are copied.
-    return {
-      decompressedBytes: checks[at + DECOMPRESSED_BYTES]! | 0,
-      nullKeys: checks[at + NULL_KEYS]! | 0,
-      minTimestampDelta: checks[at + MIN_TIMESTAMP_DELTA]!,
-      maxTimestampDelta: checks[at + MAX_TIMESTAMP_DELTA]!,
-      maxTimestampIndex: checks[at + MAX_TIMESTAMP_INDEX]! | 0,
-      isWide: false,
-    }
+    batch.sizeBytes = checks[entry + SIZE_BYTES]! | 0
+    batch.attributes = checks[entry + ATTRIBUTES]! | 0
+    batch.lastOffsetDelta = checks[entry + LAST_OFFSET_DELTA]! | 0
+    batch.maxTimestamp = checks[entry + MAX_TIMESTAMP]!
+    const producerId = checks[entry + PRODUCER_ID]!
+    batch.producerId = ((producerId | 0) === producerId ? producerId | 0 : producerId) as ProducerId
+    batch.producerEpoch = checks[entry + PRODUCER_EPOCH]! | 0
+    batch.baseSequence = checks[entry + BASE_SEQUENCE]! | 0
+    return batch
+  }
+
+  readTotals(entry: number, into: RecordTotals): RecordTotals {
+    const checks = this.#checks
+    into.decompressedBytes = checks[entry + DECOMPRESSED_BYTES]! | 0
+    into.nullKeys = checks[entry + NULL_KEYS]! | 0
+    into.smallestTimestamp = checks[entry + SMALLEST_TIMESTAMP]!
+    into.largestTimestamp = checks[entry + LARGEST_TIMESTAMP]!
+    return into
   }
 
   /** Returns how many leading bytes of a partition's records in a Fetch response are whole batches with valid CRCs. */
@@ -112,17 +132,28 @@ export class BatchChecks {
 
   /** Returns the index at which the entry for exactly these bytes starts, or −1. */
   #find(bytes: Uint8Array, start: number, end: number, entryLength: number): number {
-    if (bytes !== this.#knownView && bytes.buffer !== this.#memory) return -1
-    this.#knownView = bytes
+    if (bytes !== this.#knownView) {
+      if (bytes.buffer !== this.#frame.buffer) return -1
+      this.#knownView = bytes
+      this.#knownPosition = bytes.byteOffset - this.#frame.byteOffset
+    }
     const checks = this.#checks
-    const position = bytes.byteOffset + start - this.#framePosition
+    const position = this.#knownPosition + start
+    let at = this.#next < this.#length ? this.#next : 0
+    if (at === this.#length || checks[at + POSITION] !== position)
+      at = this.#search(position, entryLength)
+    if (at < 0 || checks[at + SIZE_BYTES] !== end - start) return -1
+    this.#next = at + entryLength
+    return at
+  }
+
+  #search(position: number, entryLength: number): number {
     let low = 0
-    let high = Math.floor(checks.length / entryLength) - 1
+    let high = Math.floor(this.#length / entryLength) - 1
     while (low <= high) {
       const middle = (low + high) >>> 1
-      const at = middle * entryLength
-      const found = checks[at + POSITION]!
-      if (found === position) return checks[at + SIZE_BYTES] === end - start ? at : -1
+      const found = this.#checks[middle * entryLength + POSITION]!
+      if (found === position) return middle * entryLength
       if (found < position) low = middle + 1
       else high = middle - 1
     }

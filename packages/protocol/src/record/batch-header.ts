@@ -1,4 +1,4 @@
-import type { LeaderEpoch, Offset, ProducerId } from '@samsa/base'
+import type { LeaderEpoch, MemoryRange, Offset, ProducerId } from '@samsa/base'
 import {
   ATTRIBUTES_OFFSET,
   BASE_OFFSET_OFFSET,
@@ -29,16 +29,22 @@ export class BatchBuffer {
   readonly bytes: Uint8Array
   readonly view: DataView
   readonly #memory: ArrayBufferLike
+  readonly #byteOffset: number
 
   constructor(bytes: Uint8Array) {
     this.bytes = bytes
     this.#memory = bytes.buffer
+    this.#byteOffset = bytes.byteOffset
     this.view = new DataView(this.#memory, bytes.byteOffset, bytes.length)
+  }
+
+  rangeOf(start: number, end: number): MemoryRange {
+    return { buffer: this.#memory, byteOffset: this.#byteOffset + start, length: end - start }
   }
 
   /** Like `bytes.subarray`, but without its slow look-up of the underlying memory. */
   subarray(start: number, end: number): Uint8Array {
-    return new Uint8Array(this.#memory, this.bytes.byteOffset + start, end - start)
+    return new Uint8Array(this.#memory, this.#byteOffset + start, end - start)
   }
 
   /** Sets a batch's base offset and leader epoch. The CRC covers neither, so it stays valid. */
@@ -51,39 +57,31 @@ export class BatchBuffer {
 }
 
 /**
- * A reusable copy of a magic 2 batch header, for loops that use most fields of many batches. The fields mean the same
- * as in `BatchView`, which decodes a field again at each use.
+ * A copy of the fields of a magic 2 batch header from which a log derives its state. They mean the same as in
+ * `BatchView`, which decodes a field again at each use.
  */
-export class BatchHeader {
+export class BatchSummary {
   baseOffset = 0 as Offset
   sizeBytes = 0
   leaderEpoch = 0 as LeaderEpoch
-  magic = 0
-  crc = 0
   attributes = 0
   lastOffsetDelta = 0
-  baseTimestamp = 0
   maxTimestamp = 0
   producerId = 0 as ProducerId
   producerEpoch = 0
   baseSequence = 0
-  recordsCount = 0
 
   /** Throws `RangeError` if the buffer ends within the header. */
   read({ view }: BatchBuffer, position: number): this {
     this.baseOffset = int64At(view, position + BASE_OFFSET_OFFSET) as Offset
     this.sizeBytes = LOG_OVERHEAD + view.getInt32(position + BATCH_LENGTH_OFFSET)
     this.leaderEpoch = view.getInt32(position + PARTITION_LEADER_EPOCH_OFFSET) as LeaderEpoch
-    this.magic = view.getInt8(position + MAGIC_OFFSET)
-    this.crc = view.getUint32(position + CRC_OFFSET)
     this.attributes = view.getInt16(position + ATTRIBUTES_OFFSET)
     this.lastOffsetDelta = view.getInt32(position + LAST_OFFSET_DELTA_OFFSET)
-    this.baseTimestamp = int64At(view, position + BASE_TIMESTAMP_OFFSET)
     this.maxTimestamp = int64At(view, position + MAX_TIMESTAMP_OFFSET)
     this.producerId = int64At(view, position + PRODUCER_ID_OFFSET) as ProducerId
     this.producerEpoch = view.getInt16(position + PRODUCER_EPOCH_OFFSET)
     this.baseSequence = view.getInt32(position + BASE_SEQUENCE_OFFSET)
-    this.recordsCount = view.getInt32(position + RECORDS_COUNT_OFFSET)
     return this
   }
 
@@ -118,8 +116,31 @@ export class BatchHeader {
   }
 }
 
+/** A reusable copy of a whole batch header, for loops that use most fields of many batches. */
+export class BatchHeader extends BatchSummary {
+  magic = 0
+  crc = 0
+  baseTimestamp = 0
+  recordsCount = 0
+
+  override read(buffer: BatchBuffer, position: number): this {
+    const { view } = buffer
+    this.magic = view.getInt8(position + MAGIC_OFFSET)
+    this.crc = view.getUint32(position + CRC_OFFSET)
+    this.baseTimestamp = int64At(view, position + BASE_TIMESTAMP_OFFSET)
+    this.recordsCount = view.getInt32(position + RECORDS_COUNT_OFFSET)
+    return super.read(buffer, position)
+  }
+}
+
+/** The header fields that both a `BatchSummary` and a `BatchView` have. */
+export type SummaryFields = Readonly<Omit<BatchSummary, 'read'>>
 /** The header fields that both a `BatchHeader` and a `BatchView` have. */
 export type HeaderFields = Readonly<Omit<BatchHeader, 'read'>>
 
-const int64At = (view: DataView, at: number): number =>
-  view.getInt32(at) * UINT32 + view.getUint32(at + 4)
+/** A value that fits into an int32 is returned as one, because V8 boxes every field that has held a computed double. */
+function int64At(view: DataView, at: number): number {
+  const high = view.getInt32(at)
+  const low = view.getInt32(at + 4)
+  return high === low >> 31 ? low : high * UINT32 + (low >>> 0)
+}

@@ -10,7 +10,7 @@ export {
   writeInt64,
 } from './bytes.ts'
 export { varintBytes } from './varint.ts'
-export { BatchBuffer, type HeaderFields, BatchHeader } from './batch-header.ts'
+export { BatchBuffer, BatchHeader, BatchSummary, type SummaryFields } from './batch-header.ts'
 export { BatchView } from './batch.ts'
 export { CorruptBatchError, InvalidBatchHeaderError, InvalidRecordError } from './errors.ts'
 export {
@@ -75,7 +75,7 @@ export {
   validateForAppend,
   type ValidationInput,
 } from './validate/validate.ts'
-export { BatchChecks, type CheckedBatch } from './batch-checks.ts'
+export { BatchChecks } from './batch-checks.ts'
 export { createFrameChecker } from './frame-checker.ts'
 export type { BatchRetention } from './filter/batch-retention.ts'
 export { BatchFilter } from './filter/batch-filter.ts'

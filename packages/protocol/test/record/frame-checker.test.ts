@@ -7,8 +7,8 @@ import {
   type BatchFields,
   type BatchTools,
   BatchValidator,
-  ATTRIBUTES_OFFSET,
   BatchBuffer,
+  BatchSummary,
   BatchView,
   buildBatch,
   CODEC_GZIP,
@@ -39,6 +39,7 @@ import {
   responseHeader,
   Writer,
 } from '../../src/index.ts'
+import { checkAndAccept } from '../support/accept-checked.ts'
 import { batchFields, newRecords } from '../support/arbitrary-batch.ts'
 import { damage } from '../support/arbitrary-bytes.ts'
 import { bombs } from '../support/bombs.ts'
@@ -107,7 +108,7 @@ function check(rule: FrameRule, frame: Uint8Array, capacity = 8192, run = checkF
 function findChecked(batches: Uint8Array[], capacity?: number, run = checkFrame): boolean[] {
   const frame = share(encodeProduce(batches))
   const checks = check(PRODUCE, frame, capacity, run)
-  return decodeProduce(frame).map((batch) => checks.findProduced(batch) !== undefined)
+  return decodeProduce(frame).map((batch) => checks.findProduced(batch) >= 0)
 }
 
 function batchOf(codec: number, count: number, valueBytes = 10): Uint8Array {
@@ -195,24 +196,32 @@ describe('Produce requests', () => {
         const original = Buffer.from(bytes)
         const unchecked = Buffer.from(bytes)
         const expected = validator.validate(unchecked, topicRules, NOW_MS)
-        const checked = checks.findProduced(bytes)
+        const isChecked = checks.findProduced(bytes) >= 0
         // The batch is in the middle of the frame, so a read beyond its end would find other bytes.
         const start = bytes.byteOffset - frame.byteOffset
         const end = start + bytes.length
         const copy = new BatchBuffer(Buffer.from(frame))
-        const crc = tools.checksum.crc32c(frame, start + ATTRIBUTES_OFFSET, end) | 0
-        const begun = validator.beginAt(copy, start, end, crc, topicRules, NOW_MS)
+        const begun = checkAndAccept(validator, copy, [start, end], topicRules, NOW_MS)
+          ? undefined
+          : validator.begin(copy.subarray(start, end), topicRules, NOW_MS)
         const inPlace = { kind: 'accepted', bytes: copy.bytes.subarray(start, end) } as const
         if (begun?.kind !== 'deferred')
           expect(summaryOf(begun ?? inPlace)).toEqual(summaryOf(expected))
 
-        const isAccepted =
-          checked !== undefined &&
-          validator.acceptChecked(new BatchBuffer(frame), start, checked, topicRules, NOW_MS)
+        const buffer = new BatchBuffer(frame)
+        const summary = validator.acceptChecked(buffer, start, end, checks, topicRules, NOW_MS)
+        const isAccepted = summary !== undefined
+        // The log assigns the leader epoch.
+        if (isAccepted)
+          expect(summary).toEqual(
+            Object.assign(new BatchSummary().read(buffer, start), {
+              leaderEpoch: summary.leaderEpoch,
+            }),
+          )
         if (isAccepted) expect(summaryOf({ kind: 'accepted', bytes })).toEqual(summaryOf(expected))
         else expect(original.equals(bytes)).toBe(true)
         const otherwise = expected.kind === 'rejected' ? 'rejected' : 'fallback'
-        seen[checked === undefined ? 'unchecked' : isAccepted ? 'accepted' : otherwise]++
+        seen[!isChecked ? 'unchecked' : isAccepted ? 'accepted' : otherwise]++
         if (!original.equals(bytes)) seen.patched++
       }
     })
@@ -223,20 +232,21 @@ describe('Produce requests', () => {
   test.each(CODECS)('codec %i: LogAppendTime is set without reading the records', (codec) => {
     const frame = share(encodeProduce([batchOf(codec, 3000, 100), PADDING]))
     const [bytes] = decodeProduce(frame) as [Uint8Array]
-    const checked = check(PRODUCE, frame).findProduced(bytes)!
+    const checks = check(PRODUCE, frame)
     const records = bytes.subarray(RECORDS_OFFSET)
     const saved = Buffer.from(records)
     const stamping: AppendRules = { ...DEFAULT_APPEND_RULES, timestampType: LOG_APPEND_TIME }
     records.fill(0xff)
-    const isAccepted = validator.acceptChecked(
+    const summary = validator.acceptChecked(
       new BatchBuffer(bytes),
       0,
-      checked,
+      bytes.length,
+      checks,
       stamping,
       NOW_MS + 7,
     )
     records.set(saved)
-    expect(isAccepted).toBe(true)
+    expect(summary).toMatchObject({ maxTimestamp: NOW_MS + 7, isLogAppendTime: true })
     expect(new BatchView(bytes).maxTimestamp).toBe(NOW_MS + 7)
     expect(new BatchView(bytes).isValid(tools.checksum)).toBe(true)
   })
@@ -262,10 +272,10 @@ describe('Produce requests', () => {
     const checks = check(PRODUCE, frame)
     const [bytes] = decodeProduce(frame) as [Uint8Array]
     const shifted = new Uint8Array(bytes.buffer, bytes.byteOffset + 1, bytes.length)
-    expect(checks.findProduced(bytes)).toMatchObject({ nullKeys: 2, decompressedBytes: 0 })
-    expect(checks.findProduced(bytes.subarray(0, -1))).toBeUndefined()
-    expect(checks.findProduced(shifted)).toBeUndefined()
-    expect(checks.findProduced(decodeProduce(share(frame))[0]!)).toBeUndefined()
+    expect(checks.findProduced(bytes)).toBe(0)
+    expect(checks.findProduced(bytes.subarray(0, -1))).toBe(-1)
+    expect(checks.findProduced(shifted)).toBe(-1)
+    expect(checks.findProduced(decodeProduce(share(frame))[0]!)).toBe(-1)
   })
 
   test('an invalid batch gets no result, and the batches after it do', () => {
@@ -278,7 +288,7 @@ describe('Produce requests', () => {
 
   test('the check stops when there is no room for another result', () => {
     const valid = batchOf(CODEC_NONE, 1)
-    expect(findChecked([valid, valid, valid], 20)).toEqual([true, true, false])
+    expect(findChecked([valid, valid, valid], 35)).toEqual([true, true, false])
   })
 
   test.each([CODEC_ZSTD, CODEC_LZ4])(

@@ -5,7 +5,6 @@
 import { expect, test } from 'vitest'
 import { STORED_RULES } from '../../src/compression/rules.ts'
 import {
-  ATTRIBUTES_OFFSET,
   BatchBuffer,
   BatchValidator,
   buildBatch,
@@ -14,6 +13,7 @@ import {
   patchCrc,
   RECORDS_OFFSET,
 } from '../../src/index.ts'
+import { checkAndAccept } from '../support/accept-checked.ts'
 import { newTools } from '../support/tools.ts'
 
 const NOW_MS = 1_750_000_005_000
@@ -74,10 +74,17 @@ test.each([
   (valueBytes, matchBytes, literalBytes, kind) => {
     const batch = batchOf(valueBytes, matchBytes, literalBytes)
     expect(validator.validate(batch, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe(kind)
-    const crc = tools.checksum.crc32c(batch, ATTRIBUTES_OFFSET, batch.length) | 0
-    const buffer = new BatchBuffer(batch)
-    const begun = validator.beginAt(buffer, 0, batch.length, crc, DEFAULT_APPEND_RULES, NOW_MS)
-    expect(begun?.kind ?? 'accepted').toBe(kind)
+    const range = [0, batch.length] as const
+    const begun = checkAndAccept(
+      validator,
+      new BatchBuffer(batch),
+      range,
+      DEFAULT_APPEND_RULES,
+      NOW_MS,
+    )
+      ? 'accepted'
+      : validator.begin(batch, DEFAULT_APPEND_RULES, NOW_MS).kind
+    expect(begun).toBe(kind)
     const frame = batch.subarray(RECORDS_OFFSET)
     const stored = tools.compression.decompress(CODEC_LZ4, frame, BLOCK_BYTES, STORED_RULES)
     expect(stored.length).toBeGreaterThan(valueBytes)

@@ -2,7 +2,6 @@
 import { expect, test, vi } from 'vitest'
 import {
   type AppendRules,
-  ATTRIBUTES_OFFSET,
   BatchBuffer,
   BatchValidator,
   buildBatch,
@@ -13,6 +12,7 @@ import {
   RECORDS_OFFSET,
 } from '../../src/index.ts'
 import { xxh32 } from '../../src/checksum/xxh32.ts'
+import { checkAndAccept } from '../support/accept-checked.ts'
 import { newTools } from '../support/tools.ts'
 
 const NOW_MS = 1_750_000_005_000
@@ -88,8 +88,9 @@ function expectSameOutcome(frame: Uint8Array, rules: AppendRules = DEFAULT_APPEN
   patchCrc(batch, 0, tools.checksum)
   const request = new BatchBuffer(Buffer.concat([Buffer.alloc(5), batch, Buffer.alloc(20)]))
   const end = 5 + batch.length
-  const crc = tools.checksum.crc32c(batch, ATTRIBUTES_OFFSET, batch.length) | 0
-  const begun = validator.beginAt(request, 5, end, crc, rules, NOW_MS)
+  const begun = checkAndAccept(validator, request, [5, end], rules, NOW_MS)
+    ? undefined
+    : validator.begin(request.bytes.subarray(5, end), rules, NOW_MS)
   const expected = validator.validate(batch, rules, NOW_MS)
   if (begun !== undefined) expect(begun).toEqual(expected)
   else expect(expected).toMatchObject({ kind: 'accepted', bytes: request.bytes.subarray(5, end) })

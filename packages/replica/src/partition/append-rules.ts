@@ -41,15 +41,18 @@ function targetCodecOf(setting: CompressionSetting): number {
   return codecOfName(setting) ?? CODEC_OF_PRODUCER
 }
 
-/** Caches a partition's append rules, and rebuilds them when the topic's config object changes. */
+/**
+ * Caches a topic's append rules, and rebuilds them when its config object changes. They have the topic's name in place of a
+ * partition's.
+ */
 export class AppendRulesCache {
-  readonly #partitionName: string
+  readonly #topic: string
   #config: TopicConfig | undefined
   #rules: AppendRules | undefined
   #rulesWithoutZstd: AppendRules | undefined
 
-  constructor(partitionName: string) {
-    this.#partitionName = partitionName
+  constructor(topic: string) {
+    this.#topic = topic
   }
 
   of(config: TopicConfig, apiVersion: number): AppendRules {
@@ -59,10 +62,10 @@ export class AppendRulesCache {
       this.#rulesWithoutZstd = undefined
     }
     if (apiVersion >= ZSTD_PRODUCE_VERSION) {
-      this.#rules ??= appendRulesOf(config, this.#partitionName, apiVersion)
+      this.#rules ??= appendRulesOf(config, this.#topic, apiVersion)
       return this.#rules
     }
-    this.#rulesWithoutZstd ??= appendRulesOf(config, this.#partitionName, apiVersion)
+    this.#rulesWithoutZstd ??= appendRulesOf(config, this.#topic, apiVersion)
     return this.#rulesWithoutZstd
   }
 }

@@ -1,6 +1,7 @@
 import { isInternalTopic } from '@samsa/protocol'
 import type { Uuid } from '@samsa/base'
 import type { TopicConfig } from '@samsa/config'
+import { AppendRulesCache } from './append-rules.ts'
 import type { LocalPartition } from './local-partition.ts'
 import { TopicTraffic } from './topic-traffic.ts'
 
@@ -19,6 +20,7 @@ export class HostedTopic {
   /** The topic's local replicas, indexed by partition number, with holes for partitions not hosted on this broker. */
   readonly partitions: (LocalPartition | undefined)[] = []
   readonly traffic: TopicTraffic = new TopicTraffic()
+  readonly rules: AppendRulesCache
   config: TopicConfig
 
   constructor(name: string, id: Uuid, config: TopicConfig) {
@@ -26,6 +28,7 @@ export class HostedTopic {
     this.id = id
     this.isInternal = isInternalTopic(name)
     this.resource = { type: 'topic', name }
+    this.rules = new AppendRulesCache(name)
     this.config = config
   }
 

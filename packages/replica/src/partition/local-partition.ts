@@ -22,7 +22,7 @@ import {
   DeleteRecordsWaiters,
 } from '../waiting/delete-records-waiters.ts'
 import { WatchList } from '../waiting/watch-list.ts'
-import { AppendRulesCache } from './append-rules.ts'
+import type { AppendRulesCache } from './append-rules.ts'
 import { LogHold } from './log-hold.ts'
 import type { OpeningWaiter } from './opening-waiter.ts'
 import type { PartitionEnvironment } from './partition-environment.ts'
@@ -39,6 +39,7 @@ export interface PartitionTopic {
   readonly name: string
   readonly id: Uuid
   readonly config: TopicConfig
+  readonly rules: AppendRulesCache
   readonly traffic: TopicTraffic
 }
 
@@ -100,7 +101,6 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   readonly watchers: WatchList = new WatchList()
   /** Watchers that are notified of every change to the partition, including uncommitted appends. */
   readonly endWatchers: WatchList = new WatchList()
-  readonly rules: AppendRulesCache
   readonly appends: PendingAppends
   commits: CommitWaiters = new CommitWaiters()
   readonly #environment: PartitionEnvironment<LocalPartition>
@@ -128,7 +128,6 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.hosted = hosted
     this.partition = partition
     this.name = `${hosted.name}-${partition}`
-    this.rules = new AppendRulesCache(this.name)
     this.appends = new PendingAppends(this)
     this.#environment = environment
     this.#replicas = new PartitionReplicas(hosted.id, partition, environment, () => this.recheck())

@@ -1,5 +1,6 @@
 import {
   BAD_BATCH_LENGTH,
+  type BatchChecks,
   batchSizeAt,
   BatchView,
   ErrorCode,
@@ -35,6 +36,7 @@ export interface TransactionAuthorizer {
 export function validateProduceRequest(
   request: ProduceRequest,
   authorizer: TransactionAuthorizer,
+  checks?: BatchChecks,
 ): ProduceRequestError | undefined {
   let view: BatchView | undefined
   let transactional: BatchView | undefined
@@ -42,6 +44,8 @@ export function validateProduceRequest(
   for (const topic of request.topicData) {
     for (const { records } of topic.partitionData) {
       const { source, start, sizeBytes: sentBytes } = RecordsRange.of(records)
+      const entry = checks?.findProduced(source, start, start + sentBytes) ?? -1
+      if (entry >= 0 && !isTransactional(checks!.attributesAt(entry))) continue
       const sizeBytes = batchSizeAt(source, start, start + sentBytes)
       if (sizeBytes === PARTIAL_BATCH) continue
       if (sizeBytes < 0) return { errorCode: ErrorCode.CORRUPT_MESSAGE, message: reason(sizeBytes) }

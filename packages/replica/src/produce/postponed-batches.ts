@@ -1,5 +1,5 @@
 import type { Clock } from '@samsa/base'
-import type { AppendTable } from '@samsa/log'
+import type { Append } from '@samsa/log'
 import { ATTRIBUTES_OFFSET, CODEC_NONE, codecOf, readInt16 } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 
@@ -28,16 +28,16 @@ interface Postponed {
 
 /** Returns how many leading batches of a Produce request are validated in the event loop turn in which it arrives. */
 export function countFirstTurn(
-  table: AppendTable,
+  appends: readonly Append[],
   partitions: readonly (LocalPartition | undefined)[],
 ): number {
   let row = 0
   for (let bytes = 0; row < partitions.length && bytes < FIRST_TURN_BYTES_MAX; row++) {
     const config = partitions[row]?.hosted.config
     if (config === undefined) continue
-    const sizeBytes = table.sizeOf(row)
+    const { buffer, start, sizeBytes } = appends[row]!
     if (sizeBytes >= 2 * FIRST_TURN_BYTES_MAX) break
-    const attributes = readInt16(table.buffers[row]!.bytes, table.starts[row]! + ATTRIBUTES_OFFSET)
+    const attributes = readInt16(buffer.bytes, start + ATTRIBUTES_OFFSET)
     const isPlain = codecOf(attributes) === CODEC_NONE && config.compressionType === 'producer'
     bytes += sizeBytes + (isPlain ? PLAIN_BATCH_BYTES : BATCH_BYTES)
   }

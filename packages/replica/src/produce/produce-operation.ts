@@ -109,32 +109,32 @@ export class ProduceOperation implements CommitWaiter, HeldProduce {
   }
 
   #onWritten(): void {
-    const { commits, partitions, table } = this.#batches
+    const { appends, commits, partitions } = this.#batches
     const { clock, retries, uncommittedAcks, wheel } = this.#appends
     const isAll = this.#acks === ACKS_ALL
     let isAllowed: boolean | undefined
     for (let row = 0; row < partitions.length; row++) {
-      if (table.errorCodes[row] !== ErrorCode.NONE) continue
+      const append = appends[row]!
+      if (append.errorCode !== ErrorCode.NONE) continue
       const partition = partitions[row]!
       const waiters = commits[row]!
-      if (!retries.isEmpty)
-        retries.onAppended(partition.hosted, partition.partition, table.bytesOf(row))
-      if (waiters.highWatermark > table.lastOffsets[row]!) {
+      if (!retries.isEmpty) retries.onAppended(partition.hosted, partition.partition, append.bytes)
+      if (waiters.highWatermark > append.lastOffset) {
         // As in Apache Kafka, a duplicate fails below min ISR although its original is committed.
-        if (isAll && table.isDuplicate(row) && partition.isUnderMinInSync)
-          table.errorCodes[row] = ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
+        if (isAll && append.isDuplicate && partition.isUnderMinInSync)
+          append.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
       } else if (isAll || waiters.errorCode !== ErrorCode.NONE) this.#uncommitted.push(row)
       else if (this.#acks === ACKS_NONE) {
         if (isAllowed === undefined) uncommittedAcks.recordUnacknowledged()
         isAllowed = true
-        waiters.recordAcknowledged(table.lastOffsets[row]!)
+        waiters.recordAcknowledged(append.lastOffset)
       }
       // Below min ISR nothing is committed, and the controller replaces no leader early.
       else if (
         ((isAllowed ??= uncommittedAcks.request()) && !partition.isHandingOver) ||
         partition.isUnderMinInSync
       )
-        waiters.recordAcknowledged(table.lastOffsets[row]!)
+        waiters.recordAcknowledged(append.lastOffset)
       else this.#uncommitted.push(row)
     }
     this.#awaitCommits()
@@ -154,17 +154,18 @@ export class ProduceOperation implements CommitWaiter, HeldProduce {
    * waited for. A row that fails here keeps its base offset, because it is written.
    */
   #awaitCommits(ifUncommitted: 'acknowledge' | 'expire' | 'wait' = 'wait'): void {
-    const { commits, partitions, table } = this.#batches
+    const { appends, commits, partitions } = this.#batches
     for (const rows = this.#uncommitted; rows.length > 0; rows.pop()) {
       const row = rows[rows.length - 1]!
+      const append = appends[row]!
       const waiters = commits[row]!
-      if (waiters.highWatermark > table.lastOffsets[row]!) continue
-      if (waiters.errorCode !== ErrorCode.NONE) table.errorCodes[row] = waiters.errorCode
-      else if (ifUncommitted === 'expire') table.errorCodes[row] = ErrorCode.REQUEST_TIMED_OUT
+      if (waiters.highWatermark > append.lastOffset) continue
+      if (waiters.errorCode !== ErrorCode.NONE) append.errorCode = waiters.errorCode
+      else if (ifUncommitted === 'expire') append.errorCode = ErrorCode.REQUEST_TIMED_OUT
       else if (ifUncommitted === 'acknowledge' && !partitions[row]!.isHandingOver)
-        waiters.recordAcknowledged(table.lastOffsets[row]!)
+        waiters.recordAcknowledged(append.lastOffset)
       else {
-        this.awaitedOffset = (table.lastOffsets[row]! + 1) as Offset
+        this.awaitedOffset = (append.lastOffset + 1) as Offset
         return waiters.add(this)
       }
     }
@@ -194,9 +195,11 @@ export class ProduceOperation implements CommitWaiter, HeldProduce {
   }
 
   #buildResponse(): RequestOutcome<ProduceResponse> {
-    const { errorCodes, baseOffsets, logAppendTimesMs, logStartOffsets } = this.#batches.table
+    const { appends } = this.#batches
     if (this.#acks === ACKS_NONE)
-      return errorCodes.every((code) => code === ErrorCode.NONE) ? NO_RESPONSE : CLOSE_CONNECTION
+      return appends.every(({ errorCode }) => errorCode === ErrorCode.NONE)
+        ? NO_RESPONSE
+        : CLOSE_CONNECTION
     const response: ProduceResponse = {
       responses: this.#topics,
       throttleTimeMs: 0,
@@ -206,12 +209,13 @@ export class ProduceOperation implements CommitWaiter, HeldProduce {
     let row = 0
     for (const topic of this.#topics) {
       for (let at = 0; at < topic.partitionResponses.length; at++, row++) {
+        const append = appends[row]!
         const result: ProduceResponseTopicPartition = {
           index: this.#indexes[row]!,
-          errorCode: errorCodes[row]!,
-          baseOffset: baseOffsets[row]!,
-          logAppendTimeMs: logAppendTimesMs[row]!,
-          logStartOffset: logStartOffsets[row]!,
+          errorCode: append.errorCode,
+          baseOffset: append.baseOffset,
+          logAppendTimeMs: append.logAppendTimeMs,
+          logStartOffset: append.logStartOffset,
           recordErrors: NO_RECORD_ERRORS,
           errorMessage: null,
           currentLeader: NO_LEADER,

@@ -1,13 +1,12 @@
 import { type ClientIdentity, type Completion, NO_OFFSET } from '@samsa/base'
-import { type AppendOwner, AppendTable } from '@samsa/log'
+import { Append, type AppendOwner } from '@samsa/log'
 import {
   type AppendRules,
-  ATTRIBUTES_OFFSET,
   BatchBuffer,
   type BatchChecks,
   BatchView,
-  crc32cOfRanges,
   type DeferredValidation,
+  EMPTY_BYTES,
   ErrorCode,
   type Records,
   RecordsRange,
@@ -27,6 +26,8 @@ const NO_MEMORY =
 
 const RESTORING = 'The topic is being restored. Retry until the restore has finished.'
 const NOT_RESTORING = 'The topic is not being restored, so it accepts no restored batches.'
+
+const NO_BATCHES = new BatchBuffer(EMPTY_BYTES)
 
 /** What all batches of a Produce request have in common. */
 export interface ProduceParams {
@@ -48,45 +49,47 @@ interface RowDetails {
 }
 
 /**
- * Takes the batches of one Produce request to their logs. Each is a row of `table`, and passes these steps:
+ * Takes the batches of one Produce request to their logs. Each has a row, and passes these steps:
  *
  * | step | checks | waits for |
  * | --- | --- | --- |
+ * | `#accept` | topic configs, if the CRC and the records are already checked | |
  * | `#verify` | the transaction | the transaction coordinator, for its first batch in a partition |
  * | `#admit` | min ISR, memory for a new producer | |
- * | `#validate` | CRC, records, topic configs | a later turn or a worker thread, if it is expensive |
+ * | `#validate` | CRC, records and topic configs, unless it was accepted | a later turn or a worker thread, if it is expensive |
  * | `#submit` | | earlier batches of the partition that are still being validated |
  * | `#enqueue` | leadership, and the restoring state again | the log, which checks sequences and writes |
- *
- * These steps allocate objects only for a batch that is transactional or compressed, waits or fails.
  */
 export class ProducedBatches implements AppendOwner {
-  readonly table: AppendTable
+  readonly origin = 'client'
+  readonly transactionVersion = 0
+  readonly appends: Append[]
   /** Undefined for a row that the request handler has rejected. */
   readonly partitions: (LocalPartition | undefined)[]
   /** The waiters of the leadership under which each row was appended. */
   readonly commits: CommitWaiters[]
-  readonly onSettled: () => void
   /** The connection is not read until these append queues, which the request has filled, have room again. */
   rooms: Completion<void>[] | undefined
   details: Map<number, RowDetails> | undefined
-  readonly #appends: ClientAppends
+  readonly #shared: ClientAppends
   readonly #params: ProduceParams
+  readonly #onWritten: () => void
   readonly #nowMs: number
-  #buffer: BatchBuffer | undefined
-  #isOneBuffer = true
+  #pendingCount: number
+  #buffer = NO_BATCHES
   /** The rows from this one on are validated in later event loop turns. */
-  #firstPostponed = 0
-  #crcs: number[] | undefined
+  #firstPostponed: number | undefined
 
-  constructor(appends: ClientAppends, params: ProduceParams, count: number, onSettled: () => void) {
-    this.table = new AppendTable('client', count, this)
+  /** `onWritten` is called once, when every row has its result. */
+  constructor(shared: ClientAppends, params: ProduceParams, count: number, onWritten: () => void) {
+    this.appends = new Array<Append>(count)
     this.partitions = new Array<LocalPartition | undefined>(count)
     this.commits = new Array<CommitWaiters>(count)
-    this.onSettled = onSettled
-    this.#appends = appends
+    this.#shared = shared
     this.#params = params
-    this.#nowMs = appends.clock.wallMs()
+    this.#onWritten = onWritten
+    this.#nowMs = shared.clock.wallMs()
+    this.#pendingCount = count
   }
 
   set(
@@ -96,223 +99,232 @@ export class ProducedBatches implements AppendOwner {
     restored?: RestoredBatch,
   ): void {
     const { source, start, sizeBytes } = RecordsRange.of(records)
-    if (this.#buffer?.bytes !== source) {
-      this.#isOneBuffer = this.#buffer === undefined
-      this.#buffer = new BatchBuffer(source)
-    }
+    if (this.#buffer.bytes !== source) this.#buffer = new BatchBuffer(source)
+    const append = new Append(this, row, this.#buffer, start, start + sizeBytes)
+    append.leaderEpoch = partition.leaderEpoch
+    this.appends[row] = append
     this.partitions[row] = partition
-    this.table.setRange(row, this.#buffer, start, start + sizeBytes)
-    this.table.leaderEpochs[row] = partition.leaderEpoch
     if (restored !== undefined) this.#detailsOf(row).restored = restored
   }
 
   setRejected(row: number, errorCode: number): void {
-    this.table.starts[row] = this.table.ends[row] = 0
-    this.table.setError(row, errorCode)
+    const append = new Append(this, row, NO_BATCHES, 0, 0)
+    append.setError(errorCode)
+    this.appends[row] = append
   }
 
   /** Call this once, when every row is set. */
   append(): void {
-    const { partitions, table } = this
-    const { checks, transaction } = this.#params
-    const count = countFirstTurn(table, partitions)
-    this.#firstPostponed = count
-    if (checks === undefined && this.#isOneBuffer && this.#buffer !== undefined) {
-      const { checksum } = this.#appends.tools
-      this.#crcs = crc32cOfRanges(checksum, this.#buffer.bytes, table, count, ATTRIBUTES_OFFSET)
-    }
-    for (let row = 0; row < partitions.length; row++) {
+    const { appends, partitions } = this
+    const { transaction } = this.#params
+    this.#accept(this.#params.checks ?? this.#check())
+    for (let row = 0; row < appends.length; row++) {
+      const append = appends[row]!
       const partition = partitions[row]
       if (partition === undefined) {
-        table.settle(row, NO_OFFSET)
+        append.settle(NO_OFFSET)
         continue
       }
       const restored = this.details?.get(row)?.restored
-      if (restored !== undefined) this.#restore(row, partition, restored)
-      else if (partition.isRestoring) this.#rejectWhileRestoring(row)
-      else if (transaction !== undefined) this.#verify(row, partition, transaction)
-      else this.#begin(row, partition)
+      if (restored !== undefined) this.#restore(append, partition, restored)
+      else if (partition.isRestoring) this.#rejectWhileRestoring(append)
+      else if (transaction !== undefined) this.#verify(append, partition, transaction)
+      else this.#begin(append, partition)
       const room = partition.appends.waitForRoom()
       if (room !== undefined) (this.rooms ??= []).push(room)
     }
   }
 
   get mayLimitFirstSequences(): boolean {
-    return this.details !== undefined || !this.#appends.retries.isEmpty
+    return this.details !== undefined || !this.#shared.retries.isEmpty
   }
 
-  limitFirstSequence(row: number): number | undefined {
+  limitFirstSequence({ bytes, row }: Append): number | undefined {
     const { hosted, partition } = this.partitions[row]!
     const limit = this.details?.get(row)?.firstSequenceMax
-    return this.#appends.retries.limitFirstSequence(
-      hosted,
-      partition,
-      this.table.bytesOf(row),
-      limit,
-    )
+    return this.#shared.retries.limitFirstSequence(hosted, partition, bytes, limit)
   }
 
-  onRejected(row: number): void {
-    const { errorCodes } = this.table
-    const partition = this.partitions[row]!
-    partition.hosted.traffic.recordProduceError(errorCodes[row]!, this.table.sizeOf(row))
-    errorCodes[row] = partition.mapAppendError(errorCodes[row]!)
-    this.#expectRetry(row)
+  onRejected(append: Append): void {
+    const partition = this.partitions[append.row]!
+    partition.hosted.traffic.recordProduceError(append.errorCode, append.sizeBytes)
+    append.errorCode = partition.mapAppendError(append.errorCode)
+    this.#expectRetry(append)
   }
 
-  #verify(row: number, partition: LocalPartition, transaction: ProduceTransaction): void {
-    verifyBatch(partition, this.table.bytesOf(row), transaction, this.#params.client.version, {
+  onSettled(): void {
+    if (--this.#pendingCount === 0) this.#onWritten()
+  }
+
+  #countFirstTurn(): number {
+    return (this.#firstPostponed ??= countFirstTurn(this.appends, this.partitions))
+  }
+
+  /** Does the work of a network thread, for as many batches as this turn has time for. */
+  #check(): BatchChecks {
+    const starts: number[] = []
+    const ends: number[] = []
+    for (let row = 0, count = this.#countFirstTurn(); row < count; row++) {
+      const { buffer, start, end } = this.appends[row]!
+      if (buffer !== this.#buffer) continue
+      starts.push(start)
+      ends.push(end)
+    }
+    return this.#shared.validator.check(this.#buffer, { starts, ends })
+  }
+
+  #accept(checks: BatchChecks): void {
+    const { appends, partitions } = this
+    const { validator } = this.#shared
+    for (let row = 0; row < appends.length; row++) {
+      const partition = partitions[row]
+      if (partition === undefined) continue
+      const append = appends[row]!
+      const { buffer, start, end } = append
+      const rules = this.#rulesOf(row, partition)
+      const batch = validator.acceptChecked(buffer, start, end, checks, rules, this.#timeOf(row))
+      if (batch !== undefined) append.setSummary(batch)
+    }
+  }
+
+  #rulesOf(row: number, { hosted }: LocalPartition): AppendRules {
+    const rules = hosted.rules.of(hosted.config, this.#params.client.version)
+    const restored = this.details?.get(row)?.restored
+    return restored === undefined ? rules : relaxRules(rules, restored)
+  }
+
+  #timeOf(row: number): number {
+    return this.details?.get(row)?.restored?.logAppendTimeMs ?? this.#nowMs
+  }
+
+  #verify(append: Append, partition: LocalPartition, transaction: ProduceTransaction): void {
+    verifyBatch(partition, append.bytes, transaction, this.#params.client.version, {
       accept: (firstSequenceMax) => {
-        if (firstSequenceMax !== undefined) this.#detailsOf(row).firstSequenceMax = firstSequenceMax
-        this.#begin(row, partition)
+        if (firstSequenceMax !== undefined)
+          this.#detailsOf(append.row).firstSequenceMax = firstSequenceMax
+        this.#begin(append, partition)
       },
-      reject: (errorCode, message) => this.#fail(row, errorCode, message),
+      reject: (errorCode, message) => this.#fail(append, errorCode, message),
     })
   }
 
-  #begin(row: number, partition: LocalPartition): void {
-    if (this.#admit(row, partition))
-      this.#validate(row, partition, this.#rulesOf(partition), this.#nowMs)
+  #begin(append: Append, partition: LocalPartition): void {
+    if (!this.#admit(append, partition)) return
+    if (append.hasSummary) this.#submit(append, partition)
+    else this.#validate(append, partition)
   }
 
   /** Like `#begin`, for a batch or an offset gap of a restore. */
-  #restore(row: number, partition: LocalPartition, restored: RestoredBatch): void {
-    const { table } = this
-    const problem = checkRestored(restored, table.bytesOf(row))
-    if (problem !== undefined) return this.#fail(row, ErrorCode.INVALID_REQUEST, problem)
+  #restore(append: Append, partition: LocalPartition, restored: RestoredBatch): void {
+    const problem = checkRestored(restored, append.bytes)
+    if (problem !== undefined) return this.#fail(append, ErrorCode.INVALID_REQUEST, problem)
     if (!partition.hosted.config.isRestoring)
-      return this.#fail(row, ErrorCode.POLICY_VIOLATION, NOT_RESTORING)
-    if (!this.#admit(row, partition)) return
-    table.expectedOffsets ??= new Map()
-    table.expectedOffsets.set(row, restored.baseOffset)
-    if (restored.gapOffsets === 0) {
-      const rules = relaxRules(this.#rulesOf(partition), restored)
-      return this.#validate(row, partition, rules, restored.logAppendTimeMs)
-    }
-    table.setBytes(row, buildGap(this.#appends.tools, restored))
-    this.#submit(row, partition)
+      return this.#fail(append, ErrorCode.POLICY_VIOLATION, NOT_RESTORING)
+    append.expectedOffset = restored.baseOffset
+    if (restored.gapOffsets === 0) return this.#begin(append, partition)
+    if (!this.#admit(append, partition)) return
+    append.replaceBytes(buildGap(this.#shared.tools, restored))
+    this.#submit(append, partition)
   }
 
   /** All clients retry this error, know that nothing was written, and do not reload their metadata for it. */
-  #rejectWhileRestoring(row: number): void {
-    this.#fail(row, ErrorCode.NOT_ENOUGH_REPLICAS, RESTORING)
+  #rejectWhileRestoring(append: Append): void {
+    this.#fail(append, ErrorCode.NOT_ENOUGH_REPLICAS, RESTORING)
   }
 
-  #rulesOf({ hosted, rules }: LocalPartition): AppendRules {
-    return rules.of(hosted.config, this.#params.client.version)
-  }
-
-  #admit(row: number, partition: LocalPartition): boolean {
+  #admit(append: Append, partition: LocalPartition): boolean {
     const { awaitsCommit, client } = this.#params
     partition.hosted.traffic.produceRequests++
     const lacksReplicas = awaitsCommit && partition.isUnderMinInSync
-    if (!lacksReplicas && partition.log.admitProducer(this.table, row, client)) return true
-    this.#refuse(row, partition, lacksReplicas)
+    if (!lacksReplicas && partition.log.admitProducer(append, client)) return true
+    this.#refuse(append, partition, lacksReplicas)
     return false
   }
 
   /** Also a lack of memory gives NOT_ENOUGH_REPLICAS: all clients retry it, and know that nothing was written. */
-  #refuse(row: number, { hosted }: LocalPartition, lacksReplicas: boolean): void {
-    const { table } = this
-    hosted.traffic.recordProduceError(ErrorCode.NOT_ENOUGH_REPLICAS, table.sizeOf(row))
-    table.setError(row, ErrorCode.NOT_ENOUGH_REPLICAS)
-    if (!lacksReplicas) this.#detailsOf(row).message = NO_MEMORY
+  #refuse(append: Append, { hosted }: LocalPartition, lacksReplicas: boolean): void {
+    hosted.traffic.recordProduceError(ErrorCode.NOT_ENOUGH_REPLICAS, append.sizeBytes)
+    append.setError(ErrorCode.NOT_ENOUGH_REPLICAS)
+    if (!lacksReplicas) this.#detailsOf(append.row).message = NO_MEMORY
     // The log itself holds back the successors of a refused first batch, so a flood need not fill the expected retries.
-    if (lacksReplicas || new BatchView(table.bytesOf(row)).baseSequence !== 0)
-      this.#expectRetry(row)
-    table.settle(row, NO_OFFSET)
+    if (lacksReplicas || new BatchView(append.bytes).baseSequence !== 0) this.#expectRetry(append)
+    append.settle(NO_OFFSET)
   }
 
-  #validate(row: number, partition: LocalPartition, rules: AppendRules, nowMs: number): void {
-    const { table } = this
-    const { tools, validator } = this.#appends
-    const buffer = table.buffers[row]!
-    const start = table.starts[row]!
-    const end = table.ends[row]!
-    const checked = this.#params.checks?.findProduced(buffer.bytes, start, end)
-    if (checked !== undefined && validator.acceptChecked(buffer, start, checked, rules, nowMs))
-      return this.#submit(row, partition)
-    if (row >= this.#firstPostponed) return this.#validateLater(row, partition, rules, nowMs)
-    const crc =
-      this.#crcs?.[row] ?? tools.checksum.crc32c(buffer.bytes, start + ATTRIBUTES_OFFSET, end) | 0
-    const outcome = validator.beginAt(buffer, start, end, crc, rules, nowMs)
-    if (outcome?.kind === 'deferred') this.#validateLater(row, partition, rules, nowMs, outcome)
-    else if (outcome === undefined || this.#apply(row, partition, outcome))
-      this.#submit(row, partition)
+  #validate(append: Append, partition: LocalPartition): void {
+    const { bytes, row } = append
+    const rules = { ...this.#rulesOf(row, partition), partitionName: partition.name }
+    if (row >= this.#countFirstTurn()) return this.#validateLater(append, partition, rules)
+    const outcome = this.#shared.validator.begin(bytes, rules, this.#timeOf(row))
+    if (outcome.kind === 'deferred') this.#validateLater(append, partition, rules, outcome)
+    else if (this.#apply(append, partition, outcome)) this.#submit(append, partition)
   }
 
   /** Reserves the batch's position in the append order first, so that later appends to the partition wait for it. */
   #validateLater(
-    row: number,
+    append: Append,
     partition: LocalPartition,
     rules: AppendRules,
-    nowMs: number,
     deferred?: DeferredValidation,
   ): void {
-    const bytes = this.table.bytesOf(row)
+    const { bytes, row } = append
     const onReady = partition.appends.reserve(bytes.length)
-    this.#appends.validateLater(bytes, rules, nowMs, deferred, (outcome) =>
+    this.#shared.validateLater(bytes, rules, this.#timeOf(row), deferred, (outcome) =>
       onReady(() => {
-        if (outcome === undefined) this.#fail(row, ErrorCode.REQUEST_TIMED_OUT)
-        else if (this.#apply(row, partition, outcome)) this.#enqueue(row, partition)
+        if (outcome === undefined) this.#fail(append, ErrorCode.REQUEST_TIMED_OUT)
+        else if (this.#apply(append, partition, outcome)) this.#enqueue(append, partition)
       }),
     )
   }
 
   /** Takes over the bytes of an accepted batch, or fails the row and returns false. */
-  #apply(row: number, { hosted, log }: LocalPartition, outcome: ValidationOutcome): boolean {
+  #apply(append: Append, { hosted, log }: LocalPartition, outcome: ValidationOutcome): boolean {
     if (outcome.kind === 'accepted') {
-      this.table.setBytes(row, outcome.bytes)
+      append.replaceBytes(outcome.bytes)
       return true
     }
     const { errorCode, isMalformed, message, recordErrors } = outcome
-    hosted.traffic.recordProduceError(errorCode, this.table.sizeOf(row))
-    this.#detailsOf(row).recordErrors = recordErrors
-    this.#fail(row, errorCode, message, isMalformed ? NO_OFFSET : log.logStartOffset)
+    hosted.traffic.recordProduceError(errorCode, append.sizeBytes)
+    this.#detailsOf(append.row).recordErrors = recordErrors
+    this.#fail(append, errorCode, message, isMalformed ? NO_OFFSET : log.logStartOffset)
     return false
   }
 
-  #submit(row: number, partition: LocalPartition): void {
+  #submit(append: Append, partition: LocalPartition): void {
     const { appends } = partition
-    if (appends.isEmpty) this.#enqueue(row, partition)
+    if (appends.isEmpty) this.#enqueue(append, partition)
     // A closure here would make every call allocate its context.
-    else appends.submit(this.table.sizeOf(row), this.#enqueue.bind(this, row, partition))
+    else appends.submit(append.sizeBytes, this.#enqueue.bind(this, append, partition))
   }
 
-  #enqueue(row: number, partition: LocalPartition): void {
+  #enqueue(append: Append, partition: LocalPartition): void {
     // The leader may have changed while the batch waited.
-    if (partition.leaderEpoch !== this.table.leaderEpochs[row])
-      return this.#fail(row, ErrorCode.NOT_LEADER_OR_FOLLOWER)
-    if (partition.errorCode !== ErrorCode.NONE) return this.#fail(row, partition.errorCode)
+    if (partition.leaderEpoch !== append.leaderEpoch)
+      return this.#fail(append, ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    if (partition.errorCode !== ErrorCode.NONE) return this.#fail(append, partition.errorCode)
     // A restore may have taken over the topic while the batch waited.
-    if (partition.isRestoring && this.details?.get(row)?.restored === undefined)
-      return this.#rejectWhileRestoring(row)
-    this.commits[row] = partition.commits
-    partition.log.enqueue(this.table, row)
+    if (partition.isRestoring && append.expectedOffset === undefined)
+      return this.#rejectWhileRestoring(append)
+    this.commits[append.row] = partition.commits
+    partition.log.enqueue(append)
   }
 
   /** Settles a row that does not reach its log. */
   #fail(
-    row: number,
+    append: Append,
     errorCode: number,
     message: string | null = null,
     logStartOffset = NO_OFFSET,
   ): void {
-    this.table.setError(row, errorCode)
-    this.#detailsOf(row).message = message
-    this.#expectRetry(row)
-    this.table.settle(row, logStartOffset)
+    append.setError(errorCode)
+    this.#detailsOf(append.row).message = message
+    this.#expectRetry(append)
+    append.settle(logStartOffset)
   }
 
-  #expectRetry(row: number): void {
-    const { table } = this
+  #expectRetry({ bytes, errorCode, row }: Append): void {
     const { hosted, partition } = this.partitions[row]!
-    this.#appends.retries.onRejected(
-      hosted.id,
-      partition,
-      table.bytesOf(row),
-      table.errorCodes[row]!,
-    )
+    this.#shared.retries.onRejected(hosted.id, partition, bytes, errorCode)
   }
 
   #detailsOf(row: number): RowDetails {

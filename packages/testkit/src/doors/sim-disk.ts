@@ -11,6 +11,8 @@ import {
   type SyncClass,
   type TransferDone,
   type VolumeStatus,
+  type MemoryRange,
+  viewOf,
 } from '@samsa/base'
 import { type OpenFile, OpenFiles, SyncScheduler } from '@samsa/base/disk-parts'
 
@@ -196,13 +198,13 @@ export class SimDisk implements Disk {
 
   writev(
     file: FileDescriptor,
-    pieces: readonly Uint8Array[],
+    pieces: readonly MemoryRange[],
     position: number,
     done: TransferDone,
   ): void {
     const open = this.#files.begin(file)
     this.#later(this.#process.simulation.settings.diskWriteUs, 'asynchronous', open.path, () => {
-      const outcome = attempt(() => this.#writeNow(open, pieces, position))
+      const outcome = attempt(() => this.#writeNow(open, pieces.map(viewOf), position))
       this.#files.end(open)
       if (outcome instanceof DiskError) done(outcome, 0)
       else done(null, outcome)

@@ -12,6 +12,8 @@ import {
   type SyncClass,
   type TransferDone,
   type VolumeStatus,
+  type MemoryRange,
+  viewOf,
 } from '@samsa/base'
 import { type OpenFile, OpenFiles } from '@samsa/base/disk-parts'
 import type { MemoryFile } from './memory-file.ts'
@@ -117,12 +119,12 @@ export class MemoryDisk implements Disk {
 
   writev(
     file: FileDescriptor,
-    pieces: readonly Uint8Array[],
+    pieces: readonly MemoryRange[],
     position: number,
     done: TransferDone,
   ): void {
     const open = this.#files.begin(file)
-    this.#transfer(open, done, () => this.#write(open, pieces, position))
+    this.#transfer(open, done, () => this.#write(open, pieces.map(viewOf), position))
   }
 
   datasync(file: FileDescriptor, _class: SyncClass, done: DiskDone): void {

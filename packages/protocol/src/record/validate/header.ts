@@ -1,6 +1,6 @@
 import type { Checksum } from '../../checksum/checksum.ts'
 import { CODEC_ZSTD } from '../../compression/codec.ts'
-import type { HeaderFields } from '../batch-header.ts'
+import type { HeaderFields, SummaryFields } from '../batch-header.ts'
 import type { BatchView } from '../batch.ts'
 import { readInt32 } from '../bytes.ts'
 import { BATCH_LENGTH_OFFSET, MAGIC_V2, RECORD_BATCH_OVERHEAD } from '../layout.ts'
@@ -15,7 +15,7 @@ import {
   UNKNOWN_SERVER_ERROR,
   UNSUPPORTED_COMPRESSION_TYPE,
 } from './outcome.ts'
-import type { AppendRules } from './rules.ts'
+import { type AppendRules, DEFAULT_APPEND_RULES } from './rules.ts'
 
 /** First Produce version that allows zstd (KIP-110). */
 const ZSTD_API_VERSION = 7
@@ -42,16 +42,28 @@ export function checkHeader(
   return checkBounds(view, rules) ?? checkFields(view, rules, view.computeCrc(checksum) | 0)
 }
 
-/** Whether `checkHeader` would accept `sizeBytes` that start with this header and have this signed CRC. */
-export function isValidHeader(
-  header: HeaderFields,
-  sizeBytes: number,
-  crc: number,
-  rules: AppendRules,
-): boolean {
+/** The rules of a topic that accepts every valid header. */
+const ANY_TOPIC: AppendRules = {
+  ...DEFAULT_APPEND_RULES,
+  apiVersion: ZSTD_API_VERSION,
+  messageBytesMax: Number.MAX_SAFE_INTEGER,
+}
+
+/** Whether `checkHeader` would accept, for some topic, `sizeBytes` that start with this header and have this signed CRC. */
+export function isValidHeader(header: HeaderFields, sizeBytes: number, crc: number): boolean {
   if (header.sizeBytes !== sizeBytes) return false
   const rejection =
-    checkFormat(header, rules) ?? checkBounds(header, rules) ?? checkFields(header, rules, crc)
+    checkFormat(header, ANY_TOPIC) ??
+    checkBounds(header, ANY_TOPIC) ??
+    checkFields(header, ANY_TOPIC, crc)
+  return rejection === undefined
+}
+
+/** Whether a batch that has passed `isValidHeader` has a codec and a size that these rules allow. */
+export function meetsHeaderRules(batch: SummaryFields, rules: AppendRules): boolean {
+  const { sizeBytes } = batch
+  const rejection =
+    checkCodec(batch, rules) ?? checkSize(rules, sizeBytes) ?? checkSegment(rules, sizeBytes)
   return rejection === undefined
 }
 
@@ -83,6 +95,10 @@ function checkFormat(view: HeaderFields, rules: AppendRules): RejectedBatch | un
     const message = `The batch has message format ${view.magic}; only format 2 (Kafka 0.11 and newer) is accepted.`
     return rejected(INVALID_RECORD, message)
   }
+  return checkCodec(view, rules)
+}
+
+function checkCodec(view: SummaryFields, rules: AppendRules): RejectedBatch | undefined {
   if (rules.apiVersion >= ZSTD_API_VERSION || view.codec < CODEC_ZSTD) return undefined
   if (view.codec > CODEC_ZSTD) return unknownCodec(view)
   const message = `zstd requires Produce version ${ZSTD_API_VERSION}, but the request has version ${rules.apiVersion}: use another codec.`
@@ -165,7 +181,7 @@ function tooSmall(errorCode: number, at: string, sizeBytes: number): RejectedBat
   return rejected(errorCode, message)
 }
 
-function unknownCodec(view: HeaderFields): RejectedBatch {
+function unknownCodec(view: SummaryFields): RejectedBatch {
   const message = `Unknown compression type ${view.codec}: use none, gzip, snappy, lz4 or zstd.`
   return rejected(UNKNOWN_SERVER_ERROR, message)
 }

@@ -1,7 +1,7 @@
-import type { RecordStatistics } from '../batch-checks.ts'
 import type { HeaderFields } from '../batch-header.ts'
 import type { BatchView } from '../batch.ts'
 import { CREATE_TIME, NO_TIMESTAMP } from '../layout.ts'
+import type { RecordWalk } from '../walker.ts'
 import {
   INVALID_RECORD,
   INVALID_TIMESTAMP,
@@ -26,26 +26,47 @@ export interface LargestTimestamp {
  */
 export function checkWalkStatistics(
   batch: HeaderFields,
-  walk: RecordStatistics,
+  walk: RecordWalk,
   rules: AppendRules,
   nowMs: number,
 ): LargestTimestamp | undefined {
-  if (rules.isCompacted && walk.nullKeys > 0) return undefined
-  const base = batch.isLogAppendTime ? batch.maxTimestamp : batch.baseTimestamp
-  const smallest = batch.isLogAppendTime ? base : base + walk.minTimestampDelta
-  const largest = batch.isLogAppendTime ? base : base + walk.maxTimestampDelta
-  if (walk.isWide || !Number.isSafeInteger(base)) return undefined
-  if (!Number.isSafeInteger(smallest) || !Number.isSafeInteger(largest)) return undefined
-  if (rules.timestampType === CREATE_TIME) {
-    if (nowMs - smallest > rules.timestampBeforeMaxMs) return undefined
-    if (largest - nowMs > rules.timestampAfterMaxMs) return undefined
-    if (batch.isLogAppendTime && base === NO_TIMESTAMP) return undefined
-  } else if (batch.isLogAppendTime) {
+  const { isLogAppendTime } = batch
+  const base = isLogAppendTime ? batch.maxTimestamp : batch.baseTimestamp
+  const smallest = isLogAppendTime ? base : base + walk.minTimestampDelta
+  const largest = isLogAppendTime ? base : base + walk.maxTimestampDelta
+  if (!hasExactTimestamps(base, walk)) return undefined
+  if (!meetsRecordRules(walk.nullKeys, smallest, largest, rules, nowMs)) return undefined
+  if (isLogAppendTime && (rules.timestampType !== CREATE_TIME || base === NO_TIMESTAMP))
     return undefined
-  }
   // Apache Kafka's search for a batch's largest timestamp starts at −1, so it ignores smaller timestamps.
   if (largest <= NO_TIMESTAMP) return { timestamp: NO_TIMESTAMP, index: -1 }
-  return { timestamp: largest, index: batch.isLogAppendTime ? 0 : walk.maxTimestampIndex }
+  return { timestamp: largest, index: isLogAppendTime ? 0 : walk.maxTimestampIndex }
+}
+
+/** Whether numbers hold the timestamps of all scanned records exactly. */
+export function hasExactTimestamps(baseTimestamp: number, walk: RecordWalk): boolean {
+  return (
+    !walk.isWide &&
+    Number.isSafeInteger(baseTimestamp) &&
+    Number.isSafeInteger(baseTimestamp + walk.minTimestampDelta) &&
+    Number.isSafeInteger(baseTimestamp + walk.maxTimestampDelta)
+  )
+}
+
+/** Whether records with these totals meet a topic's rules for keys and timestamps. */
+export function meetsRecordRules(
+  nullKeys: number,
+  smallestTimestamp: number,
+  largestTimestamp: number,
+  rules: AppendRules,
+  nowMs: number,
+): boolean {
+  if (rules.isCompacted && nullKeys > 0) return false
+  return (
+    rules.timestampType !== CREATE_TIME ||
+    (nowMs - smallestTimestamp <= rules.timestampBeforeMaxMs &&
+      largestTimestamp - nowMs <= rules.timestampAfterMaxMs)
+  )
 }
 
 const LARGEST_INT64 = 2n ** 63n - 1n

@@ -5,7 +5,7 @@ import {
   DecompressedTooLargeError,
 } from '../../compression/errors.ts'
 import { KAFKA_RULES } from '../../compression/rules.ts'
-import type { HeaderFields } from '../batch-header.ts'
+import type { SummaryFields } from '../batch-header.ts'
 import type { BatchView } from '../batch.ts'
 import type { BatchTools } from '../builder.ts'
 import { ByteReader } from '../byte-reader.ts'
@@ -36,7 +36,7 @@ export interface KeptRecords {
 }
 
 /** Returns the codec that the batch must be stored with in this topic. */
-export function targetCodecOf(batch: HeaderFields, rules: AppendRules): number {
+export function targetCodecOf(batch: SummaryFields, rules: AppendRules): number {
   return rules.targetCodec === CODEC_OF_PRODUCER ? batch.codec : rules.targetCodec
 }
 
@@ -107,11 +107,7 @@ export function validateRecords(
 }
 
 /** Builds the result for valid records. With LogAppendTime, the append time replaces their timestamps. */
-export function keepRecords(
-  largest: LargestTimestamp,
-  rules: AppendRules,
-  nowMs: number,
-): KeptRecords {
+function keepRecords(largest: LargestTimestamp, rules: AppendRules, nowMs: number): KeptRecords {
   const isStamped = rules.timestampType !== CREATE_TIME
   const maxTimestamp = isStamped ? nowMs : largest.timestamp
   return { kind: 'kept', maxTimestamp, indexOfMaxTimestamp: isStamped ? 0 : largest.index }

@@ -1,20 +1,20 @@
 import { assert, type Compute, type ComputeTask } from '@samsa/base'
 import { CODEC_LZ4, CODEC_NONE } from '../../compression/codec.ts'
 import { DecompressedTooLargeError } from '../../compression/errors.ts'
-import type { CheckedBatch, RecordStatistics } from '../batch-checks.ts'
-import { type BatchBuffer, BatchHeader } from '../batch-header.ts'
+import { BatchChecks, PRODUCED_ENTRY_LENGTH, RecordTotals } from '../batch-checks.ts'
+import type { BatchBuffer, BatchSummary } from '../batch-header.ts'
 import { BatchView } from '../batch.ts'
 import type { BatchTools } from '../builder.ts'
-import { LOG_APPEND_TIME, RECORD_BATCH_OVERHEAD } from '../layout.ts'
+import { LOG_APPEND_TIME, NO_TIMESTAMP } from '../layout.ts'
 import { patchMaxTimestamp, patchVerifiedMaxTimestamp } from '../patch.ts'
-import { RecordWalk, walkRecords } from '../walker.ts'
-import { checkHeader, checkSegment, checkSize, isValidHeader } from './header.ts'
+import { RecordWalk } from '../walker.ts'
+import { BatchChecker, type BatchRanges } from './batch-checker.ts'
+import { checkHeader, checkSegment, checkSize, meetsHeaderRules } from './header.ts'
 import type { ValidationOutcome } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 import { checkHeaderInSteps, walkInSteps } from './steps.ts'
-import { checkWalkStatistics } from './timestamps.ts'
+import { meetsRecordRules } from './timestamps.ts'
 import {
-  keepRecords,
   type ValidationLimits,
   validateRecords,
   type RecordsValidationResult,
@@ -37,8 +37,6 @@ export const INLINE_RELIEVED_BYTES_MAX = 8_192
  * much.
  */
 const INLINE_REBUILT_BYTES_MAX = 8_192
-/** Up to this size, an lz4 batch is usually one block, and setting up a stream would be much of its cost. */
-const SMALL_LZ4_BYTES_MAX = 8_192
 /** A batch that decompresses to more than this is always validated in a worker thread. */
 export const INLINE_OUTPUT_BYTES_MAX = 262_144
 
@@ -87,12 +85,15 @@ export class BatchValidator {
   readonly #tools: BatchTools
   readonly #compute: Pick<Compute, 'shouldOffload'>
   readonly #view = new BatchView(new Uint8Array(0))
-  readonly #header = new BatchHeader()
   readonly #walk = new RecordWalk()
+  readonly #totals = new RecordTotals()
+  readonly #checker: BatchChecker
+  #checks = new Float64Array(0)
 
   constructor(tools: BatchTools, compute: Pick<Compute, 'shouldOffload'> = NO_RELIEF) {
     this.#tools = tools
     this.#compute = compute
+    this.#checker = new BatchChecker(tools)
   }
 
   /** Validates a batch synchronously, however long it takes. */
@@ -145,94 +146,43 @@ export class BatchValidator {
     return this.#finishOrDefer(bytes, rules, nowMs, result)
   }
 
-  /**
-   * Like `begin`, for a range of a request whose signed CRC is already computed. Returns undefined if the range itself
-   * may be appended.
-   */
-  beginAt(
-    buffer: BatchBuffer,
-    start: number,
-    end: number,
-    crc: number,
-    rules: AppendRules,
-    nowMs: number,
-  ): ValidationOutcome | DeferredValidation | undefined {
-    const header = this.#header
-    const isValid =
-      end - start >= RECORD_BATCH_OVERHEAD &&
-      isValidHeader(header.read(buffer, start), end - start, crc, rules)
-    const isWalked = isValid && this.#walkBatch(buffer.bytes, start, rules)
-    if (isWalked && this.#acceptInPlace(buffer, start, this.#walk, rules, nowMs)) return undefined
-    const bytes = buffer.bytes.subarray(start, end)
-    if (!isValid) return this.begin(bytes, rules, nowMs)
-    this.#view.reset(bytes, 0)
-    const outcome = this.#finishOrDefer(bytes, rules, nowMs, this.#validateInline(rules, nowMs))
-    return outcome.kind === 'accepted' && !outcome.isRebuilt ? undefined : outcome
+  /** Checks a request's batches as a network thread does, if they are cheap. The result is valid until the next call. */
+  check(buffer: BatchBuffer, ranges: BatchRanges): BatchChecks {
+    const length = ranges.starts.length * PRODUCED_ENTRY_LENGTH
+    if (this.#checks.length < length) this.#checks = new Float64Array(2 * length)
+    const checks = this.#checks
+    return new BatchChecks(buffer.bytes, checks, this.#checker.check(buffer, ranges, checks))
   }
 
   /**
-   * Scans the records of the batch in `#header`, if it is uncompressed or a small lz4 batch. Returns whether they are
-   * proven to be well formed. `#walk` then has their totals.
-   */
-  #walkBatch(bytes: Uint8Array, position: number, rules: AppendRules): boolean {
-    const { codec, sizeBytes } = this.#header
-    const start = position + RECORD_BATCH_OVERHEAD
-    if (codec === CODEC_NONE) return this.#walkRange(bytes, start, position + sizeBytes)
-    if (codec !== CODEC_LZ4 || sizeBytes > SMALL_LZ4_BYTES_MAX) return false
-    const records = this.#tools.compression.readSmallLz4(bytes, start, position + sizeBytes)
-    return (
-      records !== undefined &&
-      isWithinOutputLimits(records.end - records.start, rules) &&
-      this.#walkRange(records.bytes, records.start, records.end) &&
-      this.#walk.isInOrder
-    )
-  }
-
-  #walkRange(bytes: Uint8Array, start: number, end: number): boolean {
-    const { recordsCount } = this.#header
-    const walk = this.#walk.begin()
-    walk.position = start
-    walkRecords(bytes, end, recordsCount, walk)
-    return walk.index === recordsCount && walk.position === end
-  }
-
-  /**
-   * Applies the topic's rules to a batch that a network thread has checked, without reading its records. Returns
-   * false, and leaves the batch unchanged, if it must be recompressed or may break a rule. `begin` must then decide.
+   * Applies the topic's rules to a checked batch, without reading it, and returns its summary. Returns undefined, and
+   * leaves the batch unchanged, if it was not checked, must be recompressed or may break a rule. `begin` must then decide.
    */
   acceptChecked(
     buffer: BatchBuffer,
     start: number,
-    checked: CheckedBatch,
+    end: number,
+    checks: BatchChecks,
     rules: AppendRules,
     nowMs: number,
-  ): boolean {
-    const header = this.#header.read(buffer, start)
-    return (
-      isValidHeader(header, header.sizeBytes, header.crc | 0, rules) &&
-      isWithinOutputLimits(checked.decompressedBytes, rules) &&
-      this.#acceptInPlace(buffer, start, checked, rules, nowMs)
-    )
-  }
-
-  /** Finishes the validation of the batch in `#header`, if the totals of its records prove all of them valid. */
-  #acceptInPlace(
-    { bytes }: BatchBuffer,
-    start: number,
-    statistics: RecordStatistics,
-    rules: AppendRules,
-    nowMs: number,
-  ): boolean {
-    const header = this.#header
-    if (header.codec !== targetCodecOf(header, rules)) return false
-    const largest = checkWalkStatistics(header, statistics, rules, nowMs)
-    if (largest === undefined || checkSegment(rules, header.sizeBytes) !== undefined) return false
-    const isCreateTime = rules.timestampType !== LOG_APPEND_TIME && !header.isLogAppendTime
-    if (isCreateTime && largest.timestamp === header.maxTimestamp) return true
-    const { maxTimestamp } = keepRecords(largest, rules, nowMs)
-    const batch = bytes.subarray(start, start + header.sizeBytes)
-    patchVerifiedMaxTimestamp(batch, maxTimestamp, rules.timestampType, this.#tools.checksum)
-    return true
+  ): BatchSummary | undefined {
+    const entry = checks.findProduced(buffer.bytes, start, end)
+    if (entry < 0) return undefined
+    const batch = checks.readSummary(entry)
+    const totals = checks.readTotals(entry, this.#totals)
+    const { nullKeys, smallestTimestamp, largestTimestamp } = totals
+    const isAccepted =
+      batch.codec === targetCodecOf(batch, rules) &&
+      meetsHeaderRules(batch, rules) &&
+      isWithinOutputLimits(totals.decompressedBytes, rules) &&
+      meetsRecordRules(nullKeys, smallestTimestamp, largestTimestamp, rules, nowMs)
+    if (!isAccepted) return undefined
+    const isStamped = rules.timestampType === LOG_APPEND_TIME
+    const maxTimestamp = isStamped ? nowMs : Math.max(largestTimestamp, NO_TIMESTAMP)
+    if (!isStamped && maxTimestamp === batch.maxTimestamp) return batch
+    const bytes = buffer.subarray(start, end)
+    patchVerifiedMaxTimestamp(bytes, maxTimestamp, rules.timestampType, this.#tools.checksum)
+    return batch.read(buffer, start)
   }
 
   /** Finishes validating a batch, given the result of checking its records on a worker thread. */
