@@ -1,5 +1,4 @@
 export {
-  crc32cOfRanges,
   createChecksum,
   NATIVE_CRC_BYTES_MIN,
   WASM_CRC_AFTER_BYTES,
