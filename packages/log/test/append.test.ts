@@ -206,6 +206,25 @@ test.for([
   },
 )
 
+test('appends that wait for a write are joined by those that arrive in the turn in which it ends', async () => {
+  await using fixture = new LogFixture(pooled)
+  const log = await fixture.open()
+  await append(log, batchOf())
+  const { disk } = fixture
+  const writev = disk.writev.bind(disk)
+  const later: Promise<unknown>[] = []
+  const spy = vi.spyOn(disk, 'writev').mockImplementationOnce((file, pieces, position, done) => {
+    writev(file, pieces, position, (error, bytes) => {
+      later.push(append(log, batchOf()))
+      done(error, bytes)
+      later.push(append(log, batchOf()))
+    })
+  })
+  await append(log, batchOf())
+  await Promise.all(later)
+  expect(spy.mock.calls.map(([, pieces]) => pieces.length)).toEqual([1, 2])
+})
+
 test('an append from within an append callback keeps its order', async () => {
   await using fixture = new LogFixture()
   const log = await fixture.open()

@@ -35,7 +35,8 @@ export interface AppendHost {
  * | gathering | the event loop turn ends, or enough is queued | the queued appends are checked and written |
  * | idle | exclusive work, such as a truncation | the work runs and appends wait |
  * | busy (checking, opening, rolling, writing, syncing, exclusive) | append, exclusive work | it is queued |
- * | busy | the work ends | queued exclusive work runs first, then appends |
+ * | writing on another thread | the write ends, and only appends are queued | gathering, so that this turn's appends join them |
+ * | busy | the work ends otherwise | queued exclusive work runs first, then appends |
  */
 export class Appender implements TurnJob {
   readonly watch: ActiveSegmentWatch
@@ -72,12 +73,15 @@ export class Appender implements TurnJob {
     const { environment } = this.#core
     this.#queue.push(append)
     if (this.#isBusy) this.#beginWait()
-    else if (!this.#isGathering) {
-      this.#isGathering = true
-      environment.gathering.add(this)
-    }
+    else this.#gather()
     environment.gathering.count(append.sizeBytes)
     return this.#queue.sizeBytes <= environment.limits.partitionAppendQueueBytesMax
+  }
+
+  #gather(): void {
+    if (this.#isGathering) return
+    this.#isGathering = true
+    this.#core.environment.gathering.add(this)
   }
 
   runTurn(): void {
@@ -233,7 +237,10 @@ export class Appender implements TurnJob {
     if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(count))
     this.#host.onAppended()
     this.#settle(count)
-    this.#resume()
+    if (this.#isRunning || this.#exclusive.length > 0 || this.#queue.length === 0)
+      return this.#resume()
+    this.#isBusy = false
+    this.#gather()
   }
 
   #mustFlush(): boolean {
