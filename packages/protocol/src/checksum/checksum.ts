@@ -1,5 +1,10 @@
 import crc32cOfPackage from 'crc-32/crc32c.js'
-import { WASM_CRC_BYTES_MAX, WASM_CRC_BYTES_MIN, WasmCrc32c } from './wasm-crc32c.ts'
+import {
+  WASM_CRC_BYTES_MAX,
+  WASM_CRC_BYTES_MIN,
+  WASM_CRC_OVERRUN_BYTES,
+  WasmCrc32c,
+} from './wasm-crc32c.ts'
 
 /** CRC-32C (Castagnoli), the checksum of record batches, snapshots and some other Kafka files. */
 export interface Checksum {
@@ -29,6 +34,9 @@ export const NATIVE_CRC_BYTES_MIN = 384
  */
 export const WASM_CRC_AFTER_BYTES = 1_048_576
 
+/** This much input fits into the CPU's first cache together with the module's tables. */
+const SHARED_COPY_BYTES = 8192
+
 /**
  * Creates a checksum that uses the pure JavaScript package `crc-32` for short inputs, and WebAssembly for long ones
  * if the runtime supports it (docs/adr/0002-checksums.md).
@@ -37,6 +45,45 @@ export function createChecksum(options: ChecksumOptions = {}): Checksum {
   const { native, wasm = true } = options
   if (native !== undefined) return new NativeChecksum(native)
   return wasm ? new WasmChecksum() : new PortableChecksum()
+}
+
+/**
+ * Returns the CRC-32C of each range `bytes[starts[i] + skippedBytes, ends[i])` for `i < count`, as a signed number.
+ * Small ranges in ascending order share one copy into WebAssembly, which costs more than summing one of them.
+ */
+export function crc32cOfRanges(
+  checksum: Checksum,
+  bytes: Uint8Array,
+  { starts, ends }: { readonly starts: readonly number[]; readonly ends: readonly number[] },
+  count: number,
+  skippedBytes: number,
+): number[] {
+  const wasm = wasmOf(checksum)
+  const sums = new Array<number>(count)
+  let loadedStart = 0
+  let intactStart = 0
+  let loadedEnd = 0
+  for (let index = 0; index < count; index++) {
+    const start = starts[index]! + skippedBytes
+    const end = ends[index]!
+    if (wasm === undefined || end - start < WASM_CRC_BYTES_MIN || end - start > SHARED_COPY_BYTES) {
+      sums[index] = checksum.crc32c(bytes, start, end) | 0
+      loadedEnd = 0
+      continue
+    }
+    if (start < intactStart || end > loadedEnd) {
+      loadedStart = start
+      loadedEnd = end
+      for (let next = index + 1; next < count && ends[next]! > loadedEnd; next++) {
+        if (ends[next]! - start > SHARED_COPY_BYTES) break
+        loadedEnd = ends[next]!
+      }
+      wasm.load(bytes, loadedStart, loadedEnd)
+    }
+    sums[index] = wasm.sum(start - loadedStart, end - start, 0)
+    intactStart = end + WASM_CRC_OVERRUN_BYTES
+  }
+  return sums
 }
 
 /** Returns the checksum's WebAssembly instance, if it has created one. */

@@ -1,4 +1,5 @@
 export {
+  crc32cOfRanges,
   createChecksum,
   NATIVE_CRC_BYTES_MIN,
   WASM_CRC_AFTER_BYTES,

@@ -4,6 +4,9 @@ import { crc32cModule } from '../generated/crc32c-module.ts'
 /** The shortest input for WebAssembly (docs/adr/0002-checksums.md). */
 export const WASM_CRC_BYTES_MIN = 32
 
+/** The module overwrites this many bytes after an input. */
+export const WASM_CRC_OVERRUN_BYTES = 15
+
 /** The longest input of one call. A piece of this size is still in the CPU's caches after it has been copied. */
 export const WASM_CRC_BYTES_MAX = 32_768
 
@@ -42,7 +45,7 @@ export class WasmCrc32c {
 
   /**
    * Returns the signed CRC of at least `WASM_CRC_BYTES_MIN` of the loaded bytes, continuing from `seed`. Destroys the
-   * loaded bytes up to 15 bytes after this range.
+   * loaded bytes up to `WASM_CRC_OVERRUN_BYTES` after this range.
    */
   sum(position: number, sizeBytes: number, seed: number): number {
     return this.#crc32c(INPUT_POSITION + position, sizeBytes, seed)

@@ -15,18 +15,10 @@ const SMALL_BATCH_BYTES_MAX = 4096
 /** This much stays in the CPU's first cache between its copy and its sum. */
 const GROUP_BYTES_MAX = 16_384
 
-/** The CRC whose state is zero. */
-const FIRST_CRC = ~0
-/** A Produce request has a few bytes between its batches, and a topic's name between topics. */
-const GAP_BYTES_MAX = 64
-
-/** The positions of the records fields in a Produce request. */
-export interface BatchRanges {
-  readonly starts: readonly number[]
-  readonly ends: readonly number[]
-}
-
-/** Returns the end of the whole magic 2 batches with valid CRCs that begin at `start`. */
+/**
+ * Returns the end of the whole magic 2 batches with valid CRCs that begin at `start`. This finds only accidental
+ * corruption, so do not use it for a client's batches: wrong CRCs can be chosen to cancel each other.
+ */
 export function skipValidBatches(checksum: Checksum, bytes: Uint8Array, start: number): number {
   let wasm = wasmOf(checksum)
   for (let at = start; ;) {
@@ -39,92 +31,33 @@ export function skipValidBatches(checksum: Checksum, bytes: Uint8Array, start: n
       at += validBytes
       continue
     }
-    if (!hasValidCrc(checksum, bytes, at, at + sizeBytes)) return at
+    const crc = checksum.crc32c(bytes, at + ATTRIBUTES_OFFSET, at + sizeBytes)
+    if ((crc | 0) !== readInt32(bytes, at + CRC_OFFSET)) return at
     at += sizeBytes
   }
 }
 
-/** Returns for each range whether it has the size of a batch header or more, and a valid CRC over all its bytes. */
-export function verifyRanges(
-  checksum: Checksum,
-  bytes: Uint8Array,
-  ranges: BatchRanges,
-): boolean[] {
-  const { starts, ends } = ranges
-  const areValid = new Array<boolean>(starts.length)
-  let wasm = wasmOf(checksum)
-  for (let index = 0; index < starts.length;) {
-    const next = wasm === undefined ? index : findGroupEnd(ranges, index)
-    if (next === index) {
-      const isWhole = ends[index]! - starts[index]! >= RECORD_BATCH_OVERHEAD
-      areValid[index] = isWhole && hasValidCrc(checksum, bytes, starts[index]!, ends[index]!)
-      index++
-    } else if (verifyRangeGroup(wasm!, bytes, ranges, index, next))
-      while (index < next) areValid[index++] = true
-    else wasm = undefined
-  }
-  return areValid
-}
-
-/** Returns the index after the small ranges, from `first` on, that closely follow each other. */
-function findGroupEnd({ starts, ends }: BatchRanges, first: number): number {
-  let index = first
-  for (let end = starts[first]!; index < starts.length; end = ends[index++]!) {
-    const gapBytes = starts[index]! - end
-    const sizeBytes = ends[index]! - starts[index]!
-    if (gapBytes < 0 || gapBytes > GAP_BYTES_MAX) break
-    if (sizeBytes < RECORD_BATCH_OVERHEAD || sizeBytes > SMALL_BATCH_BYTES_MAX) break
-    if (ends[index]! - starts[first]! > GROUP_BYTES_MAX) break
-  }
-  return index
-}
-
-function verifyRangeGroup(
-  wasm: WasmCrc32c,
-  bytes: Uint8Array,
-  { starts, ends }: BatchRanges,
-  first: number,
-  next: number,
-): boolean {
-  const start = starts[first]!
-  wasm.load(bytes, start, ends[next - 1]!)
-  let crc = FIRST_CRC
-  let end = 0
-  for (let index = first; index < next; end = ends[index++]! - start)
-    crc = chainBatch(wasm.inputView, end, crc, starts[index]! - start)
-  return wasm.sum(0, end, FIRST_CRC) === crc
-}
-
-/** Verifies the next batches with one CRC, and returns their size, or 0 if one is corrupt. */
+/**
+ * Verifies the next batches with one CRC, and returns their size, or 0 if one is corrupt. In a copy, each header up to
+ * the attributes is replaced with the state that the previous batch should have left, which resets the CRC to zero. If
+ * that batch is corrupt, the difference remains to the end. Several differences cancel with a chance of 2^−32, which is
+ * also the chance that a corrupt batch has a valid CRC of its own.
+ */
 function verifyGroup(wasm: WasmCrc32c, bytes: Uint8Array, start: number): number {
+  const { input, inputView } = wasm
   const loadedBytes = Math.min(bytes.length - start, GROUP_BYTES_MAX)
   wasm.load(bytes, start, start + loadedBytes)
-  let crc = FIRST_CRC
-  let at = 0
-  for (let size; (size = sizeOfWholeBatch(wasm.input, at, loadedBytes)) > 0; at += size)
-    crc = chainBatch(wasm.inputView, at, crc, at)
-  return wasm.sum(0, at, FIRST_CRC) === crc ? at : 0
-}
-
-/**
- * Changes a copy of a batch so that one CRC covers it and the batches before it, and returns its stored CRC. The bytes
- * between the previous batch and this one's attributes are replaced with the state that the previous batch should have
- * left, which resets the CRC to zero. If that batch is corrupt, the difference remains to the end. Several differences
- * cancel with a chance of 2^−32, which is also the chance that a corrupt batch has a valid CRC of its own.
- */
-function chainBatch(copy: DataView, previousEnd: number, previousCrc: number, at: number): number {
-  const crc = copy.getInt32(at + CRC_OFFSET)
   // A CRC is the inverse of its state, and a batch's CRC begins with the state −1.
-  copy.setInt32(previousEnd, ~previousCrc, true)
-  for (let word = previousEnd + 4; word < at + CRC_OFFSET; word += 4) copy.setInt32(word, 0)
-  copy.setInt32(at + CRC_OFFSET, 0)
-  copy.setInt32(at + ATTRIBUTES_OFFSET, ~copy.getInt32(at + ATTRIBUTES_OFFSET))
-  return crc
-}
-
-function hasValidCrc(checksum: Checksum, bytes: Uint8Array, start: number, end: number): boolean {
-  const crc = checksum.crc32c(bytes, start + ATTRIBUTES_OFFSET, end)
-  return (crc | 0) === readInt32(bytes, start + CRC_OFFSET)
+  let crc = ~0
+  let at = 0
+  for (let size; (size = sizeOfWholeBatch(input, at, loadedBytes)) > 0; at += size) {
+    inputView.setInt32(at, ~crc, true)
+    crc = inputView.getInt32(at + CRC_OFFSET)
+    for (let word = 4; word < CRC_OFFSET; word += 4) inputView.setInt32(at + word, 0)
+    inputView.setInt32(at + CRC_OFFSET, 0)
+    inputView.setInt32(at + ATTRIBUTES_OFFSET, ~inputView.getInt32(at + ATTRIBUTES_OFFSET))
+  }
+  return wasm.sum(0, at, ~0) === crc ? at : 0
 }
 
 /** Returns 0 unless a whole magic 2 batch is at `position`. */

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import {
   type Checksum,
+  crc32cOfRanges,
   createChecksum,
   NATIVE_CRC_BYTES_MIN,
   supportsWasmCrc32c,
@@ -98,6 +99,28 @@ describe('CRC-32C in WebAssembly', () => {
       expect(portable.crc32c(bytes, 0, bytes.length)).toBe(noiseCrc)
     },
   )
+
+  test('sums many ranges alike, even if they are empty, touch, overlap or go backwards', () => {
+    const checksum = createWarmChecksum()
+    const gaps = fc.oneof(fc.nat(20), fc.integer({ min: -500, max: 500 }))
+    const ranges = fc.array(fc.tuple(gaps, fc.oneof(fc.nat(60), fc.nat(1500), fc.nat(20_000))))
+    fc.assert(
+      fc.property(ranges, fc.constantFrom(0, 21), (steps, skippedBytes) => {
+        const starts: number[] = []
+        const ends: number[] = []
+        for (const [gapBytes, sizeBytes] of steps) {
+          starts.push((ends.at(-1) ?? 10_000) + gapBytes)
+          ends.push(starts.at(-1)! + sizeBytes)
+        }
+        expect(
+          crc32cOfRanges(checksum, noise, { starts, ends }, steps.length, skippedBytes),
+        ).toEqual(
+          starts.map((start, at) => portable.crc32c(noise, start + skippedBytes, ends[at]!) | 0),
+        )
+      }),
+      { numRuns: 400 },
+    )
+  })
 
   test('stops at the end of the array if the range is longer', () => {
     const short = noise.subarray(0, 100)

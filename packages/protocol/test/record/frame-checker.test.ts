@@ -1,6 +1,7 @@
 import type { FrameRule } from '@samsa/base'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { shiftCrc32c } from '../../src/checksum/crc32c-shift.ts'
 import {
   type AppendRules,
   BatchChecks,
@@ -16,6 +17,7 @@ import {
   CODEC_NONE,
   CODEC_SNAPPY,
   CODEC_ZSTD,
+  CRC_OFFSET,
   createFrameChecker,
   DEFAULT_APPEND_RULES,
   ErrorCode,
@@ -37,6 +39,7 @@ import {
   recordsOf,
   requestHeader,
   responseHeader,
+  WASM_CRC_AFTER_BYTES,
   Writer,
 } from '../../src/index.ts'
 import { checkAndAccept } from '../support/accept-checked.ts'
@@ -284,6 +287,17 @@ describe('Produce requests', () => {
     corrupt[corrupt.length - 3]! ^= 1
     const twice = Buffer.concat([valid, valid])
     expect(findChecked([corrupt, valid, twice, valid])).toEqual([false, true, false, true])
+  })
+
+  test('two batches get no result if their wrong CRCs would cancel in one sum over both', () => {
+    const warmTools = newTools()
+    warmTools.checksum.crc32c(new Uint8Array(WASM_CRC_AFTER_BYTES), 0, WASM_CRC_AFTER_BYTES)
+    const batches = [1, 2].map((count) => Buffer.from(batchOf(CODEC_NONE, count)))
+    const ends = decodeProduce(encodeProduce(batches)).map((it) => it.byteOffset + it.length)
+    const differences = [1, shiftCrc32c(1, ends[1]! - ends[0]!)]
+    for (const [index, batch] of batches.entries())
+      batch.writeInt32BE(batch.readInt32BE(CRC_OFFSET) ^ differences[index]!, CRC_OFFSET)
+    expect(findChecked(batches, undefined, createFrameChecker(warmTools))).toEqual([false, false])
   })
 
   test('the check stops when there is no room for another result', () => {

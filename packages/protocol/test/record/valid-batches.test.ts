@@ -7,7 +7,6 @@ import {
   CRC_OFFSET,
   MAGIC_OFFSET,
   skipValidBatches,
-  verifyRanges,
   WASM_CRC_AFTER_BYTES,
 } from '../../src/index.ts'
 
@@ -76,42 +75,4 @@ test('valid small batches need no CRCs of their own', () => {
   using crc32c = vi.spyOn(wasm, 'crc32c')
   expect(skipValidBatches(wasm, bytes, 0)).toBe(bytes.length)
   expect(crc32c).not.toHaveBeenCalled()
-})
-
-test('each range of a request gets its own result, even if ranges are empty, touch, overlap or go backwards', () => {
-  const rarely = <Value>(rare: fc.Arbitrary<Value>, usual: Value): fc.Arbitrary<Value> =>
-    fc.oneof(rare, { weight: 20, arbitrary: fc.constant(usual) })
-  const part = fc.record({
-    gapBytes: fc.oneof(fc.nat(20), fc.nat(100)),
-    valueBytes: fc.oneof(fc.nat(60), fc.nat(1500), fc.nat(6000)),
-    flipped: rarely(fc.nat(), -1),
-    keptBytes: rarely(fc.nat(65), Infinity),
-    isRepeated: rarely(fc.constant(true), false),
-  })
-  const property = fc.property(fc.array(part, { size: 'max', maxLength: 40 }), (parts) => {
-    const pieces: Buffer[] = []
-    const ranges = { starts: [] as number[], ends: [] as number[] }
-    const expected: boolean[] = []
-    let end = 0
-    for (const { gapBytes, valueBytes, flipped, keptBytes, isRepeated } of parts) {
-      const { bytes } = buildBatches([valueBytes])
-      if (flipped >= 0) bytes[CRC_OFFSET + (flipped % (bytes.length - CRC_OFFSET))]! ^= 4
-      pieces.push(Buffer.alloc(gapBytes, 'gap'), bytes)
-      const start = end + gapBytes
-      end = start + bytes.length
-      for (let count = isRepeated ? 2 : 1; count > 0; count--) {
-        ranges.starts.push(start)
-        ranges.ends.push(Math.min(end, start + keptBytes))
-        expected.push(flipped < 0 && keptBytes === Infinity)
-      }
-    }
-    const request = Buffer.concat(pieces)
-    using crc32c = vi.spyOn(wasm, 'crc32c')
-    for (const checksum of [portable, wasm])
-      expect(verifyRanges(checksum, request, ranges)).toEqual(expected)
-    expect(request.equals(Buffer.concat(pieces))).toBe(true)
-    const areSmallAndValid = !expected.includes(false) && parts.every((it) => it.valueBytes < 4000)
-    expect(areSmallAndValid && crc32c.mock.calls.length > 0).toBe(false)
-  })
-  fc.assert(property, { numRuns: 400 })
 })

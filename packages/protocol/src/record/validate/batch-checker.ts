@@ -1,15 +1,21 @@
+import { crc32cOfRanges } from '../../checksum/checksum.ts'
 import { CODEC_LZ4, CODEC_NONE } from '../../compression/codec.ts'
 import { PRODUCED_ENTRY_LENGTH, RecordTotals, writeProducedEntry } from '../batch-checks.ts'
 import { type BatchBuffer, BatchHeader, type HeaderFields } from '../batch-header.ts'
 import type { BatchTools } from '../builder.ts'
-import { RECORD_BATCH_OVERHEAD } from '../layout.ts'
-import { type BatchRanges, verifyRanges } from '../valid-batches.ts'
+import { ATTRIBUTES_OFFSET, RECORD_BATCH_OVERHEAD } from '../layout.ts'
 import { RecordWalk, walkRecords } from '../walker.ts'
 import { isValidHeader } from './header.ts'
 import { hasExactTimestamps } from './timestamps.ts'
 
 /** Up to this size, an lz4 batch is usually one block, and setting up a stream would be much of its cost. */
 const SMALL_LZ4_BYTES_MAX = 8_192
+
+/** The positions of a Produce request's batches, in ascending order. */
+export interface BatchRanges {
+  readonly starts: readonly number[]
+  readonly ends: readonly number[]
+}
 
 /** Limits the work for one request, and scans the batches that are too expensive for the main thread. */
 export interface CheckBudget {
@@ -50,13 +56,14 @@ export class BatchChecker {
     const { starts, ends } = ranges
     const { checksum } = this.#tools
     const header = this.#header
-    const haveValidCrcs = verifyRanges(checksum, buffer.bytes, ranges)
+    const crcs = crc32cOfRanges(checksum, buffer.bytes, ranges, starts.length, ATTRIBUTES_OFFSET)
     let length = 0
     for (let index = 0; index < starts.length; index++) {
       if (length + PRODUCED_ENTRY_LENGTH > checks.length) break
       const start = starts[index]!
-      if (!haveValidCrcs[index]!) continue
-      if (!isValidHeader(header.read(buffer, start), ends[index]! - start)) continue
+      const sizeBytes = ends[index]! - start
+      if (sizeBytes < RECORD_BATCH_OVERHEAD) continue
+      if (!isValidHeader(header.read(buffer, start), sizeBytes, crcs[index]!)) continue
       if (header.isLogAppendTime || !this.#scan(buffer, start, budget)) continue
       writeProducedEntry(checks, length, start, header, this.#totals)
       length += PRODUCED_ENTRY_LENGTH

@@ -49,13 +49,13 @@ const ANY_TOPIC: AppendRules = {
   messageBytesMax: Number.MAX_SAFE_INTEGER,
 }
 
-/** Whether `checkHeader` would accept, for some topic, `sizeBytes` that start with this header and have a valid CRC. */
-export function isValidHeader(header: HeaderFields, sizeBytes: number): boolean {
+/** Whether `checkHeader` would accept, for some topic, `sizeBytes` that start with this header and have this signed CRC. */
+export function isValidHeader(header: HeaderFields, sizeBytes: number, crc: number): boolean {
   if (header.sizeBytes !== sizeBytes) return false
   const rejection =
     checkFormat(header, ANY_TOPIC) ??
     checkBounds(header, ANY_TOPIC) ??
-    checkFields(header, ANY_TOPIC, header.crc)
+    checkFields(header, ANY_TOPIC, crc)
   return rejection === undefined
 }
 
