@@ -3,8 +3,12 @@ import { isUtf8 } from 'node:buffer'
 import { DEPTH_MAX, type Json, JsonNumber, parseJson, stringifyJson } from './json.ts'
 import { SerdeError, translateErrors } from './serde-error.ts'
 
-/** Finds every number in an array or object that a double would print differently, and some text that only looks like one. */
-const REWRITTEN_NUMBER = /[:,[][ \t\r\n]*-?\d(?:[\d.]{15}|[\d.]*[eE]|\d*\.(?:\d*0(?!\d)|0{6}))/
+/**
+ * Finds every number in an array or object that `parseJson` keeps as text or that a double would print differently, and
+ * some text that only looks like one.
+ */
+const REWRITTEN_NUMBER =
+  /[:,[][ \t\r\n]*(?:[-\d][\d.]{15}|-?\d(?:[\d.]*[eE]|\d*\.(?:\d*0(?!\d)|0{6})))/
 
 /** Returns the value with its compact text, which has each key once and only the escapes that it needs. */
 export function parseAndCompact(text: string): { readonly value: Json; readonly compact: string } {
@@ -12,10 +16,15 @@ export function parseAndCompact(text: string): { readonly value: Json; readonly 
     const value = parseJson(text)
     const compact =
       typeof value !== 'object' || value instanceof JsonNumber || REWRITTEN_NUMBER.test(text)
-        ? stringifyJson(parseJson(text, (digits) => new JsonNumber(digits)))
+        ? stringifyJson(parseJson(text, keepText))
         : JSON.stringify(value)
     return { value, compact }
   })
+}
+
+/** `parseJson` accepts leading zeros, which other parsers reject. */
+function keepText(digits: string): JsonNumber {
+  return new JsonNumber(digits.replace(/^(-?)0+(?=\d)/, '$1'))
 }
 
 /** Returns a record's JSON as one line. Serializers mostly write it that way, and then it is returned as it is. */

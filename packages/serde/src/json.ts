@@ -45,7 +45,7 @@ function keepDigits(text: string): number | JsonNumber {
  * Finds every number in an array or object that `JSON.parse` could round or would read as a negative zero, and some text that only looks
  * like one.
  */
-const INEXACT_NUMBER = /[:,[][ \t\r\n]*(?:-?\d(?:[\d.]{15}|[\d.]*[eE])|-0(?!\.))/
+const INEXACT_NUMBER = /[:,[][ \t\r\n]*(?:[-\d][\d.]{15}|-?\d[\d.]*[eE]|-0(?!\.))/
 
 /** Parses JSON without rounding numbers. Throws `SyntaxError`, whose message never quotes the input. */
 export function parseJson(text: string, readFraction: ReadFraction = keepDigits): Json {

@@ -15,6 +15,7 @@ const NUMBERS = [
   '1E+400',
   '0.1',
   '-12.5',
+  '-122.41941550001',
   '9007199254740993',
   '1.00000000000000000001',
   '1.',
@@ -83,4 +84,15 @@ test('JSON that is nested too deeply is rejected', () => {
 
 test('only the last of two members with one name is written, because only that one is validated', () => {
   expect(parseAndCompact('{"a":"x","a":1}').compact).toBe('{"a":1}')
+})
+
+test('a negative number of 16 characters stays a number beside a negative zero', () => {
+  const text = '{"zone": ":-05", "longitude": -122.41941550001}'
+  const compact = '{"zone":":-05","longitude":-122.41941550001}'
+  expect(parseAndCompact(text).compact).toBe(compact)
+  expect(compactJson(Buffer.from(text)).toString()).toBe(compact)
+})
+
+test('leading zeros are never written, because they are not valid JSON', () => {
+  expect(parseAndCompact('[007,01.50,-00.5,00e1,0.50]').compact).toBe('[7,1.50,-0.5,0e1,0.50]')
 })
