@@ -121,6 +121,8 @@ test.each([
   ['^(?!b)(.)\\1$', 'aa', 'ab'],
   ['^(?!b).(?<!c)', 'a', 'c'],
   ['^(?!\\ud83d\\ude00)', 'a', '😀'],
+  ['^(?!a)(?s:.)$', '\n', 'a'],
+  ['^(?!a)..$', '\udc00\ud800', '\ud800\udc00'],
   ['^(?!a)[!-\\s-~]$', '-', '0'],
 ])('%s matches %s, and not %s', (pattern, valid, invalid) => {
   validate({ pattern }, valid)

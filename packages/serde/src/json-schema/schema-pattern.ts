@@ -8,8 +8,8 @@ import type { StepBudget } from '../schema-limits.ts'
 
 export const PATTERN_LENGTH_MAX = 1000
 const OPTIONS = { syntax: 'javascript', instructionsMax: 5000 } as const
-/** Backreferences, and halves of surrogate pairs. The translation to RE2 would give some of them another meaning. */
-const UNTRANSLATABLE = /(?<!\\)(?:\\\\)*\\(?:[1-9]|k<|u[dD][89a-fA-F])/
+/** Backreferences, halves of surrogate pairs, and flags. The translation to RE2 would give some of them another meaning. */
+const UNTRANSLATABLE = /(?<!\\)(?:\\\\)*(?:\\(?:[1-9]|k<|u[dD][89a-fA-F])|\(\?[-ims])/
 
 /** A regular expression of `pattern` or `patternProperties`. Matching takes linear time. */
 export class SchemaPattern {
@@ -45,7 +45,8 @@ export class SchemaPattern {
   /** Like `matches`, but also runs a pattern with lookaheads or with lookbehinds, in linear time. */
   matchesWithLookaround(text: string, budget: StepBudget): boolean | undefined {
     this.#lookaround ??= this.#compileLookaround()
-    if (this.#lookaround === 'unsupported') return undefined
+    // Two lone surrogates could become a pair in the reversed text.
+    if (this.#lookaround === 'unsupported' || !text.isWellFormed()) return undefined
     return search(this.#lookaround.pattern, this.#lookaround.orient(text), budget)
   }
 
