@@ -1,13 +1,17 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { text as readText } from 'node:stream/consumers'
+import { connect as connectTls } from 'node:tls'
 import { entryLogger } from '@samsa/base'
 import { NodeClock } from '@samsa/base/node'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { createCa, issueCertificate } from '@samsa/security/issuing'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import {
   acceptsAny,
   externalUrlOf,
   type HttpError,
   type HttpServer,
+  type HttpTls,
   startHttpServer,
   warnOfUselessOrigins,
 } from '../src/http/index.ts'
@@ -15,9 +19,10 @@ import {
 let server: HttpServer
 let onSent: (isSent: boolean) => void = () => {}
 
-beforeAll(async () => {
+function start(tls?: () => HttpTls): Promise<HttpServer> {
   const common = { operationId: '', summary: '', responses: {} }
-  server = await startHttpServer({
+  return startHttpServer({
+    ...(tls && { tls }),
     address: { host: '127.0.0.1', port: 0 },
     limits: {
       bodyBytesMax: 2000,
@@ -31,6 +36,7 @@ beforeAll(async () => {
       idleMsMax: 60_000,
     },
     routes: [
+      { ...common, method: 'GET', path: '/small', handle: () => ({ status: 200, body: 'x' }) },
       {
         ...common,
         method: 'POST',
@@ -50,6 +56,10 @@ beforeAll(async () => {
       body: (error as HttpError).kind,
     }),
   })
+}
+
+beforeAll(async () => {
+  server = await start()
 })
 
 afterAll(() => server.stop(new NodeClock(), 0))
@@ -108,6 +118,26 @@ test('a response counts as sent only if the client takes all of it', async () =>
   await expect.poll(() => outcomes).toEqual([false, false])
   open('GET /large HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n').resume()
   await expect.poll(() => outcomes).toEqual([false, false, true])
+})
+
+const SMALL = 'GET /small HTTP/1.1\r\nHost: h\r\n\r\n'
+
+test('pipelined requests that need no waiting do not overload the server', async () => {
+  const responses = await readText(open(SMALL.repeat(30)).end())
+  expect(responses.match(/(?<=HTTP\/1.1 )\d+/g)).toEqual(Array(30).fill('200'))
+})
+
+test('a TLS client that stops sending right after its request gets the response', async () => {
+  const nowMs = Date.now()
+  const ca = createCa({ subject: { CN: 'ca' }, nowMs })
+  const host = '127.0.0.1'
+  const { key, chain } = issueCertificate(ca, { subject: { CN: 'h' }, hosts: [host], nowMs })
+  const tls: HttpTls = { key, certificate: chain[0]!, versions: ['TLSv1.3'], cipherSuites: [] }
+  const secure = await start(() => tls)
+  onTestFinished(() => secure.stop(new NodeClock(), 0))
+  const socket = connectTls({ host, port: secure.address.port, ca: ca.chain[0]! })
+  await once(socket, 'secureConnect')
+  expect(await readText(socket.end(SMALL))).toContain('200 OK')
 })
 
 test.for([

@@ -80,6 +80,7 @@ export class Dispatcher {
   }
 
   dispatch(response: ServerResponse, route: Route, inPath: Texts, inQuery: Texts): void {
+    if (this.activeRequests >= this.#options.limits.requestsMax) this.respondToReady()
     const call = this.#begin(response, route)
     if (call === undefined) return
     try {
@@ -186,10 +187,11 @@ export class Dispatcher {
    * falls asleep between two of them, and waking it costs more than a simple request.
    */
   #respondSoon(call: Call, response: HttpResponse): void {
-    if (this.#ready.push([call, response]) === 1) setImmediate(() => this.#respondToReady())
+    if (this.#ready.push([call, response]) === 1) setImmediate(() => this.respondToReady())
   }
 
-  #respondToReady(): void {
+  /** Writes the responses that are waiting for the end of this turn. */
+  respondToReady(): void {
     const ready = this.#ready
     this.#ready = []
     for (const [call, response] of ready) {

@@ -29,6 +29,10 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     sockets.add(socket)
     socket.once('close', () => sockets.delete(socket))
   })
+  // Node.js ends a connection once its client stops sending. With TLS, that can be in the turn of the request.
+  server.on('secureConnection', (socket: Socket) =>
+    socket.prependListener('end', () => dispatcher.respondToReady()),
+  )
   const port = await listen(server, options.address)
   return {
     address: { host: options.address.host, port },
