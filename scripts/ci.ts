@@ -1,5 +1,5 @@
 /**
- * The tests of `.ci/run`, in five stages: `pnpm test`, the slow tests, the parts of the suites that always run, the planted
+ * The tests of `.ci/run`, in four stages: `pnpm test`, the slow tests, the parts of the suites that always run with the planted
  * bugs of the packages that have changed, and then other parts of the suites that cover the change, while there is time.
  * Each part that does not run is named, and counts as skipped. The last line is `N passed, N failed, N skipped`.
  *
@@ -94,8 +94,10 @@ if (values.list === true) {
 } else {
   await runStage('pnpm test', () => runGroups())
   await runStage('pnpm test --slow', () => runGroups('--slow'))
-  await runStage('required suites', () => runParts(required, { root, getMinutesLeft }))
-  await runStage('planted bugs', () => runParts(changedFolders, { root, getMinutesLeft }))
+  // The simulations end long before the real processes do, which leaves a core for the planted bugs.
+  await runStage('required suites', () =>
+    runParts([...required, ...changedFolders], { root, getMinutesLeft }),
+  )
   await runStage('optional suites', () => runWhileThereIsTime(optional))
   results.push(...unrelated.map((part) => skipPart(part, 'does not cover the change')))
   print(`\n${[...stageLines, formatStage('total', getMinutes(), '')].join('\n')}\n`)
