@@ -17,6 +17,8 @@ export const WRITE_GAP_MS_MAX = 3500
 const FILLER = '/filler'
 /** Keeps a full volume large enough for its reserve, which is a share of its size. */
 const FILLER_BYTES = 4_194_304
+/** A full volume has up to this much free, which its reserves have released. */
+const RESERVE_STEP_BYTES = 8192
 const PROBE_MS = 4500
 const COMMIT_MS_MAX = 20_000
 const RETURN_MS_MAX = 10_000
@@ -117,7 +119,16 @@ export async function injectFullDisks(world: ClusterWorld, forMs: number): Promi
     world.countEvent(event)
     const frees = [fill(node)]
     await ensureWritesResume(world, node)
-    await ensureOnlyFullReplicasLeft(world, node, path)
+    await ensureOnlyFullReplicasLeft(world, node, path).catch(async (error: unknown) => {
+      // A full node deletes its old metadata snapshots. Its other log directory can use that space, and is then not full.
+      const { volume } = node.host
+      const freeBytes = volume.sizeBytesMax - volume.usedBytes
+      if (fill !== fillVolume || freeBytes <= RESERVE_STEP_BYTES) throw error
+      world.trace(`${node.name}: the ${freeBytes} bytes that it has freed are filled too`)
+      volume.sizeBytesMax = volume.usedBytes
+      await ensureWritesResume(world, node)
+      await ensureOnlyFullReplicasLeft(world, node, path)
+    })
     await awaitOffsetCommit(world)
     world.trace(complication)
     world.countEvent(complication)
