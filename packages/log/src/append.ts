@@ -53,6 +53,8 @@ export class Append {
   leaderEpoch: LeaderEpoch = NO_LEADER_EPOCH
   /** For a restored batch: the append fails with OFFSET_OUT_OF_RANGE unless the log ends at this offset. */
   expectedOffset: number | undefined = undefined
+  /** For the owner: whether the bytes need no further validation. The log does not read it. */
+  isValidated = false
   #batch: BatchSummary | undefined = undefined
   #batchPosition = -1
 
@@ -94,10 +96,6 @@ export class Append {
     this.start = 0
     this.end = bytes.length
     this.#batchPosition = -1
-  }
-
-  get hasSummary(): boolean {
-    return this.#batchPosition >= 0
   }
 
   /** Sets what validation found out about the first batch, which the log then need not read. */

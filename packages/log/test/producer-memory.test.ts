@@ -50,7 +50,7 @@ function restart(state: ProducerState, memory: ProducerMemory): ProducerState {
 }
 
 const admits = (state: ProducerState, batch: Uint8Array): boolean =>
-  state.admitsAll || state.admit(batch, UNKNOWN_CLIENT, 't')
+  state.admitsAll || state.admit(new BatchView(batch), UNKNOWN_CLIENT, 't')
 
 /** Returns the producers of a flood whose retry is admitted without an entry, or refused despite one. */
 function findWrongRetries(state: ProducerState): number[] {

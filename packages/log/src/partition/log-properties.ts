@@ -1,5 +1,5 @@
 import type { ClientIdentity, LeaderEpoch, Offset, ProducerId, Uuid } from '@samsa/base'
-import type { EpochEndOffset } from '@samsa/protocol'
+import { type EpochEndOffset, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { CorruptBatch } from '../segment/corrupt-batches.ts'
 import type { Append } from '../append.ts'
 import type { BlockedRetention } from '../segment/blocked-retention.ts'
@@ -128,9 +128,14 @@ export class LogProperties {
   }
 
   admitProducer(append: Append, client: ClientIdentity): boolean {
-    if (append.hasSummary && !append.batchAt(append.start).hasProducerId) return true
+    if (append.sizeBytes < RECORD_BATCH_OVERHEAD) return true
+    const batch = append.batchAt(append.start)
     const { producerState } = this.core
-    return producerState.admitsAll || producerState.admit(append.bytes, client, this.topic)
+    return (
+      !batch.hasProducerId ||
+      producerState.admitsAll ||
+      producerState.admit(batch, client, this.topic)
+    )
   }
 
   get producerCount(): number {

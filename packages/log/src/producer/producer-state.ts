@@ -1,5 +1,5 @@
 import { type ClientIdentity, NO_OFFSET, type Offset, offset, type ProducerId } from '@samsa/base'
-import { type SummaryFields, BatchView, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { type SummaryFields, BatchView } from '@samsa/protocol'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { ActiveProducer, TransactionWrite } from '../types.ts'
 import { endTransactionMarkerOf } from './control-marker.ts'
@@ -78,12 +78,10 @@ export class ProducerState implements ProducerHolder {
     )
   }
 
-  /** See `PartitionLog.admitProducer`. */
-  admit(bytes: Uint8Array, client: ClientIdentity, topic: string): boolean {
+  /** See `PartitionLog.admitProducer`. The batch must have a producer ID. */
+  admit(batch: SummaryFields, client: ClientIdentity, topic: string): boolean {
     const memory = this.#memory
-    if (memory === undefined || bytes.length < RECORD_BATCH_OVERHEAD) return true
-    const batch = new BatchView(bytes)
-    if (!batch.hasProducerId) return true
+    if (memory === undefined) return true
     const { baseSequence, producerId } = batch
     const entry = this.#producers.get(producerId)
     const nowMs = memory.clock.monotonicMs()

@@ -183,7 +183,9 @@ export class ProducedBatches implements AppendOwner {
       const { buffer, start, end } = append
       const rules = this.#rulesOf(row, partition)
       const batch = validator.acceptChecked(buffer, start, end, checks, rules, this.#timeOf(row))
-      if (batch !== undefined) append.setSummary(batch)
+      if (batch === undefined) continue
+      append.isValidated = true
+      append.setSummary(batch)
     }
   }
 
@@ -210,7 +212,7 @@ export class ProducedBatches implements AppendOwner {
 
   #begin(append: Append, partition: LocalPartition): void {
     if (!this.#admit(append, partition)) return
-    if (append.hasSummary) this.#submit(append, partition)
+    if (append.isValidated) this.#submit(append, partition)
     else this.#validate(append, partition)
   }
 
