@@ -14,9 +14,10 @@ import type { BatchTools } from './builder.ts'
 import { ByteReader } from './byte-reader.ts'
 import { readInt16 } from './bytes.ts'
 import type { WalkMode } from './exact-walker.ts'
-import { MAGIC_V2, RECORDS_OFFSET } from './layout.ts'
+import { RECORDS_OFFSET } from './layout.ts'
 import { BatchChecker, type CheckBudget } from './validate/batch-checker.ts'
 import { inspectRecords } from './validate/inspect.ts'
+import { skipValidBatches } from './valid-batches.ts'
 import { batchSizeAt } from './walk.ts'
 import type { RecordWalk } from './walker.ts'
 
@@ -179,22 +180,19 @@ function checkFetchResponse(
   if (!hasVersion(fetchApi, version)) return 0
   const reader = new Reader(frame, DECODING)
   responseHeader.decode(reader, fetchApi.responseHeaderVersion(version))
-  const view = new BatchView(NO_BYTES)
   let batchesLeft = FETCHED_BATCHES_MAX
   let length = 0
   for (const { partitions } of fetchApi.response.decode(reader, version).responses) {
     for (const { records } of partitions) {
       if (length + FETCHED_ENTRY_LENGTH > checks.length) return length
       const bytes = records?.pieces[0] ?? NO_BYTES
-      let verifiedBytes = 0
-      while (batchesLeft > 0) {
-        const sizeBytes = batchSizeAt(bytes, verifiedBytes, bytes.length)
+      let end = 0
+      for (; batchesLeft > 0; batchesLeft--) {
+        const sizeBytes = batchSizeAt(bytes, end, bytes.length)
         if (sizeBytes < 0) break
-        batchesLeft--
-        view.reset(bytes, verifiedBytes)
-        if (view.magic !== MAGIC_V2 || !view.isValid(checksum)) break
-        verifiedBytes += sizeBytes
+        end += sizeBytes
       }
+      const verifiedBytes = skipValidBatches(checksum, bytes.subarray(0, end), 0)
       if (verifiedBytes === 0) continue
       writeFetchedEntry(checks, length, frame, bytes, verifiedBytes)
       length += FETCHED_ENTRY_LENGTH
