@@ -1,4 +1,4 @@
-import type { Acks, ProducerOptions } from '@samsa/client'
+import type { Acks, ProducerOptions, SentRange } from '@samsa/client'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { wrapText } from '../frame/help.ts'
@@ -202,10 +202,8 @@ async function produce(
   stop: StopSignal,
 ): Promise<number> {
   // Loaded lazily, so that `--help` and usage errors stay fast.
-  const [{ Admin, Producer, UnconfirmedWriteError }, { buildClientOptions }] = await Promise.all([
-    import('@samsa/client'),
-    import('../connection/connect.ts'),
-  ])
+  const [{ Admin, Producer, splitRanges, UnconfirmedWriteError }, { buildClientOptions }] =
+    await Promise.all([import('@samsa/client'), import('../connection/connect.ts')])
   const client = await buildClientOptions(given)
   let advice = ''
   const reportStall = createStallReporter((line) =>
@@ -229,11 +227,10 @@ async function produce(
     producer,
     countMax: given.count ?? Number.POSITIVE_INFINITY,
     stop,
-    onWritten:
+    onSent:
       given.output === 'text'
         ? undefined
-        : (positions) =>
-            terminal.print(positions.map((each) => `${JSON.stringify(each)}\n`).join('')),
+        : (ranges) => terminal.print(splitRanges(ranges).map(formatPosition).join('')),
     mayBeWritten: (error) => error instanceof UnconfirmedWriteError,
   })
   const admin = new Admin(client)
@@ -249,6 +246,11 @@ async function produce(
     admin.close()
   }
   return stop.reason === 'interrupted' ? INTERRUPTED : ExitCode.done
+}
+
+/** Returns the line of JSON for one record, or nothing if it failed. */
+function formatPosition({ topic, partition, baseOffset: offset, error }: SentRange): string {
+  return error === undefined ? `${JSON.stringify({ topic, partition, offset })}\n` : ''
 }
 
 function sendingSettings(given: ProduceArgs): Partial<ProducerOptions> {

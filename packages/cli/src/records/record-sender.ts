@@ -1,4 +1,4 @@
-import type { ClientError, Producer, RecordPosition, SentRange } from '@samsa/client'
+import type { ClientError, Producer, SentRange } from '@samsa/client'
 import type { CommandError } from '../frame/command-error.ts'
 import type { InputBatch } from './inputs.ts'
 import type { StopSignal } from './stop-signal.ts'
@@ -28,16 +28,14 @@ export interface RecordSenderOptions {
   readonly producer: Producer
   readonly countMax: number
   readonly stop: StopSignal
-  /** Called with the partitions and offsets of the written records, in input order. */
-  readonly onWritten:
-    | ((positions: readonly RecordPosition[]) => Promise<void> | undefined)
-    | undefined
+  /** Called with the results of all records, in input order. */
+  readonly onSent: ((ranges: readonly SentRange[]) => Promise<void> | undefined) | undefined
   /** Whether a record that failed with this error may be in the log. */
   readonly mayBeWritten: (error: ClientError) => boolean
 }
 
 /** What an error message needs of a batch. Keeping its records until their response would burden the garbage collector. */
-interface BatchSummary extends Pick<InputBatch, 'nameOf'> {
+interface InputSummary extends Pick<InputBatch, 'nameOf'> {
   readonly sizes: Int32Array
   readonly totalBytes: number
   readonly hasKeys: boolean
@@ -94,8 +92,8 @@ export class RecordSender {
     return { records: batch.records.slice(0, countMax), nameOf: batch.nameOf }
   }
 
-  async #onSent(batch: BatchSummary, sending: Promise<readonly SentRange[]>): Promise<void> {
-    const { mayBeWritten, onWritten, stop } = this.#options
+  async #onSent(batch: InputSummary, sending: Promise<readonly SentRange[]>): Promise<void> {
+    const { mayBeWritten, onSent, stop } = this.#options
     const ranges = await sending
     for (const { topic, firstIndex, recordsCount, error } of ranges) {
       if (error === undefined) {
@@ -114,11 +112,11 @@ export class RecordSender {
       // A record could not be produced, so stop waiting for more input.
       stop.endWait()
     }
-    await onWritten?.(ranges.flatMap(listPositions))
+    await onSent?.(ranges)
   }
 }
 
-function summarize({ records, nameOf }: InputBatch): BatchSummary {
+function summarize({ records, nameOf }: InputBatch): InputSummary {
   const sizes = new Int32Array(records.length)
   let [totalBytes, hasKeys] = [0, true]
   for (let index = 0; index < records.length; index++) {
@@ -128,13 +126,4 @@ function summarize({ records, nameOf }: InputBatch): BatchSummary {
     hasKeys &&= key !== null && key !== undefined
   }
   return { nameOf, sizes, totalBytes, hasKeys }
-}
-
-function listPositions(range: SentRange): RecordPosition[] {
-  const { topic, partition, recordsCount, baseOffset, error } = range
-  return Array.from({ length: error === undefined ? recordsCount : 0 }, (_, step) => ({
-    topic,
-    partition,
-    offset: baseOffset < 0 ? -1 : baseOffset + step,
-  }))
 }

@@ -1,6 +1,5 @@
-import { isUtf8 } from 'node:buffer'
 import { readFile } from 'node:fs/promises'
-import { decodeTextFile, escapeControls, partitionName, toBuffer } from '@samsa/base'
+import { decodeTextFile, escapeControls, partitionName } from '@samsa/base'
 import type { ConsumedRecord, ProducerRecord } from '@samsa/client'
 import type {
   EncoderRequest,
@@ -192,15 +191,18 @@ function findImport(imports: readonly SchemaImport[], subject: string): SchemaIm
   return all.values().find((each) => each.subject === subject)
 }
 
+const utf8 = new globalThis.TextDecoder('utf-8', { fatal: true })
+
 /** Removes a byte order mark. Bytes of another encoding would otherwise be written as replacement characters. */
 function decodeInput(json: string | Uint8Array): string {
   if (json.length === 0)
     throw new RecordInputError('empty input is not JSON. Remove it, or use -Z to write it as null')
   if (typeof json === 'string') return json
-  const text = toBuffer(json).toString()
-  if (!text.includes('\uFFFD') || isUtf8(json))
-    return text.startsWith('\uFEFF') ? text.slice(1) : text
-  throw new RecordInputError('the JSON is not UTF-8. Convert the input, for example with iconv')
+  try {
+    return utf8.decode(json)
+  } catch {
+    throw new RecordInputError('the JSON is not UTF-8. Convert the input, for example with iconv')
+  }
 }
 
 /** Encodes the JSON of keys and values with their schemas, if the options ask for that. */

@@ -100,3 +100,14 @@ export class Delivery {
     if (this.isSettled) this.#settling?.resolve()
   }
 }
+
+/** Returns one range for each record. */
+export function splitRanges(ranges: readonly SentRange[]): readonly SentRange[] {
+  const single: SentRange[] = []
+  for (const range of ranges)
+    for (let step = 0; step < range.recordsCount; step++) {
+      const baseOffset = range.baseOffset < 0 ? -1 : range.baseOffset + step
+      single.push({ ...range, firstIndex: single.length, recordsCount: 1, baseOffset })
+    }
+  return single
+}

@@ -3,7 +3,7 @@ import { ErrorCode } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
 import type { GroupMetadata, OffsetToCommit } from '../group/group-offsets.ts'
-import type { Delivery, RecordPosition, SentRange } from './delivery.ts'
+import { type Delivery, type RecordPosition, type SentRange, splitRanges } from './delivery.ts'
 import { DeliveryError, type FailedRecord, UnconfirmedWriteError } from './delivery-error.ts'
 import { Partitioner, RoundRobinPartitioner } from './partitioner.ts'
 import { type ProducerOptions, type ProducerSettings, producerSettings } from './options.ts'
@@ -472,16 +472,6 @@ function listPositions(ranges: readonly SentRange[]): readonly RecordPosition[] 
   }
   if (failed.length > 0) throw new DeliveryError(failed, positions)
   return positions as RecordPosition[]
-}
-
-function splitRanges(ranges: readonly SentRange[]): readonly SentRange[] {
-  const single: SentRange[] = []
-  for (const range of ranges)
-    for (let step = 0; step < range.recordsCount; step++) {
-      const baseOffset = range.baseOffset < 0 ? -1 : range.baseOffset + step
-      single.push({ ...range, firstIndex: single.length, recordsCount: 1, baseOffset })
-    }
-  return single
 }
 
 async function awaitBatchRanges(
