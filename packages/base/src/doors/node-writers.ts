@@ -1,6 +1,6 @@
 import { type FileWrite, WriterThread } from './node-writer-thread.ts'
 
-/** More threads than this only wait for each other in the file system. */
+/** Bounds the memory that a directory's threads take, since each has its own heap and buffer. */
 const THREADS_MAX = 4
 /** A thread with this much left to write is behind. It is about a millisecond of work. */
 const BEHIND_BYTES = 1024 * 1024
