@@ -98,7 +98,10 @@ const NON_SPACES = String.raw`\x00-\x08\x0e-\x1f!-\x9f\xa1-\x{167f}\x{1681}-\x{1
 
 /** RE2 knows fewer spaces and line ends than JavaScript. */
 function keepJavaScriptMeaning(token: string): string {
-  if (token === '.') return String.raw`[^\n\r\x{2028}\x{2029}]`
+  return token === '.' ? String.raw`[^\n\r\x{2028}\x{2029}]` : keepJavaScriptSpaces(token)
+}
+
+function keepJavaScriptSpaces(token: string): string {
   const inClass = token === '\\s' || token === '\\S' ? `[${token}]` : token
   // A hyphen beside `\s` is literal, and must not form a range with the first or the last of the spaces.
   return inClass.replaceAll(/(-?)\\([sS])(-?)|\\./gs, (escape, before, letter, after) =>
@@ -143,7 +146,8 @@ export function compileReplacement(
 }
 
 function translate(text: string, syntax: PatternOptions['syntax']): string {
-  if (syntax === 'javascript') return RE2JS.translateRegExp(text)
+  if (syntax === 'javascript')
+    return splitPattern(RE2JS.translateRegExp(text)).map(keepJavaScriptSpaces).join('')
   // RE2 spells a named group with a P.
   return syntax === 'java' ? text.replaceAll(/(?<!\\)\(\?<(?=[A-Za-z])/g, '(?P<') : text
 }

@@ -129,6 +129,17 @@ test.each([
   expect(() => validate({ pattern }, invalid)).toThrow('must match')
 })
 
+test.each([/^[\p{L}\s]+$/u, /^\S+$/, /^\s*$/, /^[^\s@]+$/, /^[\s\S]$/, /^[\w\s-]+$/])(
+  '%s knows the spaces of JavaScript, without a lookaround too',
+  (regex) => {
+    for (const text of TEXTS) {
+      const schema = { pattern: regex.source }
+      const isMatch = new RegExp(regex.source, 'u').test(text)
+      expect(() => validate(isMatch ? schema : { not: schema }, text)).not.toThrow()
+    }
+  },
+)
+
 test('a lookahead does not make a pattern backtrack', () => {
   expect(() => validate({ pattern: '^(?!b)(a+)+$' }, `${'a'.repeat(100)}!`)).toThrow('must match')
 })
