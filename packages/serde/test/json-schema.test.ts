@@ -140,6 +140,14 @@ test.each([/^[\p{L}\s]+$/u, /^\S+$/, /^\s*$/, /^[^\s@]+$/, /^[\s\S]$/, /^[\w\s-]
   },
 )
 
+test.each([
+  [String.raw`^(?<quote>['"]).*\k<quote>$`, '"a"', `"a'`],
+  [String.raw`^\ud83d\ude00$`, '😀', '😁'],
+])('%s matches as in JavaScript, although RE2 would compile it', (pattern, valid, invalid) => {
+  expect(() => validate({ pattern }, valid)).not.toThrow()
+  expect(() => validate({ pattern }, invalid)).toThrow('must match')
+})
+
 test('a lookahead does not make a pattern backtrack', () => {
   expect(() => validate({ pattern: '^(?!b)(a+)+$' }, `${'a'.repeat(100)}!`)).toThrow('must match')
 })

@@ -8,8 +8,10 @@ import type { StepBudget } from '../schema-limits.ts'
 
 export const PATTERN_LENGTH_MAX = 1000
 const OPTIONS = { syntax: 'javascript', instructionsMax: 5000 } as const
-/** Backreferences, halves of surrogate pairs, and flags. The translation to RE2 would give some of them another meaning. */
-const UNTRANSLATABLE = /(?<!\\)(?:\\\\)*(?:\\(?:[1-9]|k<|u[dD][89a-fA-F])|\(\?[-ims])/
+/** Backreferences and halves of surrogate pairs. The translation to RE2 would give some of them another meaning. */
+const UNTRANSLATABLE = /(?<!\\)(?:\\\\)*\\(?:[1-9]|k<|u[dD][89a-fA-F])/
+/** Flags, which do not survive the translation of a pattern with lookarounds. */
+const FLAGS = /(?<!\\)(?:\\\\)*\(\?[-ims]/
 
 /** A regular expression of `pattern` or `patternProperties`. Matching takes linear time. */
 export class SchemaPattern {
@@ -52,13 +54,13 @@ export class SchemaPattern {
 
   #compileLookaround(): LookaroundPattern | 'unsupported' {
     const { source } = this
-    if (source.length > PATTERN_LENGTH_MAX || UNTRANSLATABLE.test(source)) return 'unsupported'
+    if (!isTranslatable(source) || FLAGS.test(source)) return 'unsupported'
     const result = compileLookaround(source, OPTIONS)
     return result.ok ? result.value : 'unsupported'
   }
 
   #compile(budget: StepBudget): Pattern | 'unsupported' {
-    if (this.source.length > PATTERN_LENGTH_MAX) return 'unsupported'
+    if (!isTranslatable(this.source)) return 'unsupported'
     const result = compilePattern(this.source, OPTIONS)
     if (result.ok) budget.spend(100 + 5 * result.value.programSize())
     else budget.spend(result.failure.kind === 'tooLarge' ? 700 * this.source.length : 100)
@@ -71,6 +73,10 @@ export class SchemaPattern {
     const b = findLiteralPrefix(other.source)
     return !a.startsWith(b) && !b.startsWith(a)
   }
+}
+
+function isTranslatable(source: string): boolean {
+  return source.length <= PATTERN_LENGTH_MAX && !UNTRANSLATABLE.test(source)
 }
 
 function search(pattern: Pattern, text: string, budget: StepBudget): boolean {
