@@ -18,11 +18,6 @@ const REAL_CPU: ShownLoad = [
   'cpuSecondsPerGigabyte',
 ]
 const PRODUCE: ShownLoad = ['produce 100B p12', 'Produce 100-byte records']
-const PRODUCE_CPU: ShownLoad = [
-  'produce 100B p12',
-  'CPU time per GB of 100-byte records',
-  'cpuSecondsPerGigabyte',
-]
 const CONSUME: ShownLoad = ['consume 1KiB p12', 'Consume 1 KiB records']
 const REPLICATE: ShownLoad = ['3 nodes acks=all', 'Produce to three nodes with acks=all']
 
@@ -66,7 +61,6 @@ export const THROUGHPUTS: readonly ShownLoad[] = [
 export const COSTS: readonly ShownLoad[] = [
   PRODUCTION_CPU,
   REAL_CPU,
-  PRODUCE_CPU,
   ['end-to-end 200B p100', 'End-to-end latency, p99', 'latencyP99Ms'],
   ['end-to-end franz-go', 'End-to-end latency with franz-go, p99', 'latencyP99Ms'],
 ]
@@ -83,6 +77,7 @@ export const THREADED_LOADS: readonly ShownLoad[] = [
 ]
 
 type Product =
+  | 'jobs'
   | 'test-start'
   | 'hangs'
   | 'shares'
@@ -100,6 +95,19 @@ type Product =
 
 /** The rows to show of each benchmark that records a finished table. The page has a section of the same name. */
 export const PRODUCT_ROWS: Readonly<Record<Product, readonly string[]>> = {
+  jobs: [
+    'Follower catches up on 400 MB, batches of 1.2 KB',
+    'Follower catches up on 400 MB, batches of 16 KB',
+    'ListOffsets by time, 1,000 × 12 partitions',
+    'ListOffsets, latest, 50 × 3,000 topics',
+    'Produce 300,000 records, LZ4',
+    'Transactions with offsets, 1,000 × 3 partitions',
+    'read_committed, 30 × 4,800 transactions, 2/3 aborted',
+    'Lag monitor, 20 × 500 groups',
+    'Compaction of 1,000,000 keys',
+    'Metadata, 150 × 3,000 topics',
+    'Rebalance of 10 members, KIP-848, 3,000 topics',
+  ].map((job) => `${job}, CPU s`),
   'test-start': [
     '`samsa dev`',
     '`startKafka` in Node.js',
