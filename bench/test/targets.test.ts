@@ -107,17 +107,6 @@ test('the results have medians, ratios, targets and the stalls of all rounds, wi
   })
 })
 
-/** The fields that results.json may lack, because they are newer than its run. */
-const NEWER_FIELDS = [
-  'extremes',
-  'threaded',
-  'equivalentCores',
-  'cpuRatioToWithout',
-  ...['writer', 'networkThreads', 'otherThreads', 'serialThread'].map(
-    (name) => `${name}CpuSecondsPerGigabyte`,
-  ),
-]
-
 test('a recorded load has the fields of those in results.json', async () => {
   const load = findLoad('produce 1KiB p100')
   const result = await measureRates(load, {
@@ -135,10 +124,7 @@ test('a recorded load has the fields of those in results.json', async () => {
       .match(/"\w+":/g)!
       .toSorted()
   expect(new Set(listFields(recordLoad(load, result)))).toEqual(
-    new Set([
-      ...listFields(broker.rows.find((row) => row.load === load.name)),
-      ...NEWER_FIELDS.map((name) => `"${name}":`),
-    ]),
+    new Set(listFields(broker.rows.find((row) => row.load === load.name))),
   )
 })
 

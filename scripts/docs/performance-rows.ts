@@ -36,13 +36,10 @@ export const HEADLINE_OPERATIONS: readonly RegExp[] = [
   /^Start time(,|$)/,
   /^Idle memory/,
   /^Failover after the leader is killed/,
+  /^Create and write to/,
 ]
 
-export const OPERATIONS: readonly RegExp[] = [
-  ...HEADLINE_OPERATIONS,
-  /^Create and write to/,
-  /^Shutdown time/,
-]
+export const OPERATIONS: readonly RegExp[] = [...HEADLINE_OPERATIONS, /^Shutdown time/]
 
 export const THROUGHPUTS: readonly ShownLoad[] = [
   PRODUCTION,

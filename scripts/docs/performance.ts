@@ -307,6 +307,7 @@ export function performanceChart({ broker }: BenchmarkResults): string {
   for (const better of ['higher', 'lower'] as const) {
     const loads = selectSteadyLoads(broker, better === 'lower' ? COSTS : THROUGHPUTS)
     const group = loads.flatMap(({ name, ratio }) => (isPublished(ratio) ? { name, ratio } : []))
+    if (group.length === 0) continue
     const heading = better === 'lower' ? 'Lower is better' : 'Throughput: higher is better'
     elements.push(drawText(MARGIN, y, heading, 'font-weight="bold"'))
     elements.push(...TICKS.map((tick) => drawTick(tick, y, group.length)))
