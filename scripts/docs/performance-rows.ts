@@ -18,6 +18,11 @@ const REAL_CPU: ShownLoad = [
   'cpuSecondsPerGigabyte',
 ]
 const PRODUCE: ShownLoad = ['produce 100B p12', 'Produce 100-byte records']
+const PRODUCE_CPU: ShownLoad = [
+  'produce 100B p12',
+  'CPU time per GB of 100-byte records',
+  'cpuSecondsPerGigabyte',
+]
 const CONSUME: ShownLoad = ['consume 1KiB p12', 'Consume 1 KiB records']
 const REPLICATE: ShownLoad = ['3 nodes acks=all', 'Produce to three nodes with acks=all']
 
@@ -55,9 +60,9 @@ export const THROUGHPUTS: readonly ShownLoad[] = [
   ['consume 1KiB p12 TLS', 'Consume over TLS'],
 ]
 
-export const COSTS: readonly ShownLoad[] = [
-  PRODUCTION_CPU,
-  REAL_CPU,
+export const COSTS: readonly ShownLoad[] = [PRODUCTION_CPU, REAL_CPU, PRODUCE_CPU]
+
+export const LATENCIES: readonly ShownLoad[] = [
   ['end-to-end 200B p100', 'End-to-end latency, p99', 'latencyP99Ms'],
   ['end-to-end franz-go', 'End-to-end latency with franz-go, p99', 'latencyP99Ms'],
 ]

@@ -12,6 +12,7 @@ import {
   type ShownLoad,
   HEADLINE_OPERATIONS,
   HEADLINES,
+  LATENCIES,
   COSTS,
   OPERATIONS,
   PRODUCT_ROWS,
@@ -127,17 +128,19 @@ export function performancePage(page: string, results: BenchmarkResults): string
   ]
   // A new benchmark's section stays empty until its first run is recorded.
   const products = (Object.keys(PRODUCT_ROWS) as Product[]).filter((name) => name in results)
-  return products.reduce(
-    (text, name) => replaceSection(text, name, formatProduct(name, results[name].table)),
-    replaceSection(replaceSection(page, 'threads', describeThreads(broker)), 'broker', [
-      ...describeRun(broker),
-      '',
-      ...formatFigures(figures, broker.apacheVersion),
-    ]),
+  const sections = {
+    broker: [...describeRun(broker), '', ...formatFigures(figures, broker.apacheVersion)],
+    latency: formatFigures(selectSteadyLoads(broker, LATENCIES), broker.apacheVersion),
+    threads: describeThreads(broker),
+    ...Object.fromEntries(products.map((name) => [name, formatProduct(name, results[name].table)])),
+  }
+  return Object.entries(sections).reduce(
+    (text, [name, lines]) => replaceSection(text, name, lines),
+    page,
   )
 }
 
-/** Returns no lines if the recorded run had no side with network threads. */
+/** Returns no lines if no load had a steady side with network threads. */
 function describeThreads({ rows }: BrokerRun): string[] {
   const shown = THREADED_LOADS.flatMap(([load, name]) => {
     const { apache, samsa, threaded } = rows.find((row) => row.load === load) ?? {}
@@ -150,7 +153,7 @@ function describeThreads({ rows }: BrokerRun): string[] {
   return [
     '### With network threads',
     '',
-    'From four cores on, a node has [network threads](sizing.md#cpu-cores). The table above is without them, and this one',
+    'From four cores on, a node has [network threads](sizing.md#cpu-cores). The tables above are without them, and this one',
     "with two. *Equivalent cores* is Apache Kafka's CPU time divided by that of Samsa's busiest serial thread, which is the",
     "main thread or a log directory's writer. It estimates on how many cores Apache Kafka would match one Samsa node. **It is",
     'a bound, measured on two cores,** and assumes that all other work of both brokers spreads perfectly.',
@@ -170,7 +173,9 @@ function describeThreads({ rows }: BrokerRun): string[] {
 
 /** States the method as it was recorded, so that the page cannot describe another run than the one that it shows. */
 function describeRun({ command, rows, seconds }: BrokerRun): string[] {
-  const shown = rows.filter(({ load }) => [...THROUGHPUTS, ...COSTS].some(([one]) => one === load))
+  const shown = rows.filter(({ load }) =>
+    [...THROUGHPUTS, ...COSTS, ...LATENCIES].some(([one]) => one === load),
+  )
   const counts = shown.map(({ samsa }) => samsa.rounds)
   const rounds = [...new Set([Math.min(...counts), Math.max(...counts)])].join(' to ')
   return [
@@ -305,7 +310,10 @@ export function performanceChart({ broker }: BenchmarkResults): string {
   const elements = [drawText(MARGIN, 28, title, 'font-size="15" font-weight="bold"'), drawLegend()]
   let y = PLOT_TOP
   for (const better of ['higher', 'lower'] as const) {
-    const loads = selectSteadyLoads(broker, better === 'lower' ? COSTS : THROUGHPUTS)
+    const loads = selectSteadyLoads(
+      broker,
+      better === 'lower' ? [...COSTS, ...LATENCIES] : THROUGHPUTS,
+    )
     const group = loads.flatMap(({ name, ratio }) => (isPublished(ratio) ? { name, ratio } : []))
     if (group.length === 0) continue
     const heading = better === 'lower' ? 'Lower is better' : 'Throughput: higher is better'
